@@ -539,7 +539,7 @@
               <excludes>
                 <exclude>**/cluster/*</exclude>
                 <exclude>**/soak/*</exclude>
-                <exclude>**/ClientGroupIT.java</exclude>
+                <exclude>**/ClientRaftClusterIT.java</exclude>
                 <exclude>**/InterruptedDemoIT.java</exclude>
                 <exclude>**/LeaderDiesDuringRecoveryIT.java</exclude>
               </excludes>
@@ -557,7 +557,7 @@
               <includes>
                 <include>**/cluster/*IT.java</include>
                 <include>**/soak/*IT.java</include>
-                <include>**/ClientGroupIT.java</include>
+                <include>**/ClientRaftClusterIT.java</include>
                 <include>**/InterruptedDemoIT.java</include>
                 <include>**/LeaderDiesDuringRecoveryIT.java</include>
               </includes>

@@ -22,10 +22,10 @@ import org.junit.jupiter.api.Test;
 /** The import rules of docs/internals/architecture.md. */
 class LayersTest {
 
-    /** Shared base packages. Every other layer may import them, except client, cli and raft.core. */
+    /** Shared base packages. All other layers except client, cli and raft.core may import them. */
     private static final Set<String> COMMON_PACKAGES = Set.of("model", "concurrent", "dns", "tls", "settings");
 
-    /** Layers that connect the others, and so may import any of them. */
+    /** Layers that wire the application together. They may import any layer. */
     private static final Set<String> WIRING_LAYERS = Set.of("app", "demo");
 
     /** Maps each layer to the layers it may import. A package belongs to the layer with the longest matching name. */

@@ -73,7 +73,7 @@ final class ActionabilityRules {
         SourceFailure timing = facts.failureTiming().orElseThrow();
         if (timing.mayOnlyBeStalled()) {
             return Actionability.notYet(
-                    "The primary may only be stalled; it is replaced after "
+                    "The primary may be stalled rather than dead; it is replaced after "
                             + Confirmation.formatSeconds(timing.stallDelay())
                             + " without a response (PrimaryStallSeconds)",
                     later(timing.lastAlive().plus(timing.stallDelay()), nextReview(facts)));
@@ -110,7 +110,7 @@ final class ActionabilityRules {
                 + ")";
     }
 
-    /** A reason that rules out a recovery however many replicas confirm the failure. */
+    /** A reason that rules out a recovery, no matter how many replicas confirm the failure. */
     private static Optional<String> reasonNotToRecover(Facts facts) {
         if (!facts.wasEverSeen()) {
             return Optional.of("The server was never reached, so its role is unknown");
@@ -194,7 +194,7 @@ final class ActionabilityRules {
     /** The primary is alive, so no replica can confirm the failure. The failed write probes are the only evidence. */
     private static Actionability forPrimaryThatCannotWrite(WriteFailures failures, Facts facts) {
         if (!facts.settings().replacesPrimaryThatCannotWrite()) {
-            return Actionability.detectionOnly("A reachable primary is not replaced (ReplacePrimaryThatCannotWrite)");
+            return Actionability.detectionOnly("A reachable primary is not replaced while ReplacePrimaryThatCannotWrite is off");
         }
         if (!failures.isServerFault()) {
             return Actionability.detectionOnly("A session may hold a lock, which does not justify a failover");
@@ -216,7 +216,7 @@ final class ActionabilityRules {
         Duration requiredDuration = facts.settings().refusalTimeout();
         if (requiredDuration.isZero()) {
             return Actionability.detectionOnly(
-                    "A reachable primary is not replaced (ReplacePrimaryRefusingClientsSeconds)");
+                    "A reachable primary is not replaced while ReplacePrimaryRefusingClientsSeconds is 0");
         }
         String message =
                 "The primary has refused clients for " + Confirmation.formatSeconds(facts.clientRefusalDuration());

@@ -74,7 +74,7 @@ public final class AnalysisChangelog {
         return DiagnosisCode.NO_PROBLEM;
     }
 
-    /** Drops changes older than the retention, and the latest code of servers that have left the topology. */
+    /** Drops changes older than the retention period, and forgets the codes of servers that left the topology. */
     public AnalysisChangelog expire(Topology topology, Duration retention, Instant now) {
         Map<InstanceKey, DiagnosisCode> retainedCodes = new HashMap<>(latest);
         retainedCodes.keySet().removeIf(key -> topology.member(key).isEmpty());

@@ -214,8 +214,8 @@ public final class AnalysisMemory {
     }
 
     /**
-     * Whether the replica has received events after the given time. Only recent progress counts: the probe that showed
-     * the progress must be at most {@code duration} older than the replica's latest probe.
+     * Whether the replica has received events after the given time. Only recent progress counts: at most {@code duration}
+     * may lie between the probe that showed the progress and the replica's latest probe.
      */
     boolean hasReceivedEvents(InstanceKey replica, Instant since, Duration duration) {
         IoThreadHistory history = ioThreadHistories.get(replica);

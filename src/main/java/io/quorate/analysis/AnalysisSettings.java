@@ -14,7 +14,7 @@ import java.util.List;
  * @param pollPeriod the interval between full probes ({@code InstancePollSeconds})
  * @param maxProbeDuration a probe that runs longer counts as hung ({@code ReasonableInstanceCheckSeconds})
  * @param reasonableLag a replica that is further behind counts as lagging ({@code ReasonableReplicationLagSeconds})
- * @param lockedSemiSyncAfter how long the binary log must be stalled before the primary counts as locked
+ * @param lockedSemiSyncAfter how long commits must wait for semi-sync before the primary counts as locked
  *     ({@code ReasonableLockedSemiSyncMasterSeconds}); zero means {@code reasonableLag}
  * @param enforcesExactSemiSync {@code EnforceExactSemiSyncReplicas}
  * @param recoversReadOnlyPrimary {@code RecoverNonWriteableMaster}
@@ -23,7 +23,7 @@ import java.util.List;
  * @param refusalTimeout how long a primary may refuse clients because of too many connections before it is replaced
  *     ({@code ReplacePrimaryRefusingClientsSeconds}); zero disables the replacement
  * @param skipsHealthyLeafServers whether to skip healthy servers without replicas ({@code ReduceReplicationAnalysisCount})
- * @param ignoredHosts servers whose host matches are neither recovered nor shown by the v1 API
+ * @param ignoredHosts host name patterns; a matching server is neither recovered nor shown by the v1 API
  *     ({@code RecoveryIgnoreHostnameFilters})
  * @param confirmation the evidence that a recovery requires
  * @param hungAfter how long a server must be unresponsive before its replicas are made to reconnect

@@ -8,8 +8,8 @@ import java.util.List;
  * The evidence required before a failed server is recovered. Higher values delay a failover and make a needless one
  * less likely.
  *
- * <p>{@link ActionabilityRules} also requires, whatever these values, that no replica contradicts the failure or is
- * undecided, and that a timeout occurs twice.
+ * <p>Two further conditions always apply ({@link ActionabilityRules}): no replica may contradict the failure or be
+ * undecided, and a failure by timeout needs at least two failed attempts.
  *
  * @param attempts consecutive failed probes or pings; at least 1 ({@code FailureConfirmationAttempts})
  * @param window the minimum duration of the failure, from the start of the first failed attempt

@@ -31,9 +31,9 @@ public record EmergencyAction(
          * shows the source's state within a second or two.
          *
          * <p>{@code replica_net_timeout} is also the connect timeout, so it must be lowered to one second while the
-         * thread starts. A hung source then shows as a lost-connection error after that second. With the default, the
-         * connecting thread would not fail, and stopping it would block a recovery for two seconds (MySQL) or for the
-         * whole timeout (MariaDB).
+         * thread starts. If the source is hung, the replica then reports a lost connection after one second. With the
+         * default timeout, the thread would still be connecting when a recovery starts. Stopping the thread would then
+         * block the recovery for two seconds (MySQL) or for the whole timeout (MariaDB).
          *
          * <p>This action changes servers, so it is audited and obeys the global recovery switch and the cluster
          * filters.

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The only input of the diagnosis rules for one server, computed once: its probe results, its role, counts of its
- * direct replicas, and each replica's report.
+ * Everything that the diagnosis rules know about one server: its probe results, its role, counts of its direct
+ * replicas, and each replica's report. The values are computed once.
  *
  * <p>The counts and flags match orchestrator's, so that its clients see the same values. Whether a recovery may start
  * depends on {@link #replicaReports()}.
@@ -215,8 +215,8 @@ public final class Facts {
     }
 
     /**
-     * The server's role in the topology. A co-primary always has the role {@code CO_PRIMARY}, even when it is diagnosed
-     * with one of the codes for intermediate sources, as orchestrator does.
+     * The server's role in the topology. A co-primary always has the role {@code CO_PRIMARY}, although it can get the
+     * diagnosis codes of an intermediate source, as it does in orchestrator.
      */
     public ServerRole serverRole() {
         if (isCoPrimary()) {
@@ -279,7 +279,8 @@ public final class Facts {
 
     /**
      * Whether this replica holds transactions that the primary lost, and the cluster has since used the same GTIDs for
-     * other transactions. False once a tag on the replica records the divergence.
+     * other transactions. Returns false again once the divergence is stored as a tag on the replica, because
+     * {@link #replicationGap()} then reads the tag.
      */
     public boolean hasDiverged() {
         return memory.sourceHistory().lostTransactionTracker().hasDiverged(key());
@@ -311,7 +312,7 @@ public final class Facts {
         return memory.frozenCoordinates().isFrozenFor(member, Duration.ZERO);
     }
 
-    /** Whether commits have waited at the same binlog coordinates for longer than {@code lockedSemiSyncAfter}. */
+    /** Whether commits have waited at the same binlog coordinates for longer than the configured threshold. */
     public boolean isBinlogFrozen() {
         return isBinlogFrozen;
     }
@@ -379,8 +380,8 @@ public final class Facts {
     }
 
     /**
-     * Whether a stuck replica has applied everything that it received, which means that the I/O thread is stuck and not
-     * the SQL thread.
+     * For a replica that is known to be stuck, whether the I/O thread rather than the SQL thread is the cause. That is
+     * the case if the replica has applied everything that it received.
      */
     boolean isIoThreadStuck() {
         return member.instance()

@@ -8,12 +8,12 @@ import java.time.Instant;
  * A connection attempt that this node forced by restarting a replica's I/O thread. The time of this attempt is known,
  * whereas an error in the replica's status may be of any age.
  *
- * @param endedAt when the attempt ended; equal to {@code began} while the attempt is pending
+ * @param endedAt when the attempt ended; equal to {@code startedAt} while the attempt is pending
  */
 public record ForcedReconnect(
         InstanceKey replica, InstanceKey source, Instant startedAt, Instant endedAt, Result result) {
 
-    /** The tag of a replica whose I/O thread a reconnect may have stopped. */
+    /** Marks a replica whose I/O thread may have been left stopped by a forced reconnect. */
     public static final String TAG = "forced-reconnect";
 
     public enum Result {

@@ -15,8 +15,8 @@ import java.util.Optional;
  * Tracks how long the binary log of a server has not advanced while its commits wait for semi-sync acknowledgements.
  * Immutable. The time restarts when the log advances, and a server is forgotten when its commits stop waiting.
  *
- * <p>Time is measured between successful probes and not up to now, so that an unreachable server does not become
- * "locked".
+ * <p>The wait is measured up to the latest successful probe, not up to the current time. Otherwise an unreachable
+ * server would eventually be diagnosed as blocked by semi-sync.
  */
 public final class FrozenCoordinates {
 

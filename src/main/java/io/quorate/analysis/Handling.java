@@ -5,7 +5,7 @@ package io.quorate.analysis;
  * evidence, and is given by {@link Actionability}.
  */
 public enum Handling {
-    /** A recovery, once replicas confirm the failure with evidence from after it began. */
+    /** A recovery, once replicas that were probed after the failure began confirm the failure. */
     RECOVER_IF_CONFIRMED("recovery, if replicas confirm"),
     /** A recovery without further confirmation, because the server or its replicas reported the state. */
     RECOVER("recovery"),

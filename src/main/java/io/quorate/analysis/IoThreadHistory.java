@@ -15,8 +15,8 @@ import java.util.Optional;
  * @param state the state at that probe
  * @param stateSince the start of the first of the consecutive probes that showed this state
  * @param readCoordinates how far the thread had read
- * @param lastProbeBeforeAdvance the start of the latest probe after which the thread read new events; empty if it was never seen
- *     to advance
+ * @param lastProbeBeforeAdvance the start of the probe that preceded the latest advance of {@code readCoordinates};
+ *     empty if no advance was seen
  * @param advanceSeenAt the start of the probe that showed that advance
  * @param error the current connection error
  */

@@ -33,8 +33,8 @@ record LostTransactionTracker(
      * A replica that holds transactions which its primary lost.
      *
      * @param reusedGtids the GTIDs of lost transactions that the primary has assigned to new transactions
-     * @param hasDiverged whether replication has resumed with the reused GTIDs, so that the replica no longer shares
-     *     the cluster's history. Until then the replica is a consistent copy, and a forced failover can promote it
+     * @param hasDiverged whether replication has resumed since the primary reused the GTIDs. The replica then no
+     *     longer shares the cluster's history. Until then the replica is a consistent copy, and a forced failover can promote it
      */
     record AffectedReplica(
             InstanceKey primary,

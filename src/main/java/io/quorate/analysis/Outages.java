@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param latestFailedProbe the observation of the latest failed probe
  * @param lastErrorResponseAt when the source last answered with an error, which shows that it was alive
  * @param recoveredAt the start of the first successful probe after the latest finished outage
- * @param disconnectedUntil when the latest outage that may have disconnected the replicas ended; unlike
+ * @param disconnectedUntil the end of the latest outage that may have disconnected the replicas; unlike
  *     {@code recoveredAt}, this ignores short stalls
  */
 record Outages(

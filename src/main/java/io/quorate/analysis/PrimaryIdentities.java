@@ -28,7 +28,8 @@ record PrimaryIdentities(Map<InstanceKey, ServerIdentity> identities, Set<Instan
      * Adds the topology's observations.
      *
      * @param storedIdentity identities recorded before this node started
-     * @param primariesWithLostTransactions primaries that are known to have lost transactions, whatever their GTID sets show
+     * @param primariesWithLostTransactions primaries that are known to have lost transactions, even if their GTID sets
+     *     no longer show the loss
      */
     PrimaryIdentities updatedWith(
             Topology topology,

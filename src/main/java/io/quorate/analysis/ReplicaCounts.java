@@ -217,7 +217,7 @@ public final class ReplicaCounts {
         return maxErrantGtidSet;
     }
 
-    /** False if there are no replicas. */
+    /** Whether all replicas are downtimed; false if there are none. */
     public boolean areAllDowntimed() {
         return count > 0 && downtimed == count;
     }

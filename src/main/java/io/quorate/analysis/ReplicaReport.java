@@ -172,9 +172,9 @@ public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
             case CONNECTING -> "is connecting to " + source + " and has not failed yet: no evidence";
             case STALE -> "was not probed since the failure began: no evidence";
             case UNCONFIRMED_ERROR ->
-                "has an error that may not belong to this failure (" + ioError() + "): no evidence";
+                "has an error that may be unrelated to this failure (" + ioError() + "): no evidence";
             case RETRIES_EXHAUSTED ->
-                "has a stopped I/O thread with an error that may not belong to this failure (" + ioError()
+                "has a stopped I/O thread with an error that may be unrelated to this failure (" + ioError()
                         + "): no evidence until the thread is started";
             case STOPPED -> "has a manually stopped I/O thread: no evidence";
             case OTHER_ERROR -> "has an unrelated I/O thread error (" + ioError() + "): no evidence";

@@ -124,7 +124,7 @@ final class ReplicaStalls {
                 executedCoordinates, backlogSince, readCoordinates, previous.sourceCoordinates(), behindSince);
     }
 
-    /** Describes the replica's stall; empty unless the stall has lasted for the given duration. */
+    /** Describes the replica's stall; empty unless the stall has lasted at least as long as the threshold. */
     Optional<Evidence> evidenceOfStall(Member replica, Duration duration) {
         Position position = positions.get(replica.key());
         Instant probedAt = replica.observation().lastSeen().orElse(null);

@@ -106,8 +106,8 @@ final class Rules {
     }
 
     /**
-     * Whether {@code MultipleWriteableMasters} applies. Not reported for a server that is out of connections, because
-     * the code would hide that failure, for which a recovery exists.
+     * Whether {@code MultipleWriteableMasters} applies. This code is not reported for a server that has reached its
+     * connection limit, because it would hide the {@code RefusesClients} code, which can start a recovery.
      */
     private static boolean isReportedAsOneOfSeveralWriters(Facts f) {
         return f.isOneOfSeveralWritablePrimaries() && !f.isOutOfConnections();
@@ -382,7 +382,7 @@ final class Rules {
                 rule(FIRST_TIER_REPLICA_FAILING_TO_CONNECT_TO_PRIMARY)
                         .precedes(INCOMPLETE_REPLICA, REPLICA_AWAITS_SEMI_SYNC, STUCK_REPLICA, REFUSES_CLIENTS)
                         .when(outsideGroup(f -> f.depth() == 1 && f.isFailingToConnect()))
-                        .describe("A replica of the primary cannot connect to it"));
+                        .describe("A direct replica cannot connect to the primary"));
     }
 
     private static List<Rule> groupReplicationRules() {

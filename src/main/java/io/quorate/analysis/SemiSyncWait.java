@@ -4,13 +4,13 @@ import io.quorate.model.Instance;
 import io.quorate.model.SemiSync;
 import java.time.Duration;
 
-/** Recognises a replica whose applier waits for semi-sync acknowledgements, or will at its next transaction. */
+/** Recognises a replica whose applier waits for semi-sync acknowledgements, or will wait at its next transaction. */
 public final class SemiSyncWait {
 
     /**
      * The default of {@code rpl_semi_sync_source_timeout}. Many installations enable both the source and the replica
-     * side of semi-sync on every server. With a timeout no longer than this, that is harmless: the applier waits once
-     * and then falls back to asynchronous replication.
+     * side of semi-sync on every server. Such a setup is harmless if the timeout is at most this value: the applier
+     * waits once, and the server then falls back to asynchronous replication.
      */
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 

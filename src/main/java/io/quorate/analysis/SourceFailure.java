@@ -89,8 +89,8 @@ final class SourceFailure {
     }
 
     /**
-     * Whether the source may only be stalled, because the stall delay has not yet passed. Time is measured up to the
-     * latest failed probe and not up to now, so the wait ends only after a new probe has failed.
+     * Whether the failure could still be a temporary stall, because the stall delay has not yet passed. The delay is
+     * measured up to the latest failed probe, not up to the current time, so the wait ends only when a new probe fails.
      */
     boolean mayOnlyBeStalled() {
         return !stallDelay.isZero() && source.lastChecked().orElse(since).isBefore(lastAlive.plus(stallDelay));

@@ -20,8 +20,8 @@ import java.util.function.Predicate;
  * acknowledge commits that the new primary lacks. The wait is skipped only if semi-sync would block those commits once
  * the reachable replicas have been stopped.
  *
- * @param delay how long the primary must be unresponsive before a failover; collecting the replicas' evidence takes
- *     about two seconds in any case
+ * @param delay how long the primary must be unresponsive before a failover. Even with a delay of zero, collecting the
+ *     replicas' evidence takes about two seconds
  */
 public record StallPolicy(Kind kind, Duration delay) {
 
@@ -64,7 +64,7 @@ public record StallPolicy(Kind kind, Duration delay) {
     }
 
     /**
-     * The earliest time at which an automatic recovery may promote, given the replicas that it actually stopped. Empty
+     * The earliest time at which an automatic recovery may promote a replica, given which replicas it has stopped. Empty
      * if the primary has not timed out, or can no longer acknowledge commits.
      *
      * @param topology as diagnosed, before the recovery changed any server

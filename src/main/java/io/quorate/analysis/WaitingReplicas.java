@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * Finds replicas that are waiting for their next connection retry, or have given up, although their source is back from
- * a stall or a restart. A semi-sync primary commits nothing in that time. The replicas are identified from probes
+ * a stall or a restart. A semi-sync primary cannot commit until they reconnect. The replicas are identified from probes
  * alone, so a new leader finds them too.
  */
 public final class WaitingReplicas {
@@ -20,8 +20,8 @@ public final class WaitingReplicas {
     private static final Duration FAST_RETRY_INTERVAL = Duration.ofSeconds(1);
 
     /**
-     * For how long after a source's return its replicas are reconnected at short intervals. A replica that still cannot
-     * connect after this time has a problem of its own.
+     * The period after a source becomes reachable again during which its replicas are reconnected at short intervals.
+     * A replica that still cannot connect after this period has a problem of its own.
      */
     private static final Duration FAST_RETRY_PERIOD = Duration.ofSeconds(15);
 
@@ -91,8 +91,8 @@ public final class WaitingReplicas {
     }
 
     /**
-     * Whether the source has restarted recently. Also true if this node saw no outage, because the restart fell between
-     * two probes or this node became the leader only afterwards.
+     * Whether the source has restarted recently. The restart is detected even if this node saw no outage, which happens
+     * when the restart falls between two probes, or when this node becomes the leader only afterwards.
      */
     private static boolean hasRestartedRecently(
             Member source, Optional<Outages> outages, Optional<ConnectionError> error, Instant now) {

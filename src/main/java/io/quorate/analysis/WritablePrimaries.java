@@ -58,7 +58,8 @@ record WritablePrimaries(Map<InstanceKey, Instant> seenAt, Instant since) {
 
     /**
      * Whether the server is one of several writable primaries. Each server must have been seen writable in two probes,
-     * because one probe from before a takeover and one from after it also show two writable servers.
+     * to avoid a false alarm during a takeover: the old primary's probe from before the takeover and the new primary's
+     * probe from after it both show a writable server.
      */
     boolean isOneOfSeveral(InstanceKey key) {
         return seenAt.size() > 1

@@ -16,8 +16,8 @@ public final class ClusterHealth {
     private ClusterHealth() {}
 
     /**
-     * Returns the severity of the diagnosis code. A diagnosis counts only as a notice if it has nothing but structure
-     * warnings, or if a downtime suppresses its recovery.
+     * Returns the severity of the diagnosis code. The severity is lowered to a notice if a downtime suppresses the
+     * recovery. A diagnosis that has only structure warnings is also a notice.
      */
     public static Severity severity(Diagnosis diagnosis) {
         boolean isOnlyNotice = diagnosis.code() == DiagnosisCode.NO_PROBLEM || diagnosis.isSuppressedByDowntime();

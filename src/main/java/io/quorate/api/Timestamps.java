@@ -8,8 +8,8 @@ import java.time.format.DateTimeFormatter;
 import java.util.Optional;
 
 /**
- * Formats timestamps for API responses. Instants inside Quorate come from the node's own clock, which does not follow
- * steps of the system clock, so they are first converted to wall-clock time.
+ * Formats timestamps for API responses. Instants inside Quorate come from the node's monotonic clock, which ignores
+ * adjustments of the system clock, so they are first converted to wall-clock time.
  */
 public final class Timestamps {
 

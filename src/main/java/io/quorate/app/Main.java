@@ -72,8 +72,8 @@ public final class Main implements Runnable {
 
     /**
      * Makes the JVM start child processes, such as hooks, with {@code fork}. By default the JVM uses the JDK's
-     * {@code jspawnhelper} program, which refuses to work for a running JVM once a package upgrade has replaced that
-     * program. Call this method before any process is started, because the JVM reads the property only then.
+     * {@code jspawnhelper} program, which fails if the JDK package is upgraded while the JVM is running. Call this
+     * method before any process is started, because the JVM reads the property only when it starts its first process.
      */
     private static void useForkToStartProcesses() {
         System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");

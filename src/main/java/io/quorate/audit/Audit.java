@@ -6,8 +6,9 @@ import java.util.Optional;
 /**
  * Records changes in the audit log. May be called from any thread; never blocks or throws.
  *
- * <p>The HTTP layer records each request once, with its outcome. Other code records only additional changes, such as
- * those to individual servers of a bulk operation or those that no request caused.
+ * <p>The HTTP layer records each request once, with its outcome. Other code records only the changes that this
+ * record does not cover: for example, the change to each server in a bulk operation, or a change that no request
+ * caused.
  */
 @FunctionalInterface
 public interface Audit {

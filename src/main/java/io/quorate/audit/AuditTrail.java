@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers audit records to the replicated log and the local sinks. Only one proposal is in flight at a time, and it
- * batches the records queued meanwhile, so auditing does not double the number of log entries. A record is lost if the
- * log rejects it or the queue is full; this node logs the number lost. Thread-safe.
+ * Delivers audit records to the replicated log and the local sinks. Only one proposal is in flight at a time.
+ * Records that arrive meanwhile go into the next proposal as a batch, so auditing does not double the number of log
+ * entries. A record is lost if the replicated log rejects it or the queue is full; a warning reports how many were
+ * lost. Thread-safe.
  */
 public final class AuditTrail implements Audit {
 

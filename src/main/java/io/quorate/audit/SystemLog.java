@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes to syslog through the {@code logger} program, because Java cannot write to a Unix datagram socket. The program
- * starts with the first record, reads one line for each record, and exits with this node.
+ * is started when the first record is written, reads one line for each record, and exits when this node exits.
  */
 public final class SystemLog implements AuditSink {
 

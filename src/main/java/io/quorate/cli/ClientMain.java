@@ -14,8 +14,8 @@ public final class ClientMain {
     private ClientMain() {}
 
     /**
-     * Exits with 0 on success and 1 on failure. An invalid command line exits with 2, or with 1 in the {@code -c}
-     * syntax.
+     * Exits with 0 on success and 1 on failure. For an invalid command line the exit code is 2, or 1 if the command was
+     * given with {@code -c}.
      */
     public static void main(String[] arguments) {
         SystemTerminal terminal = new SystemTerminal();

@@ -26,6 +26,7 @@ record Command(
      *   <li>{@code READ} changes nothing.
      *   <li>{@code METADATA} changes only Quorate's replicated metadata, and is safe to retry.
      *   <li>{@code OPERATION} performs an action, and is never retried.
+     *   <li>{@code PREVIEWABLE} and {@code PLANNED} change servers, and support a dry run.
      *   <li>{@code LOCAL} is implemented in the client.
      * </ul>
      */

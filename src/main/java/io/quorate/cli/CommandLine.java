@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A parsed command line. With {@code -c}, the first positional argument ends the options, as in orchestrator-client.
+ * A parsed command line. With {@code -c}, parsing stops at the first positional argument, as in orchestrator-client.
  * Without {@code -c}, the first positional argument is the command, and options may appear anywhere.
  *
  * @param positionals the positional arguments, without the command

@@ -11,7 +11,7 @@ final class Completion {
         _quorate_client() {
           # Split the line at spaces only. Bash also splits at colons, which occur in host:port.
           local -a typed
-          # Omit -r, so that a name with escaped characters stays one word. read expands nothing.
+          # Omit -r, so that a name with escaped characters stays one word. The read builtin performs no expansion.
           read -a typed <<<"${COMP_LINE:0:COMP_POINT}"
           [[ ${COMP_LINE:0:COMP_POINT} != *[[:space:]] ]] || typed+=('')
           local last=$((${#typed[@]} - 1)) command='' i

@@ -5,8 +5,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The client's environment variables. {@code QUORATE_} variables take precedence over {@code ORCHESTRATOR_} and
- * {@code HAM4DB_} variables, unless the program was invoked under the name of one of those clients.
+ * The client's environment variables. Normally {@code QUORATE_} variables take precedence over {@code ORCHESTRATOR_}
+ * and {@code HAM4DB_} variables. If the program was invoked under the name of orchestrator's or ham4db's client, the
+ * variables with that client's prefix come first.
  */
 record Environment(Map<String, String> variables, String program, String user) {
 

@@ -9,14 +9,14 @@ import java.util.Set;
 
 /**
  * Parses and runs orchestrator's {@code orchestrator -c command} syntax, whose flags have one or two dashes.
- * Orchestrator ran these commands on its database; Quorate sends them to a node.
+ * Orchestrator ran these commands directly against its backend database; Quorate sends them to a node.
  *
  * @param configFiles the configuration files, in order
  * @param ignoresRaft whether the command may run although Raft is enabled
  * @param command the command as typed
  * @param options the equivalent client options, except {@code -i}
- * @param instances the servers given with {@code -i}. The command runs once for each server, or once if the list is
- *     empty.
+ * @param instances the servers given with {@code -i}. The command runs once for each server. If the list is
+ *     empty, the command runs a single time.
  */
 public record LegacyCommandLine(
         List<String> configFiles, boolean ignoresRaft, String command, List<String> options, List<String> instances) {

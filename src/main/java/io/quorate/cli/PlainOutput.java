@@ -39,12 +39,13 @@ final class PlainOutput {
             case "cleared" -> List.of("hostname resolve cache cleared");
             case "key" -> List.of(key(value));
             case "source" -> List.of(key(value.path("MasterKey")));
+            // A pair is REPLICA<SOURCE.
             case "pair" -> List.of(key(value) + "<" + key(value.path("MasterKey")));
             case "source-if-any" ->
                 value.path("MasterKey").path("Hostname").asText().isEmpty()
                         ? List.of()
                         : List.of(key(value.path("MasterKey")));
-            // The message holds the binlog coordinates, and the value holds the text of the entry.
+            // Prints the binlog coordinates (the "place") from the message, then the entry's text from the value.
             case "place-and-text" -> List.of(response.message() + ":" + value.asText());
             case "acknowledged" ->
                 List.of(response.message().replaceAll("\\D*(\\d+).*", "$1") + " recoveries acknowledged");
@@ -123,6 +124,7 @@ final class PlainOutput {
                         value,
                         step -> step.path("AuditAt").asText() + " "
                                 + step.path("Message").asText());
+            // In this output, "leads" marks the Raft leader and "learns" marks a non-voting member (learner).
             case "members" ->
                 mapElements(
                         value.path("members"),

@@ -35,6 +35,7 @@ final class PlanText {
             lines.add("Resulting topology");
             plan.path("Tree").asText().lines().forEach(line -> lines.add("  " + line));
         }
+        // "Left" lists the replicas that the plan leaves where they are.
         for (JsonNode skipped : plan.path("Left")) {
             lines.add("  " + PlainOutput.key(skipped.path("Key")) + " is not moved: "
                     + skipped.path("Reason").asText());

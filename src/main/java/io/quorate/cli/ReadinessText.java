@@ -22,8 +22,8 @@ final class ReadinessText {
     }
 
     /**
-     * Whether every cluster in the response is ready to fail over, or is excluded because of a downtime. The result
-     * determines the exit code, which monitoring systems check.
+     * Whether every cluster in the response is ready to fail over, or is deliberately excluded from automatic recovery
+     * (the state {@code left_alone}). The result determines the exit code, which monitoring systems check.
      */
     static boolean isReady(JsonNode response) {
         String state = response.path("summary").path("state").asText();
@@ -32,7 +32,10 @@ final class ReadinessText {
                 : response.path("isReady").asBoolean();
     }
 
-    /** One line per cluster, for scripts. */
+    /**
+     * Returns the output for scripts: one line per cluster, then one line per idle entry. An idle entry is a configured
+     * filter that matches nothing.
+     */
     static List<String> plainLines(JsonNode response) {
         List<String> lines = new ArrayList<>();
         for (JsonNode cluster : summaries(response)) {

@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Prints whether a failure is or would be recovered, followed by each precondition and the remedies for those that
- * fail.
+ * Prints whether Quorate recovers from an actual or hypothetical failure, followed by each precondition and the
+ * remedies for those that fail. In the JSON, {@code gate} names a precondition, {@code seen} describes the values
+ * that decided it, and {@code obstacle} names the first precondition that blocks the recovery.
  */
 final class RecoveryForecastText {
 

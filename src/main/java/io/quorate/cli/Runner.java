@@ -68,7 +68,8 @@ final class Runner {
     }
 
     /**
-     * Returns 0 on success, and 1 if a node refused or a cluster is not ready to fail over. Other failures are thrown.
+     * Returns 0 on success, and 1 if a node refused the request or a cluster is not ready to fail over. Other failures
+     * cause an exception.
      */
     int run(Command command) {
         requireKnownOutput();
@@ -284,8 +285,8 @@ final class Runner {
         if (value.isArray() && value.isEmpty()) {
             return List.of(style.paint("none", Style.Tone.FAINT));
         }
-        // Show a single server as a table only for a read-only command. Other commands also return the server,
-        // but print only its name.
+        // Show a single server as a table only for a read-only command. The response to other commands also contains
+        // the server, but the client prints only its name.
         JsonNode rows = command.kind() == Command.Kind.READ && format.equals("key")
                 ? JsonNodeFactory.instance.arrayNode().add(value)
                 : value;

@@ -11,8 +11,8 @@ public final class ApiPath {
     private static final String UNENCODED_IN_PATH = "-._~:@!$'()*,=";
 
     /**
-     * Characters that need no encoding in a query parameter. The set is smaller than for a path, because the other
-     * characters have a special meaning in a query.
+     * Characters that need no encoding in a query parameter. The set is smaller than for a path, because some
+     * characters that are safe in a path have a special meaning in a query.
      */
     private static final String UNENCODED_IN_QUERY = "-._~:";
 

@@ -5,15 +5,15 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * One API request. Changes use POST, which nodes accept wherever they accept GET, because proxies and the JDK's client
- * resend a GET when a connection breaks.
+ * One API request. Changes are never sent with GET, because proxies and the JDK's client resend a GET when a connection
+ * breaks. The nodes accept POST wherever they accept GET.
  *
  * @param path the encoded path and query after {@code /api/}; see {@link ApiPath}
  * @param id the request ID, by which nodes deduplicate {@link Repeat#UNDER_ITS_ID} requests; empty for reads
  */
 public record Call(String method, String path, Repeat repeat, Optional<String> id, Optional<String> body) {
 
-    /** Whether a request may be retried when it is unknown whether it arrived. */
+    /** The retry policy for a request that may or may not have reached the node. */
     public enum Repeat {
         /** The request changes nothing and can always be retried. */
         READ,

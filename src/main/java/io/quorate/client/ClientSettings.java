@@ -10,8 +10,8 @@ import javax.net.ssl.SSLContext;
 /**
  * The nodes' addresses, credentials and timeouts. Immutable; the {@code with} methods return copies.
  *
- * @param endpoints one or more base URLs, with or without a trailing {@code /api}; with only one, the client does not
- *     search for the leader
+ * @param endpoints one or more base URLs, with or without a trailing {@code /api}. If there is only one URL, the client
+ *     does not search for the leader
  * @param credentials the authentication headers, all of which are sent with every request
  * @param tls the trusted certificates and the client certificate; empty for the JDK's trust store
  * @param connectTimeout for opening one connection

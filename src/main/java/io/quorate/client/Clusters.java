@@ -16,6 +16,7 @@ public final class Clusters {
         return client.call(Call.read("clusters-info")).thenApply(answer -> Fields.list(answer.value(), Cluster::of));
     }
 
+    /** Looks up a single cluster. */
     public CompletableFuture<Cluster> one(String clusterHint) {
         return client.call(Call.read(ApiPath.of("cluster-info", clusterHint)))
                 .thenApply(answer -> Cluster.of(answer.value()));
@@ -64,7 +65,7 @@ public final class Clusters {
                 .thenApply(answer -> Fields.list(answer.value().path("clusters"), Readiness::of));
     }
 
-    /** The readiness of one cluster, with the expected outcome of a failure of each of its sources. */
+    /** The readiness of one cluster, including what would happen if its primary or an intermediate source failed. */
     public CompletableFuture<Readiness> readiness(String clusterHint) {
         return client.call(Call.read(ApiPath.of("v2/clusters", clusterHint, "readiness")))
                 .thenApply(answer -> Readiness.of(answer.value()));

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Reads values from the nodes' JSON, including its ways of encoding missing and unknown values. */
+/** Reads values from the API's JSON, and handles the various ways in which the API encodes a missing value. */
 final class Fields {
 
     private Fields() {}

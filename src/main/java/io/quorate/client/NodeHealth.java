@@ -6,8 +6,8 @@ import java.util.Optional;
 
 /**
  * The health of one node.
- *
- * @param leader the Raft leader's address; empty while no leader is known, and without Raft
+ * @param isActive whether this node is the leader, which orchestrator calls the active node
+ * @param leader the Raft leader's address; empty if no leader is known or Raft is not enabled
  * @param leaderUri the leader's HTTP address
  * @param reachableMembers the Raft members that this node considers reachable
  */

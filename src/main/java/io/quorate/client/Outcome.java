@@ -84,7 +84,8 @@ sealed interface Outcome {
     }
 
     /**
-     * Classifies a non-JSON response, which comes from a proxy or another service. Nodes send only 404 as plain text.
+     * Classifies a non-JSON response, which comes from a proxy or another service. The only plain-text response
+     * that a node itself sends is a 404.
      */
     private static Outcome ofNonJsonReply(Call call, URI endpoint, Exchange.Reply reply) {
         String description = displayAddress(endpoint) + " answers " + reply.status();

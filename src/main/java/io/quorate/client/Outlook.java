@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param obstacle the first gate that blocks the recovery; empty if all gates pass
  * @param gates all gates, in the order of evaluation
  * @param successor the server that would be promoted; empty if there is no eligible candidate
- * @param losses the transactions that are known to be lost, one sentence each
+ * @param losses one sentence for each set of transactions that the recovery is known to lose
  */
 public record Outlook(
         ServerKey server,

@@ -18,6 +18,7 @@ public final class Policies {
         this.client = client;
     }
 
+    /** Reads the cluster's settings. */
     public CompletableFuture<List<PolicySetting>> of(String clusterHint) {
         return requestSettings(Call.read(path(clusterHint)));
     }

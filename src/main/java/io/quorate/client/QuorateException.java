@@ -33,7 +33,7 @@ public abstract sealed class QuorateException extends RuntimeException {
         }
     }
 
-    /** The node refused the request and gave a reason. Retrying will not help. */
+    /** The node refused the request, or the operation failed; the message says why. Retrying will not help. */
     public static final class Refused extends QuorateException {
         private static final long serialVersionUID = 1;
 
@@ -66,7 +66,7 @@ public abstract sealed class QuorateException extends RuntimeException {
         }
     }
 
-    /** The credentials are missing or wrong, or do not allow this. */
+    /** The credentials are missing or wrong, or do not permit the request. */
     public static final class NotAllowed extends QuorateException {
         private static final long serialVersionUID = 1;
 

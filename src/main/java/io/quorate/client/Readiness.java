@@ -8,16 +8,16 @@ import java.util.Optional;
 /**
  * Whether a cluster would survive the failure of its primary.
  *
- * @param state {@code ready}, {@code not_ready}, {@code undecided}, or {@code left_alone} if an operator has excluded
- *     the cluster from automatic recovery, or the cluster is a single downtimed server
+ * @param state {@code ready}, {@code not_ready}, {@code undecided} or {@code left_alone}. The last means that an
+ *     operator has excluded the cluster from automatic recovery, or that the cluster is a single downtimed server
  * @param sentence names the successor, or the reason why there would be none
  * @param remedy what the operator should do; empty if there is nothing to do
  * @param primary empty if no primary is known
  * @param successor empty if no server would be promoted
  * @param risk describes which recent transactions would be lost with the primary
  * @param warnings problems that are not urgent, one sentence each
- * @param outlooks for the primary, if known, and then for each intermediate source; filled only if a single cluster was
- *     requested
+ * @param outlooks the expected outcome of a failure of the primary, if known, and then of each intermediate source;
+ *     empty in the list of all clusters
  */
 public record Readiness(
         String clusterName,

@@ -12,6 +12,7 @@ public final class Servers {
         this.client = client;
     }
 
+    /** Looks up a single server. */
     public CompletableFuture<Server> one(ServerKey key) {
         return client.call(Call.read(ApiPath.of("instance", key))).thenApply(answer -> Server.of(answer.value()));
     }

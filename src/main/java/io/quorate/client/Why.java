@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param remarks the most important facts, one sentence each, such as a recent failover, a read-only primary or an
  *     unreachable server
  * @param failures the current failures; empty if there are none
- * @param primary the expected outcome if the primary died now; empty if no primary is known or it is among the failures
+ * @param primary the expected outcome if the primary died now; empty if no primary is known, or if the primary is
+ *     already listed in {@code failures}
  */
 public record Why(
         String clusterName,

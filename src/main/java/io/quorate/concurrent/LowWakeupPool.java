@@ -28,7 +28,7 @@ import scala.runtime.BoxedUnit;
  */
 final class LowWakeupPool extends AbstractExecutorService {
 
-    /** The pool that owns the current thread. */
+    /** The pool that owns the current thread; null on a thread outside any pool. */
     private static final ThreadLocal<LowWakeupPool> CURRENT_POOL = new ThreadLocal<>();
 
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();

@@ -29,7 +29,7 @@ public final class ProcessStarter {
         this.threadsDirectory = threadsDirectory;
     }
 
-    /** @throws IOException also if a page fault lasts longer than {@code timeout} */
+    /** @throws IOException if the process cannot be started, or a page fault lasts longer than {@code timeout} */
     public static Process start(ProcessBuilder builder, Duration timeout) throws IOException {
         CURRENT_PROCESS.awaitPageFaults(timeout);
         return builder.start();
@@ -65,7 +65,7 @@ public final class ProcessStarter {
     /** See proc(5): state D is an uninterruptible wait, and system call -1 means blocked outside any system call. */
     private static boolean isInPageFault(File thread) {
         String stat = read(new File(thread, "stat"));
-        // The state follows the thread's name, which is in parentheses and may contain them.
+        // The state follows the thread's name, which is in parentheses and may itself contain parentheses.
         return stat.startsWith(") D", stat.lastIndexOf(')'))
                 && read(new File(thread, "syscall")).startsWith("-1 ");
     }

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * The only source of time, threads and randomness for recoveries, operations and repairs, so that a simulation can
+ * The only source of time, threads and randomness for recoveries and operations, so that a simulation can
  * replace all three. Callers must never sleep or wait while holding a monitor: a simulation runs only one task at a
  * time, so it would deadlock.
  */
@@ -56,7 +56,7 @@ public interface Tasks extends InstantSource, Executor {
         return result(stage);
     }
 
-    /** Like {@link #await(CompletionStage)}, but empty after the limit. The work itself continues. */
+    /** Like {@link #await(CompletionStage)}, but returns empty on timeout. The work itself continues. */
     default <T> Optional<T> await(CompletionStage<T> stage, Duration limit) {
         return waitFor(stage, limit) ? Optional.of(result(stage)) : Optional.empty();
     }
@@ -70,7 +70,7 @@ public interface Tasks extends InstantSource, Executor {
     }
 
     /**
-     * Applies the function to at most {@code maxAtOnce} items at a time, starting them in order. If the function
+     * Applies the function to at most {@code maxConcurrency} items at a time, starting them in order. If the function
      * throws, the exception is rethrown after the other threads have finished.
      */
     default <T, R> List<R> inParallel(Collection<T> items, int maxConcurrency, Function<T, R> work) {

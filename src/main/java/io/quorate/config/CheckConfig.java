@@ -15,7 +15,7 @@ public final class CheckConfig {
     /**
      * The output of the command.
      *
-     * @param text lines, each with a line terminator
+     * @param text the lines to print, each ending in a line terminator
      * @param exitCode 0 if the configuration is usable, otherwise 1
      */
     public record Report(String text, int exitCode) {}

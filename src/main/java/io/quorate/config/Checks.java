@@ -58,7 +58,7 @@ final class Checks {
                 && Arrays.stream(relatedKeys).map(Key::name).noneMatch(findings::hasError);
     }
 
-    /** The key's location or, if it has its default value, the location of the first other key that is set. */
+    /** The key's location or, if it has its default value, the location of the first related key that is set. */
     private Optional<ConfigLocation> locationOf(Key<?> key, Key<?>... relatedKeys) {
         return configuration
                 .location(key)

@@ -12,7 +12,7 @@ import java.util.function.Function;
  * The inputs of configuration loading other than the files themselves.
  *
  * @param workingDirectory the base of relative paths
- * @param systemDirectory {@code /etc}
+ * @param systemDirectory the directory of system-wide configuration files, normally {@code /etc}
  * @param variables the process's environment variables
  * @param resolver resolves a host name
  */

@@ -19,9 +19,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Merges configuration files. A later file replaces single values and lists, and adds to objects. {@code null} keeps a
- * single value and empties a list or object. Different files may use different aliases of a key; within one file, the
- * aliases must agree.
+ * Merges configuration files. A later file replaces scalar values and lists, and adds fields to objects. A JSON
+ * {@code null} leaves an earlier scalar value unchanged, but empties a list or object. Different files may use
+ * different aliases of a key; within one file, all aliases of a key must have the same value.
  */
 final class ConfigMerger {
 
@@ -195,6 +195,7 @@ final class ConfigMerger {
         return value instanceof String ? '"' + value.toString() + '"' : value.toString();
     }
 
+    /** Converts {@code RecoveryPeriodBlockMinutes} to seconds, and returns the value of any other key unchanged. */
     private Optional<Object> convertMinutesToSeconds(ConfiguredValue configuredValue) {
         if (!configuredValue.key().name().equals(BLOCK_MINUTES)) {
             return Optional.of(configuredValue.value());
@@ -217,8 +218,8 @@ final class ConfigMerger {
 
     /**
      * Combines the values that two files give for the same key: JSON objects are merged, and any other value is
-     * replaced by the later value. An empty later object clears the earlier object, because merging it would have no
-     * effect.
+     * replaced by the later value. As an exception, an empty later object clears the earlier object, since a file
+     * would have no other reason to contain it.
      */
     private static Object mergeValues(Object earlier, Object later) {
         if (earlier instanceof Map<?, ?> first && later instanceof Map<?, ?> second && !second.isEmpty()) {

@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Overrides the users and passwords of the JSON files with those of the credentials files. */
+/** The loading step in which users and passwords from the credentials files override those in the JSON files. */
 final class CredentialsStep {
 
     private final ConfigEnvironment environment;

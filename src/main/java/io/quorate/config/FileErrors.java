@@ -14,7 +14,7 @@ public final class FileErrors {
 
     private FileErrors() {}
 
-    /** Describes a file error anywhere in the program. The JDK's own message is often only the file name. */
+    /** Names the file and the reason for the error, because the JDK's own message is often only the file name. */
     public static String describe(FileSystemException e) {
         return "cannot use " + e.getFile() + ": " + (reason(e).equals(e.getFile()) ? "file system error" : reason(e));
     }

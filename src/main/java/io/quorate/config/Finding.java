@@ -7,7 +7,7 @@ import java.util.Optional;
  *
  * @param location the file and line; empty if no file is involved, as with a default value
  * @param key the key concerned; empty for a whole file or several keys
- * @param message what was found and what was expected; understandable without the other components
+ * @param message what was found and what was expected; understandable without the location and key
  */
 public record Finding(Severity severity, Optional<ConfigLocation> location, Optional<String> key, String message) {
 
@@ -24,7 +24,7 @@ public record Finding(Severity severity, Optional<ConfigLocation> location, Opti
         return severity == Severity.ERROR;
     }
 
-    /** One line, plus two lines that show the position of a syntax error. */
+    /** Returns one line. For a syntax error, two more lines follow that show its position. */
     @Override
     public String toString() {
         String severityLabel = switch (severity) {

@@ -73,8 +73,8 @@ final class HookChecks {
     }
 
     /**
-     * Returns the warnings that {@code HookSettings} has about the list. The configured shell is not checked, because
-     * the host that runs the hooks may have other shells than this host. No certificates are read.
+     * Returns the warnings that {@code HookSettings} reports for the list. The configured shell is not checked, because
+     * the host that runs the hooks may have different shells installed. No certificates are read.
      */
     private static List<String> settingsWarnings(HookPoint point, List<HookDefinition> definitions) {
         List<HookDefinition> definitionsWithoutCaFiles =
@@ -122,8 +122,8 @@ final class HookChecks {
             String word = match.group(1);
             boolean isKnownPlaceholder = PLACEHOLDERS.contains(word);
             if (isKnownPlaceholder && key.equals(LIST_WITHOUT_PLACEHOLDERS)) {
-                reporter.warn(key + " has no placeholders, so {" + word
-                        + "} is not expanded; use $1 (promoted) and $2 (demoted)");
+                reporter.warn(key + " does not support placeholders, so {" + word
+                        + "} is not expanded; use $1 (the promoted server) and $2 (the demoted server)");
             }
             Optional<String> suggestion =
                     isKnownPlaceholder ? Optional.empty() : Suggestion.nearest(word, PLACEHOLDERS, MAX_EDIT_DISTANCE);

@@ -87,7 +87,7 @@ final class JsonSource {
             findings.fileError(new ConfigLocation(file, error.line()), error.message());
             return false;
         } catch (IOException e) {
-            throw new IllegalStateException("Reading from memory failed", e);
+            throw new IllegalStateException("Internal error: I/O failure while parsing an in-memory string", e);
         }
     }
 
@@ -110,7 +110,7 @@ final class JsonSource {
         }
         if (!isAtEnd) {
             findings.warning(
-                    Optional.of(new ConfigLocation(file, line)), "the text after the last closing bracket is not read");
+                    Optional.of(new ConfigLocation(file, line)), "the text after the end of the JSON object is ignored");
         }
     }
 }

@@ -44,8 +44,8 @@ public final class LiveConfiguration {
      * Returns a supplier of a value that is derived from the configuration, such as a component's settings. The value
      * is derived again at each reload, and if that fails, the reload is refused.
      *
-     * @param mapping may throw an {@link IllegalArgumentException} with a message for the operator; on the first call,
-     *     the exception propagates
+     * @param mapping may throw an {@link IllegalArgumentException} with a message for the operator; if it does so
+     *     for the current configuration, this method propagates the exception
      */
     public synchronized <T> Supplier<T> derive(Function<Configuration, T> mapping) {
         DerivedValue<T> derivedValue = new DerivedValue<>(mapping, mapping.apply(current));

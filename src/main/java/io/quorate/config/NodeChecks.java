@@ -81,7 +81,7 @@ final class NodeChecks {
             checks.error(
                     RaftKeys.RAFT_NODES,
                     "RaftNodes has \"" + entries.get(0) + "\" for this node, whose NodeId is \"" + id
-                            + "\"; expected \"" + expected + "\", on all nodes",
+                            + "\"; expected \"" + expected + "\" in the list on every node",
                     RaftKeys.NODE_ID,
                     RaftKeys.RAFT_ADVERTISE);
         }
@@ -109,7 +109,7 @@ final class NodeChecks {
             checks.warn(
                     RaftKeys.RAFT_NODES,
                     "RaftNodes lists " + nodes.size()
-                            + " nodes; use an odd number, because one node fewer tolerates just as many failures");
+                            + " nodes; use an odd number: a cluster with one less node tolerates as many failures");
         }
     }
 
@@ -132,7 +132,7 @@ final class NodeChecks {
             checks.error(
                     RaftKeys.LOG_MODE,
                     "LogMode is \"" + mode + "\" while RaftEnabled is " + config.get(RaftKeys.RAFT_ENABLED)
-                            + "; expected \"auto\", or values that agree",
+                            + "; set LogMode to \"auto\", or make the two keys consistent",
                     RaftKeys.RAFT_ENABLED);
         }
         if (mode.equals("shared")) {

@@ -19,8 +19,9 @@ import java.util.concurrent.TimeUnit;
  * Compares the addresses of Raft nodes by what they resolve to, to find a node that is written in two ways, such as by
  * name and by IP address.
  *
- * <p>The spelling matters because a node accepts only connections that spell its address as it does itself. This class
- * never changes the node's own spelling: that spelling is the default node ID, which must not depend on DNS.
+ * <p>The form matters because a node accepts a connection only if the other node addresses it exactly as it advertises
+ * itself. This class never rewrites the node's own advertised address, because that address is the default node ID,
+ * which must not depend on DNS.
  */
 public final class NodeNames {
 
@@ -139,7 +140,7 @@ public final class NodeNames {
             return finding(
                     RaftKeys.RAFT_ADVERTISE,
                     "RaftAdvertise is " + ownAddress + ", but RaftNodes lists this node as " + ownEntries.get(0) + cause
-                            + "; on every node, set RaftAdvertise to that node's address as RaftNodes spells it, here \""
+                            + "; on every node, set RaftAdvertise to that node's address in RaftNodes; on this node, use \""
                             + ownEntries.get(0).address() + "\"");
         }
         boolean isDnsDown = ownAddress.ipLiteral().isPresent()
@@ -149,7 +150,7 @@ public final class NodeNames {
                         RaftKeys.RAFT_NODES,
                         "no name in RaftNodes resolves, so this node, " + ownAddress
                                 + ", cannot find itself in the list; check DNS,"
-                                + " or set RaftAdvertise to this node's entry on every node")
+                                + " or on each node set RaftAdvertise to that node's entry in RaftNodes")
                 : Optional.empty();
     }
 

@@ -79,8 +79,9 @@ final class Normalization {
     }
 
     /**
-     * Chooses the mode for {@code LogMode} "auto". A MySQL backend normally means "shared". That mode does not support
-     * votes or shared probing, so a node with those settings gets "single" and can still start.
+     * Chooses the mode for {@code LogMode} "auto". A MySQL backend normally means "shared". That mode supports
+     * neither voting on failures nor dividing the probes among nodes, so a node that is configured for either gets
+     * "single" and can still start.
      */
     private static String logMode(Configuration config) {
         if (config.get(RaftKeys.RAFT_ENABLED)) {

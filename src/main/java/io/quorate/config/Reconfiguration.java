@@ -14,7 +14,7 @@ public sealed interface Reconfiguration {
      *
      * @param next the configuration from now on; keys that need a restart keep their running values
      * @param appliedKeys keys whose new value applies now, in catalogue order
-     * @param keysNeedingRestart keys whose new value applies after a restart; every reload lists them until then
+     * @param keysNeedingRestart keys whose new value applies after a restart; each reload lists them until the restart
      * @param findings warnings and notes
      */
     record Accepted(

@@ -9,7 +9,7 @@ import io.quorate.settings.TopologyKeys;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Warns about open ports, and about protections that are configured but have no effect. */
+/** Warns about unprotected ports, and about protections that are configured but have no effect. */
 public final class SecurityChecks {
 
     private final Configuration config;
@@ -112,7 +112,7 @@ public final class SecurityChecks {
             warn(
                     ProcessKeys.LISTEN_ADDRESS,
                     exposureMessage + (allowsWrites ? "change" : "read")
-                            + " topologies and keys without authentication; set AuthenticationMethod to \"basic\""
+                            + " topologies and key-value data without authentication; set AuthenticationMethod to \"basic\""
                             + remedy);
         } else if (isAuthenticationMethodOneOf("proxy")) {
             warn(

@@ -11,13 +11,13 @@ import java.util.regex.Pattern;
 /**
  * Substitutes variables and file contents in a string: <code>${NAME}</code>, <code>${env:NAME}</code>,
  * <code>${file:/path}</code>. A default for an unset variable may follow <code>:-</code> before the closing brace. A
- * doubled dollar sign before the brace stands for a literal dollar sign. Substituted text is not scanned again.
+ * doubled dollar sign before the opening brace stands for a literal dollar sign. Substituted text is not scanned again.
  */
 final class Substitution {
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\$\\{|\\$\\{([^}]*)}");
     private static final Pattern VARIABLE =
-            Pattern.compile("(?<env>env:)?(?<name>[A-Za-z_][A-Za-z0-9_]*)(?::-(?<otherwise>.*))?", Pattern.DOTALL);
+            Pattern.compile("(?<env>env:)?(?<name>[A-Za-z_][A-Za-z0-9_]*)(?::-(?<default>.*))?", Pattern.DOTALL);
     private static final String FILE_PREFIX = "file:";
 
     /**
@@ -39,8 +39,8 @@ final class Substitution {
     /**
      * The result of a substitution.
      *
-     * @param text the substituted text, unless there is an error
-     * @param warning describes a form that is tolerated for compatibility with old files
+     * @param text the substituted text; must not be used if there is an error
+     * @param warning reports an unset variable that was replaced by an empty string, as orchestrator does
      * @param variables the variables referenced, whether or not they are set
      */
     record Outcome(String text, Optional<String> error, Optional<String> warning, Set<String> variables) {
@@ -51,7 +51,7 @@ final class Substitution {
          */
         Optional<String> redactedError() {
             return error.map(reason -> reason.startsWith("${")
-                    ? "the braces after $ contain no variable name; write $${ for a plain ${"
+                    ? "the braces after $ contain no variable name; write $${ for a literal ${"
                     : reason);
         }
 
@@ -104,7 +104,7 @@ final class Substitution {
         }
         if (!matches) {
             return failure(placeholder
-                    + " is neither ${NAME}, ${env:NAME:-default} nor ${file:/path}; write $${ for a plain" + " ${");
+                    + " is neither ${NAME}, ${env:NAME:-default} nor ${file:/path}; write $${ for a literal ${");
         }
         return substituteVariable(variable, rule);
     }
@@ -112,7 +112,7 @@ final class Substitution {
     private Outcome substituteVariable(Matcher variable, Rule rule) {
         String name = variable.group("name");
         Optional<String> value = Optional.ofNullable(environment.variables().get(name))
-                .or(() -> Optional.ofNullable(variable.group("otherwise")));
+                .or(() -> Optional.ofNullable(variable.group("default")));
         if (value.isPresent()) {
             return new Outcome(value.get(), Optional.empty(), Optional.empty(), Set.of(name));
         }

@@ -14,8 +14,8 @@ import java.util.function.Function;
 
 /**
  * Finds problems that would keep a node from working although its configuration is valid. Only {@code check-config} and
- * {@code server} run these checks. Problems with paths are warnings rather than errors, because the configuration may
- * be checked by another user or on another host than the one that runs the node.
+ * {@code server} run these checks. Problems with paths are warnings rather than errors, because the node may later
+ * run as a different user or on a different host.
  */
 public final class UsabilityChecks {
 
@@ -132,7 +132,7 @@ public final class UsabilityChecks {
             return;
         }
         String problem = "cannot be reached from other nodes, so they cannot forward requests when this node is leader;"
-                + " listen on an address that they can reach (docs/security.md), or set HTTPAdvertise to a proxy";
+                + " listen on an address that they can reach (docs/security.md), or set HTTPAdvertise to a proxy's URL";
         if (!config.get(ProcessKeys.LISTEN_SOCKET).isEmpty()) {
             warn(ProcessKeys.LISTEN_SOCKET, problem);
         } else if (NodeAddress.parse(config.get(ProcessKeys.LISTEN_ADDRESS), 0)

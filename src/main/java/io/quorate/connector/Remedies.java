@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Suggests remedies for errors caused by an account's limits or authentication method, or by a global-only variable.
+ * Suggests remedies for errors caused by an account's limits or authentication method, or by a server setting.
  */
 public final class Remedies {
 

@@ -101,7 +101,7 @@ public final class SessionSetup {
     /**
      * Sets up a connection to a MySQL backend, and leaves it in autocommit mode at REPEATABLE READ. To change the
      * isolation level later, use an SQL statement: the driver ignores {@link Connection#setTransactionIsolation} if the
-     * requested level is the level that it saw at login.
+     * requested level equals the session's level at login.
      */
     public static void setUpBackendConnection(Connection connection, Duration rowLockTimeout) throws SQLException {
         try (Statement statement = connection.createStatement()) {

@@ -8,7 +8,8 @@ import javax.net.ssl.SSLException;
 
 /**
  * Delays further TLS handshakes with a server after repeated failures, because each failure counts towards the server's
- * {@code max_connect_errors}. The delay grows without a cap, so the default limit of 100 errors is never reached.
+ * {@code max_connect_errors}. The delay grows without a cap, so in practice the default limit of 100 errors is never
+ * reached.
  * Thread-safe.
  */
 public final class TlsBackoff {

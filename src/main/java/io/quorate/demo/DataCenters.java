@@ -35,7 +35,7 @@ public final class DataCenters implements AutoCloseable {
      * What the writing clients observed during an isolation. Durations count from {@code startedAt}.
      *
      * @param successor the data center whose server was promoted, counted from 0
-     * @param lastOldWrite when the isolated primary last acknowledged a row
+     * @param lastOldWrite when the old, isolated primary last acknowledged a row
      * @param firstNewWrite when the client sent the first row that the new primary acknowledged
      */
     public record Isolation(Instant startedAt, int successor, Duration lastOldWrite, Duration firstNewWrite) {
@@ -106,7 +106,7 @@ public final class DataCenters implements AutoCloseable {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** Waits until every node has quorum and sees this primary with both replicas. */
+    /** Waits until every node has quorum and sees the primary in the given data center, with both replicas. */
     public void awaitHealthy(int primary) throws InterruptedException {
         for (DemoNode node : nodes.nodes()) {
             for (int dataCenter = 0; dataCenter < DATA_CENTER_COUNT; dataCenter++) {

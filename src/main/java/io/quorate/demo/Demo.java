@@ -40,7 +40,7 @@ public final class Demo {
      * Runs the demo. If nothing is to be killed, it runs until interrupted.
      *
      * @param folder for the nodes' files; the caller deletes it
-     * @param port the first node's HTTP port; 0 for the default port if it is free
+     * @param port the first node's HTTP port; 0 for the default port or, if that is in use, any free port
      * @throws DemoFailed if an expected result does not occur
      */
     public void run(Path folder, int port, KillTargets targets) throws IOException, InterruptedException {
@@ -60,8 +60,8 @@ public final class Demo {
     }
 
     /**
-     * Mutes the output, stops the nodes and waits until they have exited. Not called on the thread of {@link #run}.
-     * The servers exit together with this process.
+     * Mutes the output, stops the nodes and waits until they have exited. Called from a shutdown hook, while
+     * {@link #run} may still be running. The MySQL servers exit together with this process.
      */
     public void stop() {
         console.mute();

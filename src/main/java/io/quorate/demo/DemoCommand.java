@@ -32,7 +32,7 @@ public final class DemoCommand implements Callable<Integer> {
 
     @Option(
             names = "--isolate-dc",
-            description = "Isolate the primary's data center with a writer on each side, then exit.")
+            description = "Isolate the primary's data center while clients write to every server, then exit.")
     private boolean isolateDataCenter;
 
     @Option(

@@ -49,13 +49,13 @@ final class DemoNodes implements AutoCloseable {
                 return Optional.empty();
             });
         } catch (DemoFailed failed) {
-            // Include the log in the message, because it is deleted with the demo's folder.
+            // Include the log in the message, because the log file is deleted with the demo's folder.
             throw new DemoFailed(failed.getMessage() + ". Last log lines of node 1:\n"
                     + nodes.get(0).logTail());
         }
     }
 
-    /** The fleet as the first responding node reports it. */
+    /** The {@code /api/v2/fleet} response of the first node that answers. */
     Optional<JsonNode> fleet() throws InterruptedException {
         for (DemoNode node : nodes) {
             Optional<JsonNode> fleet = node.isAlive() ? node.get("api/v2/fleet") : Optional.empty();
@@ -84,7 +84,7 @@ final class DemoNodes implements AutoCloseable {
         throw new DemoFailed(failureMessage + " within " + TIMEOUT.toSeconds() + " s");
     }
 
-    /** Nodes and servers are separate processes, so they can only be polled. */
+    /** Sleeps between polls. Polling is needed because the nodes and servers are separate processes. */
     private static void pause() throws InterruptedException {
         Thread.sleep(POLL_INTERVAL.toMillis());
     }
@@ -108,7 +108,7 @@ final class DemoNodes implements AutoCloseable {
             isClosing = true;
             startedNodes = List.copyOf(nodes);
         }
-        // Stop the nodes in parallel, because none of them has to take over from another.
+        // Stop the nodes in parallel, because all of them stop and no leader handover is needed.
         startedNodes.parallelStream().forEach(DemoNode::close);
     }
 }

@@ -24,14 +24,14 @@ final class IsolationDemo {
     /** Returns the exit status. */
     int run() throws IOException, InterruptedException {
         try (Sandbox sandbox = Sandbox.open(console::println)) {
-            // Unpacking a server may need the real network, so it happens before entering the namespace.
+            // Fetching the MySQL distribution may need the host's network, so do it before entering the namespace.
             ServerDistribution distribution = sandbox.firstAvailable(ServerDistribution.preferred());
             if (!Boolean.getBoolean(IN_NAMESPACE_PROPERTY)) {
                 return runInNamespace();
             }
             try (DataCenters dataCenters = new DataCenters(DemoNode.currentJavaCommand())) {
                 TemporaryFolder folder = TemporaryFolder.create("quorate-demo", dataCenters::close);
-                console.println("Starting three data centers, each with a node, " + distribution + " and a writer …");
+                console.println("Starting three data centers, each with a node, " + distribution + " and a client …");
                 dataCenters.start(sandbox, distribution, folder.path(), Map.of());
                 demonstrateIsolation(dataCenters);
                 return 0;
@@ -68,7 +68,7 @@ final class IsolationDemo {
     private void demonstrateIsolation(DataCenters dataCenters) throws InterruptedException {
         SandboxServer oldPrimary = dataCenters.servers().get(0);
         console.println(
-                "Isolating dc1, which contains the primary " + oldPrimary.key() + "; its writer stays connected …");
+                "Isolating dc1, which contains the primary " + oldPrimary.key() + "; its client keeps writing …");
         DataCenters.Isolation isolation = dataCenters.isolate(0);
         console.printTimed(isolation.lastOldWrite().toMillis(), "last write acknowledged in dc1");
         dataCenters
@@ -77,10 +77,10 @@ final class IsolationDemo {
         console.printTimed(
                 isolation.firstNewWrite().toMillis(), "first write accepted in dc" + (isolation.successor() + 1));
         if (isolation.gap().isNegative()) {
-            throw new DemoFailed("both sides acknowledged writes\n" + dataCenters.logs());
+            throw new DemoFailed("the old and new primaries accepted writes at the same time\n" + dataCenters.logs());
         }
         console.println("The node in dc1 set the primary read-only "
-                + isolation.gap().toMillis() + " ms before its successor accepted a write.");
+                + isolation.gap().toMillis() + " ms before the new primary accepted a write.");
         dataCenters.healAfterFailover(0);
         console.println("The network is reconnected, and " + oldPrimary.key() + " stays fenced.");
         console.println(

@@ -1,4 +1,4 @@
-/** The demo: real servers and nodes on this machine. Packaged apart from the server. */
+/** The demo: real servers and nodes on this machine. Packaged separately from the Quorate server. */
 @NullMarked
 package io.quorate.demo;
 

@@ -79,8 +79,9 @@ public final class ClusterIdentifier {
     }
 
     /**
-     * Returns the changes that end a downtime set by a recovery, for each server that has since become the recorded,
-     * writable primary. The downtime would block an automatic failover of that primary.
+     * Returns the changes that end obsolete downtimes. A downtime that a recovery set on a server is obsolete once
+     * that server is writable and is recorded as its cluster's primary. If left in place, the downtime would block an
+     * automatic failover of that primary.
      */
     private List<Change> endDowntimeChanges(List<ClusterView> clusters, ServerStatuses statuses) {
         return clusters.stream()

@@ -30,7 +30,7 @@ public final class LocalHostName {
 
     private LocalHostName() {}
 
-    /** Empty if the name does not resolve. */
+    /** The host name as the operating system reports it; empty if the name does not resolve. */
     public static Optional<String> plain() {
         return PlainNameHolder.NAME;
     }

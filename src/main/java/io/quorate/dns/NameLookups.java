@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /**
  * Resolves names on dedicated threads, because the system resolver supports neither interrupts nor timeouts. Concurrent
- * requests for one name share a lookup, so a hanging name occupies only one thread. Thread-safe.
+ * requests for one name share a lookup, so a lookup that hangs occupies only one thread. Thread-safe.
  */
 public final class NameLookups {
 

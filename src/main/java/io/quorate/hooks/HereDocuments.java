@@ -44,14 +44,15 @@ final class HereDocuments {
     }
 
     /**
-     * Starts the first pending document at the end of a command line. Returns the index at which scanning continues.
+     * Called at the end of a command line: starts the first pending document, if there is one. Returns the index at
+     * which scanning continues.
      */
     int beginDocument(String text, int lineEnd) {
         insideDocument = !pendingDocuments.isEmpty();
         return insideDocument ? endLine(text, lineEnd) : lineEnd + 1;
     }
 
-    /** Skips any delimiter lines that follow a document's line. Returns the index at which scanning continues. */
+    /** Called at the end of a line: skips any delimiter lines that follow, and returns the index to continue at. */
     int endLine(String text, int lineEnd) {
         int start = lineEnd + 1;
         while (insideDocument && start <= text.length()) {

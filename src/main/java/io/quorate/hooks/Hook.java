@@ -28,7 +28,7 @@ public record Hook(HookPoint point, int position, Action action, HookOptions opt
         return endsWithAmpersand || (options.isAsynchronous() && !point.isRoleSwap());
     }
 
-    /** The effective failure mode. A veto becomes a plain failure at a hook point that cannot veto. */
+    /** The effective failure mode. {@code VETO} becomes {@code FAIL} at a hook point that cannot veto. */
     public OnFailure onFailure() {
         OnFailure configuredMode = options.onFailure().orElse(OnFailure.defaultAt(point));
         return configuredMode == OnFailure.VETO && !point.canVeto() ? OnFailure.FAIL : configuredMode;

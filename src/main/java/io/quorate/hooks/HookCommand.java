@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
 /**
  * A hook's command, split into literal text and placeholders.
  *
- * <p>Braces that are not a documented placeholder ({@code ${VAR}}, {@code awk '{print $1}'}, JSON) are literal text.
+ * <p>Braces that do not enclose a known placeholder are literal text, as in {@code ${VAR}},
+ * {@code awk '{print $1}'} or JSON.
  * {@link #script} substitutes the placeholders.
  */
 public final class HookCommand {
@@ -39,7 +40,7 @@ public final class HookCommand {
     /**
      * Parses a hook's command.
      *
-     * @param point hooks that run after a role swap support neither placeholders nor a trailing {@code &}
+     * @param point the hook point; hooks that run after a role swap support neither placeholders nor a trailing {@code &}
      * @param position the one-based position in the hook list
      */
     public static HookCommand parse(HookPoint point, int position, String text) {

@@ -6,13 +6,14 @@ import java.util.Optional;
 
 /**
  * The facts about a failure and its recovery that hooks receive. {@link Placeholder} lists the placeholders and
- * variables that are read from them.
+ * environment variables that expose these facts.
  *
  * @param node the name of the node that runs the hook
  * @param recoveryUid identifies the recovery in the audit log; the same for all hooks of one recovery
  * @param command {@code force-master-failover}, {@code force-master-takeover} or {@code graceful-master-takeover};
  *     empty for an automatic recovery
- * @param lostReplicas the replicas that could not be moved below the successor; empty before the moves
+ * @param lostReplicas the replicas that could not be moved below the successor; empty until the replicas have
+ *     been moved
  * @param successor the promoted server, or the intended one in a planned takeover; empty if unknown
  */
 public record HookContext(
@@ -96,7 +97,7 @@ public record HookContext(
     /**
      * The replication cluster of the failed server.
      *
-     * @param name the key of its primary
+     * @param name the {@code host:port} of its primary
      * @param alias defaults to the name if empty
      * @param domain defaults to the name if empty
      * @param recoversPrimary whether the configuration enables primary recovery for this cluster

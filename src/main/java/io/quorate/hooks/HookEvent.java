@@ -22,7 +22,7 @@ public sealed interface HookEvent {
         return Optional.of(describe());
     }
 
-    /** A hook list has started. If {@code count} is 0, only {@link ListFinished} follows. */
+    /** A list of {@code hookCount} hooks has started. If it is empty, only {@link ListFinished} follows. */
     record ListStarted(HookPoint point, int count) implements HookEvent {
         @Override
         public Optional<String> timelineStep() {

@@ -48,9 +48,9 @@ public record HookOutcome(Hook hook, Termination termination, Duration elapsed, 
 
     HookOutcome redactedBy(Redaction redaction) {
         Termination redactedEnding = termination instanceof NoResponse noResponse
-                ? new NoResponse(redaction.of(noResponse.reason()))
+                ? new NoResponse(redaction.redact(noResponse.reason()))
                 : termination;
-        return new HookOutcome(hook, redactedEnding, elapsed, redaction.of(outputTail));
+        return new HookOutcome(hook, redactedEnding, elapsed, redaction.redact(outputTail));
     }
 
     boolean shouldRetry() {
@@ -70,7 +70,7 @@ public record HookOutcome(Hook hook, Termination termination, Duration elapsed, 
             return true;
         }
 
-        /** Applies the first function if the process exited, and otherwise the second. */
+        /** Applies the first function to an {@link Exited}, and the second to any other termination. */
         default <T> T fold(Function<Exited, T> ifExited, Function<Termination, T> otherwise) {
             return this instanceof Exited e ? ifExited.apply(e) : otherwise.apply(this);
         }

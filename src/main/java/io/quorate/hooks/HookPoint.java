@@ -9,7 +9,7 @@ public enum HookPoint {
     /** Runs in a planned takeover, before the old primary becomes read-only. */
     PRE_GRACEFUL_TAKEOVER("PreGracefulTakeoverProcesses", true),
     PRE_FAILOVER("PreFailoverProcesses", true),
-    /** Runs when the successor of a dead primary has been chosen, just before its replication is reset. */
+    /** Runs when the successor of a dead primary has been chosen, just before the successor's replication is reset. */
     FENCING("FencingProcesses", true),
     /** Runs after a replica and its source swap roles, and receives only those two servers; see {@link RoleSwap}. */
     POST_TAKE_PRIMARY("PostTakeMasterProcesses", false),
@@ -39,7 +39,7 @@ public enum HookPoint {
     }
 
     /**
-     * Whether a failed hook by default cancels the pending action and the remaining hooks. At other points, the
+     * Whether a failed hook at this point by default cancels the pending action and the remaining hooks. If false, the
      * remaining hooks still run.
      */
     public boolean canVeto() {

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Runs the hooks of a point in order. Calls block, so use a dispatcher for blocking work. Secrets are redacted from
- * events and results. Thread-safe.
+ * Runs the hooks of a {@link HookPoint} in order. Calls block, so make them on a blocking dispatcher. Secrets are
+ * redacted from events and results. Thread-safe.
  *
  * <p>A hook that ends in {@code &} or is configured as asynchronous runs in the background. It never fails the list,
  * and its default timeout is one day.
@@ -63,7 +63,7 @@ public final class HookRunner {
         listener.accept(new HookEvent.ListStarted(point, hooks.size()));
         List<HookOutcome> outcomes = new ArrayList<>();
         for (Hook hook : hooks) {
-            String description = settings.redaction().of(hook.describe(values));
+            String description = settings.redaction().redact(hook.describe(values));
             listener.accept(new HookEvent.Started(point, hook, hooks.size(), description));
             HookOutcome outcome = run(hook, values, listener);
             outcomes.add(outcome);

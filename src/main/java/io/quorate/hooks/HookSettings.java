@@ -67,7 +67,7 @@ public final class HookSettings {
      * @param shell {@code ProcessesShellCommand}, which is run with the script file as its argument
      * @param timeout {@code HookTimeoutSeconds}, the default timeout for one attempt of a synchronous hook
      * @param trustLoader loads a PEM file of CA certificates; called during this method for each HTTPS webhook that
-     *     names one
+     *     has a CA file
      * @throws IllegalArgumentException if a setting is invalid
      */
     public static HookSettings ofDefinitions(

@@ -11,7 +11,7 @@ public sealed interface HookValues permits HookContext, RoleSwap {
     /** Returns the placeholder's value; empty if the placeholder should stay unchanged. */
     Optional<String> value(Placeholder placeholder);
 
-    /** Identifies the recovery or operation; the same when its hooks are repeated. */
+    /** Identifies the recovery or operation; the UID stays the same if its hooks run again. */
     String uid();
 
     /** The script's positional arguments. */

@@ -55,7 +55,7 @@ final class Redaction {
         return SECRET_KEYWORDS.stream().anyMatch(normalizedName::contains);
     }
 
-    String of(String text) {
+    String redact(String text) {
         String result = text;
         for (String secret : secrets) {
             result = result.replace(secret, "***");

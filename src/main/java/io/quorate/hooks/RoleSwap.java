@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * The hook input after a replica and its source have swapped roles. Both servers are passed as {@code host:port}, in
  * {@code $1} and {@code $2} and in environment variables. Placeholders are not replaced.
  *
- * @param uid the UID of the recovery, or a random ID for an operator's swap
+ * @param uid the UID of the recovery, or a random ID if an operator requested the swap
  * @param promoted the new source
  * @param demoted the new replica
  */

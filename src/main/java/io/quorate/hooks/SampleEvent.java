@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A made-up event for testing hooks, in which a primary fails and a replica takes over. Hooks can recognize it by
- * {@link #COMMAND} in {@code {command}}.
+ * A made-up event for testing hooks, in which a primary fails and a replica takes over. Hooks can recognize it
+ * because the {@code {command}} placeholder has the value {@link #COMMAND}.
  *
  * @param alias the cluster alias
  * @param node the node that would run the hooks

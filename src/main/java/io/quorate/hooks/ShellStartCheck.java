@@ -46,8 +46,8 @@ final class ShellStartCheck {
                         settings)
                 .run(TIMEOUT)
                 .redactedBy(settings.redaction());
-        // A program that is not a known POSIX shell may reject this script and still run the hooks written for it. Any
-        // exit status except "cannot execute" is therefore accepted.
+        // A program that is not a known POSIX shell may reject this script and still run the hooks written for it. For
+        // such a program, any exit status except "cannot execute" is therefore accepted.
         boolean hasStarted = outcome.isSuccess()
                 || outcome.termination()
                         .fold(
@@ -60,6 +60,6 @@ final class ShellStartCheck {
         return Optional.of("the hooks' shell '" + settings.shell().program() + "' "
                 + outcome.termination().describe() + (output.isEmpty() ? "" : " (" + output + ")")
                 + "; check ProcessesShellCommand, the temporary directory and the process limits, and restart the node"
-                + " if its Java runtime was replaced");
+                + " if its Java installation has been upgraded or replaced since it started");
     }
 }

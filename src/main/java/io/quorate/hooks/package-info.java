@@ -3,7 +3,7 @@
  * builds scripts that those values cannot inject code into, and supervises the processes.
  *
  * <p>It does not depend on diagnosis, plans or the audit log: its input is a {@link io.quorate.hooks.HookContext} and
- * its output is events. Every call that runs a hook blocks, so use a dispatcher for blocking work.
+ * its output is events. Every call that runs a hook blocks, so make such calls on a blocking dispatcher.
  *
  * <p>Start at {@link io.quorate.hooks.HookRunner}.
  */

@@ -119,6 +119,7 @@ public final class ApiRequest implements Requester {
     }
 
     @Override
+    /** Describes this request for the {@link RequestRegistry}, which recognizes retries. */
     public RequestRegistry.Request idempotentRequest(String description) {
         return RequestRegistry.Request.of(
                 id,
@@ -155,7 +156,7 @@ public final class ApiRequest implements Requester {
         return caller.user();
     }
 
-    /** A query parameter from 1 to {@code max}; empty if it is absent. */
+    /** Parses a query parameter as a number from 1 to {@code max}; empty if it is absent. */
     public Optional<Long> positiveQueryParameter(String name, long max) {
         String text = query(name);
         Optional<Long> number = asInteger(text).filter(n -> n > 0 && n <= max);

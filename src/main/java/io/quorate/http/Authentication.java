@@ -27,7 +27,7 @@ public record Authentication(
     public static final Authentication NONE =
             new Authentication(Method.NONE, false, "", "", "X-Forwarded-User", List.of("*"), List.of());
 
-    /** {@code AuthenticationMethod}. */
+    /** The values of the {@code AuthenticationMethod} key. */
     public enum Method {
         NONE,
         /** One user name and password for all callers. */

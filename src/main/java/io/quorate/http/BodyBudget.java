@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/** Limits the total size of the request bodies in memory, from their arrival until their response. Thread-safe. */
+/** Limits the total size of request bodies in memory. A body counts until its request is answered. Thread-safe. */
 public final class BodyBudget {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

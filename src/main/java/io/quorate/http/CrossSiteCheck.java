@@ -50,7 +50,7 @@ public final class CrossSiteCheck {
 
     /**
      * Whether to refuse a sign-in request. A sign-in link contains its own secret, so a user may follow the link from
-     * any site. Another site may not load the link as an embedded resource, such as an image or frame.
+     * any site. However, another site must not load the link as an embedded resource, such as an image or frame.
      */
     public boolean forbidsSignIn(HttpRequest request) {
         return !header(request, "Sec-Fetch-Dest").orElse("document").equals("document") && forbidsChange(request);

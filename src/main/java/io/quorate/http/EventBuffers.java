@@ -56,7 +56,7 @@ public final class EventBuffers {
         this.executor = executor;
     }
 
-    /** A stream for one client; {@code onStart} runs before the greeting is sent. */
+    /** Opens a stream for one client. {@code onStart} runs before the first event, {@code greeting}, is sent. */
     public HttpResponse open(
             ByteString greeting, Supplier<ByteString> heartbeat, Consumer<Client> onStart, Consumer<Client> onEnd) {
         Client client = new Client(heartbeat);

@@ -15,13 +15,13 @@ import java.util.function.Predicate;
 /**
  * The settings of the HTTP server.
  *
- * @param listenHost the address to bind; empty for all interfaces (the host of {@code ListenAddress})
+ * @param listenHost the host part of {@code ListenAddress}; empty to bind to all interfaces
  * @param listenPort 0 lets the system choose
  * @param urlPrefix empty, or with one leading and no trailing slash ({@code URLPrefix})
- * @param statusEndpoint an additional path for the status check, without the prefix applied; {@code /api/status} is
- *     always served ({@code StatusEndpoint})
+ * @param statusEndpoint an additional path for the status check, to which the URL prefix is not added;
+ *     {@code /api/status} is always served ({@code StatusEndpoint})
  * @param defaultPort the port of a server that is named without one ({@code DefaultInstancePort})
- * @param rediscoveryDelay how long a forgotten server is not rediscovered through its source or replicas
+ * @param rediscoveryDelay the time before a forgotten server may be rediscovered through its source or replicas
  * @param policy the defaults for clusters without overrides
  * @param identity the node name that is prepended to API v1 messages, if any ({@code PrependMessagesWithOrcIdentity})
  */
@@ -57,7 +57,8 @@ public record HttpSettings(
     /**
      * Which clusters are recovered automatically, and which servers are omitted from lists.
      *
-     * @param hidesControlReplica excludes a server from the control replicas for schema changes
+     * @param hidesProblem excludes a server from the list of problems ({@code ProblemIgnoreHostnameFilters})
+     * @param hidesControlReplica excludes a server from the replicas whose lag an online schema change tool watches
      *     ({@code OSCIgnoreHostnameFilters})
      */
     public record Filters(
@@ -150,7 +151,7 @@ public record HttpSettings(
     }
 
     /**
-     * Display settings of the web UI; empty when not set.
+     * Display settings of the web UI. Each is an empty string if it is not configured.
      *
      * @param message {@code WebMessage}
      * @param hiddenHostText {@code RemoveTextFromHostnameDisplay}

@@ -21,7 +21,7 @@ public final class OrchestratorPhrases {
     /**
      * Puts orchestrator's phrases before the explanation, except those that the explanation already contains.
      *
-     * @param operation the operation's audit name; empty for other requests
+     * @param operation the operation's name in the audit log; empty if the request is not a topology operation
      */
     public static String message(List<Cause.Detail> causes, String operation, String explanation) {
         Stream<String> phrases = causes.stream()

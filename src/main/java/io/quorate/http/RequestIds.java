@@ -15,8 +15,8 @@ public final class RequestIds {
     private static final String IDEMPOTENCY_HEADER = "Idempotency-Key";
 
     /**
-     * Shorter than the 128 characters that the replicated log accepts for an ID, because a fingerprint of the request
-     * is appended.
+     * The replicated log accepts IDs of up to 128 characters. This limit is lower to leave room for the fingerprint of
+     * the request, which is appended to the ID.
      */
     private static final int MAX_LENGTH = 100;
 

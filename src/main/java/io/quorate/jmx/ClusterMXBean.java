@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** The MXBean {@code io.quorate:type=Cluster,name=ALIAS}. Unknown values are null. */
 public interface ClusterMXBean {
 
-    /** One MySQL server. {@code leftBehind} marks a former primary or lost replica that has not yet rejoined. */
+    /** One MySQL server. {@code leftBehind} is true for a former primary or lost replica that has not rejoined yet. */
     record ServerRow(
             String server,
             @Nullable String source,

@@ -36,7 +36,7 @@ public final class RemoteJmx implements AutoCloseable {
     private static final String ARGUMENT_CLASSES = "maxdepth=20;java.lang.*;java.math.*;java.util.*;javax.management.*;"
             + "javax.management.openmbean.*;javax.management.relation.*;java.rmi.MarshalledObject;javax.security.auth.Subject;!*";
 
-    /** The listen address and the only account. */
+    /** The listen address, and the single account that may log in. */
     public record Listener(
             String host, int port, String user, Secret password, boolean isReadOnly, Optional<SSLContext> tls) {}
 
@@ -51,8 +51,8 @@ public final class RemoteJmx implements AutoCloseable {
             // advertise the listen address.
             System.getProperties().putIfAbsent("java.rmi.server.hostname", listener.host());
         }
-        // Block remote objects from being bound. By default the RMI registry lets any local process replace an entry,
-        // and that process could then collect the clients' passwords.
+        // Prevent other processes from binding objects in the RMI registry. By default any local process may replace
+        // an entry, and could then collect the clients' passwords.
         System.getProperties().putIfAbsent("sun.rmi.registry.registryFilter", "java.lang.String;!*");
 
         ServerSocket socket = listener.tls()

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Writes the queued requests of all actors in one transaction, with one commit and one fsync. Requests do not affect
- * each other unless the database fails, in which case the outcome of all of them is unknown.
+ * Writes the queued requests of all actors in one transaction, with one commit and one fsync. Refusing one request does
+ * not affect the others. If the database fails, however, the outcome of all requests in the transaction is unknown.
  *
  * <p>For the writer's thread only.
  */

@@ -50,13 +50,13 @@ final class AsyncSnapshotStore {
         return store.read(session -> table.newest(session, persistenceId, range));
     }
 
-    /** The snapshot becomes visible, replacing any with the same sequence number, only when all of it is on disk. */
+    /** The snapshot becomes visible once all of it is on disk, and then replaces any with the same sequence number. */
     CompletionStage<Void> save(SnapshotRow row, StreamedSnapshot content) {
         return CompletableFuture.supplyAsync(() -> write(row, content.encoding()), encoder)
                 .thenCompose(this::removeChunks);
     }
 
-    /** Returns the IDs of the snapshots that were replaced. */
+    /** Writes the snapshot, and returns the IDs of the snapshots that it replaced. */
     private List<Long> write(SnapshotRow row, SnapshotEncoding encoding) {
         Checksum runningChecksum = row.beginChecksum(encoding.size());
         SnapshotOutput out = new SnapshotOutput(store, table, encoding.size(), runningChecksum);

@@ -120,7 +120,7 @@ final class AsyncStore {
         return writer.submit(this::ensureOpen).thenCompose(openStore -> readers.submit(() -> openStore.read(work)));
     }
 
-    /** Lets the store check its idle connections. A failure surfaces at the next use. */
+    /** Lets the store check its idle connections. A failure is ignored here and surfaces in the next call. */
     void keepAlive() {
         Supplier<Boolean> task = () -> {
             store.keepAlive();

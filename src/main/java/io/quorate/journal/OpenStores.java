@@ -20,12 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The open databases of one actor system's plugins. A journal and a snapshot store with equal settings share one,
- * because a database allows only one writer. All are closed when the actor system terminates.
+ * The open databases of one actor system's plugins. A journal and a snapshot store with equal settings share one
+ * {@link AsyncStore}, because a database allows only one writer. All stores are closed when the actor system
+ * terminates.
  */
 final class OpenStores implements Extension {
 
-    /** How long termination of the actor system waits for the last writes. */
+    /** The maximum time to wait for the last writes when the actor system terminates. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenStores.class);

@@ -49,7 +49,7 @@ final class SnapshotOutput extends OutputStream {
         }
     }
 
-    /** Stores the rest, and returns the ID of the chunks. */
+    /** Stores the buffered bytes, and returns the snapshot ID under which the chunks are stored. */
     long finish() {
         commit();
         if (storedBytes != size) {

@@ -37,7 +37,7 @@ final class WriterQueue {
     private final long maxBatchBytes;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-    /** This and the following fields are guarded by this. */
+    /** The queue and the two fields below it are guarded by {@code this}. */
     private final Deque<Job> queue = new ArrayDeque<>();
 
     private boolean isRunning;

@@ -29,8 +29,8 @@ public final class HttpStoreClient {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * Long enough to survive one lost SYN packet. It is kept short because the name of a store that has moved is
-     * resolved again only after this timeout.
+     * Long enough to survive one lost SYN packet. It is no longer than that because, if a store has moved to another
+     * address, its host name is resolved again only after this timeout.
      */
     private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(2500);
 
@@ -40,7 +40,7 @@ public final class HttpStoreClient {
     /**
      * An HTTP response.
      *
-     * @param body a missing node if the body is not JSON
+     * @param body the parsed body; a {@code MissingNode} if the body is not JSON
      * @param text the raw body
      */
     public record Response(int status, JsonNode body, String text) {

@@ -17,7 +17,10 @@ public interface KeyValueStore extends AutoCloseable {
      */
     WriteOutcome write(Publication publication) throws StoreException;
 
-    /** Lists further destinations; blocks. The destinations share the connections of the store that lists them. */
+    /**
+     * Lists additional stores to publish to, such as other data centers. The call blocks. The listed stores share the
+     * connections of the store that lists them.
+     */
     @FunctionalInterface
     interface Catalog {
         List<KeyValueStore> destinations() throws StoreException;

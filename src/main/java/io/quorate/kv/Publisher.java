@@ -76,7 +76,7 @@ public final class Publisher implements AutoCloseable {
         return await(timeout, true);
     }
 
-    /** As {@link #awaitWritten}, but does not wait for a store that is failing or has already caused a timeout. */
+    /** Like {@link #awaitWritten}, but skips a store that is failing or for which an earlier wait timed out. */
     public boolean awaitHealthyStores(Duration timeout) throws InterruptedException {
         return await(timeout, false);
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * with exponential backoff until it succeeds, is replaced by a newer publication or is dropped.
  *
  * <p>Publications that have not been tried yet go before retries, and the newest of them goes first. A failover
- * therefore does not wait behind a periodic refresh or a key that the store refuses.
+ * therefore is published without waiting behind a periodic refresh or a key that the store refuses.
  */
 final class StoreQueue implements AutoCloseable {
 
@@ -87,7 +87,7 @@ final class StoreQueue implements AutoCloseable {
     /**
      * Waits until all publications are written or dropped, or until the deadline.
      *
-     * @param includeFailing whether to wait even if the store is failing or has already caused a timeout
+     * @param includeFailing whether to wait even if the store is failing or an earlier wait for it timed out
      */
     synchronized boolean awaitEmpty(long deadlineNanos, boolean includeFailing) throws InterruptedException {
         while (!pending.isEmpty() || inFlight != null) {

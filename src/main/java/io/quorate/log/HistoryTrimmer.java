@@ -17,8 +17,8 @@ final class HistoryTrimmer {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryTrimmer.class);
 
     /**
-     * Measuring a history reads every record. It is therefore done only after the bytes written reach the size limit
-     * divided by this number.
+     * Measuring a history reads every record, so the histories are not checked after every write. They are checked
+     * each time another {@code 1 / CHECKS_PER_LIMIT} of the size limit has been written.
      */
     private static final int CHECKS_PER_LIMIT = 64;
 

@@ -11,8 +11,8 @@ import java.util.Optional;
 public record LogProgress(long appliedIndex, long expectedIndex) {
 
     /**
-     * Derives the progress from a node's status. Uncommitted entries are expected only while the node is in contact
-     * with a leader, because they cannot be committed without one.
+     * Derives the progress from a node's status. Uncommitted entries count toward {@code expectedIndex} only while
+     * the node is in contact with a leader, because they cannot be committed without a leader.
      */
     public static LogProgress of(NodeClusterStatus status) {
         long leaderMatchIndex = status.members().stream()

@@ -52,7 +52,8 @@ public interface NodeCluster {
     CompletionStage<Void> setPriority(String id, int priority);
 
     /**
-     * Transfers leadership to the given node, or else to the most up-to-date one. Completes with the new leader's ID.
+     * Transfers leadership to the given node, or to the most up-to-date node if none is given. Completes with the new
+     * leader's ID.
      */
     CompletionStage<String> transferLeadership(Optional<String> to);
 

@@ -102,8 +102,8 @@ public record NodeClusterStatus(
      *
      * @param lastAppend the duration of the last append; empty before the first
      * @param slowAppends the number of appends since the node started that took 500 ms or more
-     * @param slowestAppend the duration of the slowest append since appends became slow; empty again after a minute without a
-     *     slow append
+     * @param slowestAppend the longest duration in the current series of slow appends; empty if no append was slow in
+     * the last minute
      */
     public record AppendLatency(Optional<Duration> lastAppend, long slowAppends, Optional<Duration> slowestAppend) {}
 

@@ -61,8 +61,8 @@ final class QuotaGuard {
             metadataGrowth = admitMetadata(change, quota);
         }
         long size = Math.max(encodedBytes, keyGrowth + metadataGrowth);
-        // Other changes get twice the limit, so that an operator's commands still succeed while key writes use up their
-        // limit.
+        // Changes other than key-value writes get twice the limit, so that an operator's commands still succeed when
+        // key-value writes have reached their limit.
         long limit = quota.pendingBytes() * (change instanceof KeyValueChange ? 1 : 2);
         if (pendingBytes.get() >= limit) {
             throw new LogUnavailable("more than " + limit + " bytes of writes are waiting on this node; retry shortly");

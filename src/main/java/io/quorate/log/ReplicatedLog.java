@@ -20,8 +20,8 @@ public interface ReplicatedLog {
     CompletionStage<Outcome> propose(Change change);
 
     /**
-     * As {@link #propose(Change)}, but applies the change only once per request ID, on any node. A repeated request
-     * gets the first outcome. {@code Sessions} defines how long IDs are remembered.
+     * As {@link #propose(Change)}, but applies the change only once per request ID, whichever node receives the
+     * request. A repeated request gets the first outcome. {@code Sessions} defines how long IDs are remembered.
      *
      * @param requestId chosen by the client, 1 to 128 characters
      */

@@ -10,7 +10,7 @@ import java.util.zip.CRC32;
 /**
  * The encoding of an {@link Outcome}, as remembered under a request ID.
  *
- * <p>From log format 2, the result of a key-value write starts with a fingerprint of that write, which detects a
+ * <p>Since log format 2, the result of a key-value write starts with a fingerprint of that write, which detects a
  * request ID that is reused for a different write. Other changes get no fingerprint, because they carry timestamps that
  * differ between retries. Their request IDs include a digest of the request instead.
  */

@@ -15,6 +15,7 @@ public final class StateSerializer extends SerializerWithStringManifest {
     private static final String CHANGE = "change";
     private static final String STATE = "state";
     private static final String REQUESTED_CHANGE = "requested";
+    /** The manifest of a {@link JournalState}. Existing journals contain this value, so it must not change. */
     private static final String JOURNAL_STATE = "kept";
 
     /** Unique among serializers and stored in every row: never change it. */

@@ -12,8 +12,8 @@ import io.quorate.statemachine.StateCodec;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A change that has passed a trial run of encoding, decoding and applying. A committed change that cannot be applied
- * would stop every node.
+ * A change that has passed a trial run of encoding, decoding and applying. The trial run is needed because a committed
+ * change that cannot be applied would stop every node.
  *
  * @param change the decoded change, which is what a replay of the log applies
  */
@@ -49,7 +49,8 @@ public record ValidatedChange(Change change, Bytes encoded) {
     }
 
     /**
-     * Checks the size of strings that can be repeated. A string that is referenced many times is small on the heap, but
+     * Checks the size of strings that are stored many times.
+     * A string that is referenced many times is small on the heap, but
      * its copies could exhaust the heap when they are encoded.
      */
     private static void checkRepeatedText(Change change) {

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 public record ClusterMetrics(ClusterView cluster) {
 
     /**
-     * Returns the real clusters. The view also lists former primaries and lost replicas as clusters of their own, and
-     * those entries are left out.
+     * Returns the clusters for which metrics are reported. The view also lists former primaries and lost replicas as
+     * clusters of their own; those entries are left out.
      */
     public static List<ClusterView> clusters(FleetView view) {
         return view.clusters().stream()
@@ -49,7 +49,7 @@ public record ClusterMetrics(ClusterView cluster) {
         return (member.isLastCheckValid() && member.isReplica()) ? member.lag().seconds() : Optional.empty();
     }
 
-    /** Subtracts configured delays, and ignores downtimed servers. */
+    /** The highest lag of any replica that is not downtimed, after subtracting the replica's configured delay. */
     public Optional<Long> maxLagSeconds(Instant now) {
         return cluster.topology().members().stream()
                 .filter(member -> !member.isDowntimedAt(now))

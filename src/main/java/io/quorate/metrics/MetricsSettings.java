@@ -9,7 +9,7 @@ import java.util.function.Supplier;
  * The settings of the metrics export.
  *
  * @param isPerServer whether each server gets series of its own
- * @param quota the size limit of the replicated state, which is exported with its usage
+ * @param quota the size limit of the replicated state; both the limit and the current size are exported
  * @param thresholds a supplier, because a configuration reload can change the thresholds
  */
 public record MetricsSettings(

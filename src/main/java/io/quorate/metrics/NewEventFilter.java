@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * Passes on detections, recoveries and leader changes, each once. It drops the history that a node replays after a
- * restart, and leadership events that only confirm a known leader.
+ * Forwards each new detection, recovery and leader change to a listener once. It drops the history that a node replays
+ * after a restart, and leadership events that only confirm a known leader.
  */
 public final class NewEventFilter implements Consumer<FleetEvent> {
 

@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ReadinessCache {
 
+    /** The refresh interval is this duration times the number of servers, but at most one minute. */
     private static final Duration MAX_AGE_PER_SERVER = Duration.ofMillis(60);
     private static final int SERVERS_AT_MAX_AGE = 1_000;
     private static final Duration REFRESH_WAIT = Duration.ofMillis(20);

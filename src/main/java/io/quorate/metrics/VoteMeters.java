@@ -37,7 +37,7 @@ final class VoteMeters {
             if (entry.node().id().equals(report.localNodeId())) {
                 gauges.setBoolean(
                         "node.impaired",
-                        "Whether this node cannot reach most servers while others can.",
+                        "Whether this node cannot reach most servers while other nodes can.",
                         entry.isImpaired());
                 entry.probedServerCount()
                         .ifPresent(count -> gauges.set("node.probed.servers", "Servers assigned to this node.", count));

@@ -23,8 +23,8 @@ final class BacktrackingRegex implements UserPattern.Engine {
     private static final String CHECKPOINT = "(?=)";
 
     /**
-     * Each checkpoint costs one extra step for this many expression characters or mandatory repetitions, so that a
-     * larger expression uses up its steps sooner.
+     * Passing a checkpoint costs one step, plus one for every {@code SIZE_PER_STEP} units of the expression's size, so
+     * a larger expression reaches the step limit sooner. The size counts tokens and mandatory repetitions.
      */
     private static final int SIZE_PER_STEP = 32;
 

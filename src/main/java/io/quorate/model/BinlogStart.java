@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.gtid.GtidSet;
 
 /**
- * The start of the binary log file that a server was writing when the probe first connected to it.
+ * The name and initial GTID set of the binary log file that a server was writing when a probe first connected.
  *
  * <p>A server opens a new file when it starts, so after a restart {@code previousGtids} shows which transactions
  * survived. If the log was rotated before the probe connected, the set also holds newer transactions. The set always

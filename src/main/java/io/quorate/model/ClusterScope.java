@@ -110,11 +110,11 @@ public final class ClusterScope {
     }
 
     /**
-     * Returns the cluster of each server that an operation names. A multi-source replica belongs to several clusters;
-     * the cluster that it shares with another named server is preferred. The target of a move thus determines which
-     * channel is moved.
+     * Returns the cluster of each server that an operation names. A multi-source replica belongs to several clusters,
+     * so the cluster that it shares with another named server is preferred. When such a replica is repointed, its new
+     * source thus determines which channel is changed.
      *
-     * @param homeCluster returns the cluster in which a lookup by key finds the server
+     * @param homeCluster returns a server's cluster; for a multi-source replica, its default (home) cluster
      */
     public static List<Topology> clustersOf(
             List<InstanceKey> namedServers, Function<InstanceKey, Optional<Topology>> homeCluster) {

@@ -13,8 +13,8 @@ import java.util.Optional;
  * @param purged {@code gtid_purged}; probes leave it empty on MariaDB
  * @param errant the transactions that the server has and its source lacks, computed once both have been probed; an
  *     empty set if there are none
- * @param binlogStart the start of the binary log file that the server was writing when the probe connected. Probes collect
- *     it only from servers that are writable or have no source.
+ * @param binlogStart the name and initial GTID set of the binary log file that the server was writing when the probe
+ * connected. Probes collect it only from servers that are writable or have no source.
  * @param binlogState MariaDB's {@code gtid_binlog_state} on its own. Unlike the GTID position, it does not advance when
  *     the replica skips events.
  */

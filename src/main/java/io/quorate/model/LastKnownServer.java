@@ -28,7 +28,7 @@ public record LastKnownServer(
         List<String> addresses,
         List<InstanceKey> aliases) {
 
-    /** Bounds the replicated state; a longer GTID set is not stored. */
+    /** A longer GTID set is not stored, to limit the size of the replicated state. */
     private static final int MAX_GTID_SET_LENGTH = 4096;
 
     private static final int MAX_EVENTS = 500;
@@ -206,8 +206,8 @@ public record LastKnownServer(
     }
 
     /**
-     * Returns the failed observation with this record in place of the missing last successful probe. Replication
-     * positions stay unknown.
+     * Completes the observation of a server that this node has never probed successfully, by using this record as the
+     * last successful probe. Replication positions stay unknown.
      */
     public Observation fillInObservation(Observation failedObservation) {
         return new Observation(

@@ -24,7 +24,7 @@ final class LinearRegex implements UserPattern.Engine {
         this.pattern = pattern;
     }
 
-    /** Empty if the expression is not in RE2 syntax, or RE2/J cannot compile it within bounds. */
+    /** Empty if the expression is not in RE2 syntax, or RE2/J cannot compile it within the size limits. */
     static Optional<UserPattern.Engine> compile(String expression) {
         List<Token> tokens = RegexTokens.ofRe2(expression);
         if (!isWithinSizeLimits(tokens) || mayIgnoreCaseOfNonAscii(expression, tokens)) {
@@ -59,7 +59,7 @@ final class LinearRegex implements UserPattern.Engine {
                     size += 1 + (size - operandStart) * Math.min(Math.max(token.max() - 1, 0), MAX_EXPANDED_SIZE);
                 case FLAGS -> {}
                 case OR, CLASS, ATOM -> {
-                    // A quantifier after an empty quotation applies to the operand before it.
+                    // A quantifier after an empty \Q\E sequence applies to the operand before that sequence.
                     operandStart = token.text().equals("\\Q\\E") ? operandStart : size;
                     size += token.text().startsWith("\\Q") ? token.text().length() : 1;
                 }

@@ -128,10 +128,10 @@ public final class LostTransactions {
     }
 
     /**
-     * Returns the GTIDs of a replaced primary that identify different transactions on its successor.
+     * Returns the GTIDs that identify one transaction on a replaced primary and a different one on its successor.
      *
      * @param failedAt the start of the failover. If the replaced primary restarted after this time, the successor has
-     *     none of the transactions that it wrote since the restart.
+     *     none of the transactions that the replaced primary wrote after the restart.
      */
     public static Optional<GtidSet> gtidsReusedByFormerPrimary(
             Member formerPrimary, Instance successor, Optional<Instant> failedAt) {

@@ -2,7 +2,7 @@ package io.quorate.model;
 
 import java.util.Optional;
 
-/** The tag that keeps a replica's original {@code replica_net_timeout}, in seconds, while a recovery has lowered it. */
+/** The tag that stores a replica's original {@code replica_net_timeout}, in seconds, after a recovery lowers it. */
 public final class LoweredTimeout {
     public static final String TAG = "original-net-timeout";
 

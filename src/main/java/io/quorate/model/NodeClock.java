@@ -19,7 +19,7 @@ public final class NodeClock implements InstantSource {
      */
     private static final Duration MIN_OFFSET_CHANGE = Duration.ofSeconds(1);
 
-    /** If reading both clocks takes longer than this, the thread was probably paused, and the reading is repeated. */
+    /** If reading both clocks takes longer than this, the thread was probably paused, so they are read again. */
     private static final long MAX_COMPARISON_NANOS = 200_000;
 
     private static final int MAX_COMPARISONS = 20;

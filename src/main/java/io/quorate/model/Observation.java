@@ -15,8 +15,8 @@ import java.util.Optional;
  * @param lastSeen the <em>start</em> of the last successful probe, so its data is at least this recent
  * @param partialSuccess whether the latest probe at least connected and read the server's variables
  * @param failure why the latest probe failed; empty if it succeeded
- * @param failingSince the start of the current run of consecutive failed probes and pings
- * @param failedAttempts the length of that run; 0 after a successful probe
+ * @param failingSince the start of the current series of consecutive failed probes and pings
+ * @param failedAttempts the number of those failures; 0 after a successful probe
  * @param latency the duration of the last successful probe
  * @param observer the node that made the latest probe; empty for this node
  * @param multiSource present if the server replicates from several clusters; {@code instance} then holds only the part
@@ -40,7 +40,7 @@ public record Observation(
      * The data that a cluster's view of a multi-source replica leaves out; see {@link ClusterScope}.
      *
      * @param fullInstance the probe with all channels and all GTIDs
-     * @param isHomeCluster whether lookups by server key find the server in this cluster
+     * @param isHomeCluster whether this is the replica's default cluster, which a lookup by server key returns
      */
     public record MultiSource(Instance fullInstance, boolean isHomeCluster) {}
 

@@ -8,8 +8,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The runtime settings that a primary can lose in a restart. They are stored in a server tag until they have been
- * restored, so that every node knows them and an operator can discard them by removing the tag.
+ * The runtime settings that belong to the role of primary, and that a server can lose in a restart. They are stored
+ * in a server tag until they have been restored, so that every node knows them and an operator can discard them by
+ * removing the tag.
  *
  * @param semiSync the source-side semi-sync settings; empty if semi-sync was off
  * @param runsEvents whether the event scheduler was executing events. The events need not be listed, because the status
@@ -58,7 +59,7 @@ public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvent
                 .flatMap(PrimaryRole::parse);
     }
 
-    /** The member's last probe, with the semi-sync settings that it had before a restart. */
+    /** The member's last probe result, with any semi-sync settings that it lost in a restart filled back in. */
     public static Optional<Instance> withIntendedSemiSync(Member member) {
         return member.instance()
                 .map(server -> pendingRestore(member)

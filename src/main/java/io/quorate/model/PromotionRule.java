@@ -3,7 +3,7 @@ package io.quorate.model;
 import java.util.Locale;
 import java.util.Optional;
 
-/** A server's preference for promotion, most preferred first. */
+/** How strongly a server is preferred for promotion. The constants are ordered from most to least preferred. */
 public enum PromotionRule {
     MUST,
     PREFER,

@@ -62,9 +62,9 @@ public record RecoveryRecord(
     public static final long IMPORTED_EPOCH = -1;
 
     /**
-     * The block period after a recovery that changed no server, because a hook vetoed it, it was refused, or the
-     * primary came back. It is long enough that hooks do not run continuously, and short enough to react soon to a
-     * change.
+     * The block period after a recovery that changed no server, for example because a hook vetoed the recovery or the
+     * primary came back. The period is long enough that hooks do not run continuously, and short enough that Quorate
+     * soon tries again.
      */
     public static final Duration SHORT_BLOCK_PERIOD = Duration.ofSeconds(30);
 
@@ -189,8 +189,9 @@ public record RecoveryRecord(
     }
 
     /**
-     * Returns the successor for display. The record of an imported failover has no {@code successor}, because that
-     * would make Quorate fence the failed server. Its successor is stored as the first participant instead.
+     * Returns the successor for display. The record of an imported failover leaves {@code successor} empty, because
+     * setting it would make Quorate fence the failed server. The promoted server is stored as the first participant
+     * instead.
      */
     public Optional<InstanceKey> reportedSuccessor() {
         return successor()
@@ -257,8 +258,8 @@ public record RecoveryRecord(
         if (kind == RecoveryKind.TAKEOVER) {
             return at;
         }
-        // An unsuccessful recovery that does not replace a primary is retried soon. Otherwise replicas without a
-        // source, or blocked commits, would wait for the whole block period.
+        // A recovery that found no successor for a failed server other than a primary is retried soon. Without the
+        // retry, orphaned replicas or blocked commits would have to wait for the whole block period.
         boolean shouldRetry = !kind.replacesPrimary() && newResult.successor().isEmpty();
         Instant shortBlockEnd = at.plus(SHORT_BLOCK_PERIOD);
         return (newResult.hasChangedNothing() || shouldRetry) && shortBlockEnd.isBefore(activeUntil)

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param relayCoordinates the SQL thread's position in the relay log
  * @param retrievedGtids the GTIDs received into the relay logs; on MariaDB {@code Gtid_IO_Pos}, which implies all
  *     earlier transactions; empty without GTIDs
+ * @param gtidMode whether the channel positions itself by GTID or by binlog coordinates; not {@code gtid_mode}
  * @param lag the lag that the server reports for this channel
  * @param configuredDelay zero if replication is not delayed
  * @param isFiltered whether any replicate-do or replicate-ignore rule is set

@@ -30,8 +30,8 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
         /** The transactions carry the replica's own {@code server_id}, so its I/O thread discards them. */
         OWN_SERVER_ID,
         /**
-         * The source has purged the transactions. The replica's data is consistent, and another server may still have
-         * them.
+         * The source has purged the transactions. Another server may still have them, and the replica's data is
+         * consistent.
          */
         PURGED,
         /**

@@ -160,7 +160,7 @@ public final class ReplicationGaps {
         Member source = upstream.get(0);
         boolean hasReadToEnd = hasReadToEnd(channel, source);
         // Purged transactions count as a gap only for a disconnected replica. A connected replica may have received
-        // them after its probe and before the source purged them.
+        // them after it was probed and before the source purged them.
         boolean isDisconnected = channel.usesGtid() && channel.ioThread() == ThreadState.STOPPED;
         if (!hasReadToEnd && !isDisconnected) {
             return Optional.empty();
@@ -207,8 +207,8 @@ public final class ReplicationGaps {
     }
 
     private static Optional<ReplicationGap> ofMariaDb(Instance replica, GtidSet other, List<Member> upstream) {
-        // No conclusion is possible for a writable member of a ring, which may have written more transactions since its
-        // probe.
+        // Do not report a gap for a writable server in a replication ring, because the server may have written more
+        // transactions since it was probed.
         if (isInRing(replica.key(), upstream) && !replica.isReadOnly()) {
             return Optional.empty();
         }

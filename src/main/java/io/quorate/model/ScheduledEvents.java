@@ -26,8 +26,8 @@ public record ScheduledEvents(Scheduler scheduler, Access access, List<Event> ev
         /** Without the global {@code EVENT} privilege the list may be incomplete. */
         HIDDEN,
         /**
-         * The account can list events but should not alter them, because it lacks the privilege to keep an event's
-         * definer in {@code ALTER EVENT}.
+         * The account can list events but should not alter them. It lacks the privilege to name another definer, so
+         * {@code ALTER EVENT} would make this account the event's definer.
          */
         READ,
         FULL
@@ -56,6 +56,7 @@ public record ScheduledEvents(Scheduler scheduler, Access access, List<Event> ev
 
     public record Event(Name name, Status status) {}
 
+    /** The state of a server whose scheduler is on and whose events are all enabled. */
     public static ScheduledEvents ofRunning(List<Name> names) {
         return new ScheduledEvents(
                 Scheduler.ON,

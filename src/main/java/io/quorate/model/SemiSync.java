@@ -14,8 +14,8 @@ import java.time.Duration;
  * @param waitForReplicas how many acknowledgements a commit needs; 1 on MariaDB
  * @param waitsWithoutReplicas whether commits also wait while too few replicas are connected
  *     ({@code rpl_semi_sync_source_wait_no_replica})
- * @param sourceClients the number of connected semi-sync replicas; a dead replica can be counted for another half
- *     minute
+ * @param sourceClients the number of connected semi-sync replicas; a dead replica may stay in this count for about
+ *     30 seconds
  * @param waitingCommits the number of sessions that are waiting for acknowledgements
  * @param replicaEnabled whether the replica side is enabled
  * @param replicaActive whether the replica currently sends acknowledgements

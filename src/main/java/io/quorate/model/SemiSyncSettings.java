@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 /**
  * The settings of a semi-sync source that decide what an acknowledged commit guarantees.
  *
- * @param waitsAlone {@code rpl_semi_sync_source_wait_no_replica}
+ * @param waitsAlone whether commits wait for acknowledgements even while too few replicas are connected
+ *     ({@code rpl_semi_sync_source_wait_no_replica})
  * @param isLossless whether the wait point is {@code AFTER_SYNC}
  */
 public record SemiSyncSettings(Duration timeout, int waitForReplicas, boolean waitsAlone, boolean isLossless) {

@@ -11,7 +11,8 @@ import java.util.TreeMap;
  * Conditions that impair a reachable server, as its probe reports them.
  *
  * @param refusesClients whether the server has recently refused connections because it reached its connection limit
- * @param applierWaitState the thread state of appliers that wait for a lock or for disk space; otherwise empty
+ * @param applierWaitState the thread state of an applier that waits for a lock or for disk space; empty if no applier
+ *     is waiting
  * @param heldLock a lock that a session holds on a replica; visible only in MySQL's performance schema
  * @param missingPrivileges the privileges that the topology account lacks; see {@link Privileges}
  * @param queryErrors the error of each probe statement that failed; a configured query is named by its configuration key

@@ -10,7 +10,7 @@ public record ServerLocation(String dataCenter, String region, String environmen
 
     public static final ServerLocation UNKNOWN = new ServerLocation("", "", "");
 
-    /** Compares the data center and the environment, but not the region. */
+    /** The region is not compared. */
     public boolean isSameAs(ServerLocation other) {
         return dataCenter.equals(other.dataCenter) && environment.equals(other.environment);
     }

@@ -8,7 +8,7 @@ import java.util.Optional;
  * Global variables that affect durability and replication. Names are in lower case and use the current MySQL terms on
  * every version: {@code replica_skip_errors} also stands for {@code slave_skip_errors}.
  *
- * @param values current values; a variable that the server lacks is missing
+ * @param values current values; a variable that the server does not have has no entry
  * @param persisted values from {@code SET PERSIST}, which apply after the next restart
  */
 public record ServerSettings(Map<String, String> values, Map<String, String> persisted) {

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 
 /**
  * The status of a server that a recovery replaced or could not repoint. The status is kept even after the recovery's
- * record is gone.
+ * record has been deleted.
  *
  * @param recoveryId the recovery that set the status; an older recovery cannot overwrite it
  * @param failed the server whose failure that recovery handled
@@ -73,7 +73,10 @@ public record ServerStatus(
         MIGRATED
     }
 
-    /** A requested change of status. The constant names are stored. */
+    /**
+     * A requested change of status. {@code FENCE} requests a fence, and {@code FENCED} reports that the server is
+     * read-only. The constant names are stored.
+     */
     public enum Event {
         FENCE,
         FENCED,

@@ -15,7 +15,7 @@ public record Thresholds(Duration pollPeriod, Duration reasonableLag, Duration m
     public static final Thresholds DEFAULTS =
             new Thresholds(Duration.ofSeconds(5), Duration.ofSeconds(10), Duration.ofSeconds(20));
 
-    /** The maximum probe age at which a server counts as recently checked. */
+    /** A server counts as recently checked while its last probe is at most this old. */
     public Duration maxRecentCheckAge() {
         return pollPeriod.multipliedBy(5);
     }

@@ -122,7 +122,7 @@ public final class Topology {
         return members.values();
     }
 
-    /** The active downtime of the whole cluster. Every member's annotations contain it. */
+    /** The active downtime of the whole cluster. It is stored in the annotations of every member. */
     public Optional<ClusterDowntime> downtimeAt(Instant now) {
         return members().stream()
                 .findFirst()

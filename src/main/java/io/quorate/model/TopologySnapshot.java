@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 public record TopologySnapshot(Instant at, List<Placement> servers) {
 
     /**
-     * One server's position in the snapshot.
+     * One server's source and cluster at the time of the snapshot.
      *
      * @param source empty if the server had no source
      * @param cluster the name of its cluster at that time

@@ -105,7 +105,7 @@ public final class UserPattern {
         return search(text) != Result.NOT_FOUND;
     }
 
-    /** What the first group captured; empty without a group or a match. */
+    /** The text that the first group captured; empty if the pattern has no group or does not match. */
     public Optional<String> firstGroupIn(String text) {
         return hasGroup() ? runWithinLimits(() -> engine.firstGroup(text), Optional.empty()) : Optional.empty();
     }

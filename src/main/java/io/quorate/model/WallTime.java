@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  */
 public final class WallTime {
 
-    /** Instants before this limit or after the next one stand for "never" or "forever", and are not converted. */
+    /** Instants outside these two limits stand for "never" or "forever", and are not converted. */
     private static final Instant EARLIEST_CONVERTED = Instant.parse("1971-01-01T00:00:00Z");
 
     private static final Instant LATEST_CONVERTED = Instant.parse("9000-01-01T00:00:00Z");
@@ -23,7 +23,7 @@ public final class WallTime {
 
     private WallTime() {}
 
-    /** @param wallClockOffset how far the wall clock of this process is ahead of its node's clock */
+    /** @param wallClockOffset how far the wall clock is ahead of the node's clock */
     public static void setOffsetSupplier(Supplier<Duration> wallClockOffset) {
         offset = wallClockOffset;
     }
@@ -36,7 +36,7 @@ public final class WallTime {
         return shifted(wallTime, offset.get().negated());
     }
 
-    /** For messages, such as {@code 2026-03-01T10:20:30.123Z}. */
+    /** Formats the instant as wall-clock time for messages, for example {@code 2026-03-01T10:20:30.123Z}. */
     public static String text(Instant nodeTime) {
         return of(nodeTime).truncatedTo(ChronoUnit.MILLIS).toString();
     }

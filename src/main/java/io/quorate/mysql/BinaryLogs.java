@@ -21,8 +21,8 @@ public interface BinaryLogs {
      * Reads consecutive events, up to the limit or the end of the file. To read the next page, start at the last
      * event's coordinates and drop the duplicate, because servers do not always report where an event ends.
      *
-     * @param from the file and the start of an event in it; 0 or 4 for the first event. Its kind selects binary or
-     *     relay log
+     * @param from the file and the start of an event in it; 0 or 4 for the first event. The kind of the
+     *     coordinates selects the binary log or the relay log
      * @param channel the channel whose relay log is read; ignored for the binary log
      * @param limit the maximum number of events, at least 1; an event can be as large as a transaction
      * @throws ServerException error 1220 if the file does not exist or, on most versions, no event starts at the

@@ -14,7 +14,7 @@ import java.util.Optional;
 public interface Clients {
 
     /**
-     * Lists the connections that would block setting the server read-only, or would lose their work when it is set.
+     * Lists the connections that would delay setting the server read-only, or would lose their work as a result.
      * These are holders of table locks, and writing transactions that are at least {@code minAge} old. Table locks are
      * found only if the server reports them.
      */

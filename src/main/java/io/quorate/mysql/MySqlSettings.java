@@ -48,10 +48,10 @@ public record MySqlSettings(
     }
 
     /**
-     * Settings that belong to no other group.
+     * Miscellaneous settings.
      *
-     * @param tlsRequirementTtl how long to remember that a server requires TLS: {@code TLSCacheTTLFactor} poll
-     *     intervals; zero for no expiry
+     * @param tlsRequirementTtl how long to remember that a server requires TLS: the poll interval multiplied by
+     *     {@code TLSCacheTTLFactor}; zero for no expiry
      * @param maxPacketBytes {@code MySQLTopologyMaxAllowedPacket}; zero or less for the server's limit
      * @param skipBinlogServerUnresolveCheck {@code SkipBinlogServerUnresolveCheck}
      * @param isObserveOnly {@code ObserveOnly}: statements that could change a server are not sent
@@ -72,7 +72,7 @@ public record MySqlSettings(
      * @param probeRead {@code MySQLDiscoveryReadTimeoutSeconds}: read timeout during a probe
      * @param operationRead {@code MySQLTopologyReadTimeoutSeconds}: read timeout for statements that change the server
      * @param probe {@code ProbeTimeoutSeconds}: for a whole probe, including connecting
-     * @param connectionLifetime {@code MySQLConnectionLifetimeSeconds}: an older connection is replaced; zero for no
+     * @param connectionLifetime {@code MySQLConnectionLifetimeSeconds}: the maximum age of a connection; zero for no
      *     limit
      */
     public record TimeLimits(

@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gateways for the recovery of one cluster, which hide the other clusters that a multi-source replica belongs to. A
+ * Gateways for the recovery of one cluster. They hide the other clusters that a multi-source replica belongs to. A
  * probe of a multi-source replica returns this cluster's {@link ClusterScope view} of it, and the replica's status
  * contains only this cluster's channel and transactions. All other calls, and all calls to other servers, are passed on
  * unchanged.

@@ -17,7 +17,7 @@ import java.util.Optional;
  *
  * <p>Every call blocks, so use a dispatcher for blocking work. Concurrent calls are serialized, except
  * {@link #close()}, which cancels the running call. A call to an unresponsive server ends within its timeout, plus
- * network latency. The time spent logging in is added, as long as the server keeps replying during the login.
+ * network latency. Time spent logging in does not count towards the timeout, provided that the server keeps replying.
  *
  * <p>Channel names are those of {@link io.quorate.model.ReplicationChannel#name()}; empty for the default channel.
  */
@@ -25,8 +25,9 @@ public interface ServerGateway extends AutoCloseable {
 
     /**
      * The value to which {@link #startReplicationWithShortTimeout} lowers {@code replica_net_timeout}. The I/O thread
-     * keeps this value as its read timeout, so it must be longer than Quorate's default wait for a stalled primary. A
-     * thread that timed out during that wait would reconnect with the normal timeout, and could then not be stopped.
+     * keeps this value as its read timeout, so it must be longer than Quorate's default wait for a stalled primary. If
+     * the thread timed out during that wait, it would reconnect with the normal timeout, and could not be stopped
+     * while that attempt hangs.
      */
     int SHORT_CONNECT_TIMEOUT_SECONDS = 14;
 

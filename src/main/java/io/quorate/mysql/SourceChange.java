@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * The new source of a channel.
  *
- * @param source may be detached ({@code //host})
+ * @param source the new source; the host name has the form {@code //host} if the replica is being detached
  * @param positioning how the channel finds its position in the source's binary log
  * @param coordinates required for {@link Positioning#FILE_AND_POSITION}, otherwise empty
  * @param heartbeat the heartbeat period in seconds, as the server prints it; empty for the server's default

@@ -43,7 +43,7 @@ public interface TransactionHistory {
      */
     void mergeBinlogPosition() throws ServerException;
 
-    /** The GTID position at these coordinates of a MariaDB server's binary log; empty if the file is gone. */
+    /** The GTID position at these coordinates of a MariaDB server's binary log; empty if the file was purged. */
     Optional<MariaDbGtidSet> positionAt(BinlogCoordinates coordinates) throws ServerException;
 
     /** Sets these domains of MariaDB's {@code gtid_slave_pos}, and keeps the others. */

@@ -19,8 +19,8 @@ public record WriteProbeTable(String schema, String name) {
 
     /**
      * The statement that writes the row. It writes nothing on a read-only server, even if the account is exempt from
-     * {@code read_only}. The check has no race, because the variable cannot be set while the statement runs. It accepts
-     * {@code OFF} as well as 0, because newer MariaDB versions report that.
+     * {@code read_only}. The check has no race, because the variable cannot be set while the statement runs. The check
+     * accepts {@code OFF} as well as 0, because newer MariaDB versions report the value as {@code OFF}.
      */
     public String writeSql() {
         return "INSERT INTO " + this + " (id, written_at) SELECT 1, NOW(6) FROM DUAL"

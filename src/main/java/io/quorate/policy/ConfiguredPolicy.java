@@ -34,7 +34,7 @@ public final class ConfiguredPolicy {
     private final Map<Map<String, String>, ClusterPolicy> cache = new ConcurrentHashMap<>();
 
     /**
-     * Derives the policy of clusters without overrides.
+     * Derives the base policy, which applies to every cluster that has no overrides.
      *
      * @param explicitKeys the names of the keys that a configuration file sets
      * @param downtimeOwner the owner of the downtime given to lost servers
@@ -85,6 +85,12 @@ public final class ConfiguredPolicy {
                 merged);
     }
 
+    /**
+     * The configuration values with a cluster's overrides applied.
+     *
+     * @param overriddenValues the cluster's values, by configuration key
+     * @param overrides maps each overridden configuration key to the label of the setting that overrides it
+     */
     private record Overlay(Values base, Map<String, Object> overriddenValues, Map<String, String> overrides)
             implements Values {
 

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * A setting with which a cluster overrides configuration keys. Most settings are generated from
- * {@link Key#policyName()}. Those whose value must be converted, such as a boolean that replaces a cluster filter, are
- * listed in this class. Values are stored as text, so that a node preserves values that only a newer version
+ * {@link Key#policyName()}. This class lists the settings whose value must be converted, such as a boolean that
+ * replaces a cluster filter. Values are stored as text, so that a node preserves values that only a newer version
  * understands.
  *
  * @param label the name in the API and in the replicated state; never changes

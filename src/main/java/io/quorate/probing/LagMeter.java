@@ -5,8 +5,8 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * Measures how long work waits inside this node before it runs. Submits an empty task, one at a time, through the same
- * executors that a probe passes, and times it. Thread-safe.
+ * Measures how long work waits inside this node before it runs. Submits an empty task to the executors that probes use,
+ * and measures the delay until the task runs. At most one such task is pending. Thread-safe.
  */
 public final class LagMeter {
     private final Executor executor;

@@ -30,8 +30,8 @@ final class PeerResults {
     private static final Duration PEER_CONFIRMATION_TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * For how long after an on-demand probe other nodes' results are ignored. Longer than the interval between
-     * emergency probes.
+     * Other nodes' results are ignored for this long after an on-demand probe. The period is longer than the interval
+     * between emergency probes.
      */
     private static final Duration LOCAL_ONLY_PERIOD = Duration.ofSeconds(3);
 
@@ -57,8 +57,8 @@ final class PeerResults {
     }
 
     /**
-     * Keeps another node's result until the prober is idle. A failed probe does not replace a successful probe that is
-     * still waiting.
+     * Keeps another node's result until the prober is idle. A failed probe's result never replaces a result that
+     * is already pending.
      */
     void offer(Observation result) {
         if (pendingResult.isEmpty() || result.isLastCheckValid()) {
@@ -103,8 +103,8 @@ final class PeerResults {
     }
 
     /**
-     * Called when another node's result was used. Returns whether the next local probe is postponed; the owner keeps
-     * its own schedule.
+     * Called when another node's result was used. Returns whether to reschedule the next local probe: true if this node
+     * is a standby, or was waiting for another node to confirm a failure. Otherwise the node keeps its schedule.
      */
     boolean onResultAdopted(ProberState state) {
         boolean wasWaiting = isAwaitingPeerConfirmation;

@@ -2,15 +2,15 @@ package io.quorate.probing;
 
 /** The kinds of call to a server, most urgent first. Each has its own share of threads in the {@link ProbeQueue}. */
 enum Priority {
-    /** Probes of fenced servers, probes for a vote, and operators' requests. These calls never wait. */
+    /** Probes of fenced servers, probes for a vote on a server's failure, and operators' requests. Never queued. */
     IMMEDIATE,
     /** Calls to a source that closed or refused a connection, and probes that an analysis or a recovery asked for. */
     REQUESTED,
     /** Pings and regular probes of healthy sources. */
     SOURCE,
     /**
-     * Calls that would be {@code REQUESTED}, once several in a row have been made to the same server. They continue for
-     * as long as a failure lasts, and must not delay the first calls for a new failure.
+     * After several consecutive {@code REQUESTED} calls to one server, further calls get this lower priority. They
+     * continue for as long as the server's failure lasts, and must not delay the first calls to another failing server.
      */
     REPEATED,
     /** Further attempts to reach a source that has timed out. */

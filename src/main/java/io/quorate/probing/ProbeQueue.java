@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * neither limit. Thread-safe.
  */
 public final class ProbeQueue {
-    /** The interval at which {@link #tick} should be called. Nothing is throttled before the first call. */
+    /** The interval at which {@link #tick} should be called. Throttling begins with the first tick. */
     public static final Duration TICK = Duration.ofMillis(50);
 
     private static final int CONCURRENCY = 300;
@@ -134,7 +134,7 @@ public final class ProbeQueue {
     }
 
     private synchronized void adjustCallsPerTick(Duration lag) {
-        // A late tick makes up for some missed ticks, so that a starved timer does not stop probing.
+        // A late tick allows extra calls for the ticks that were missed, so that a delayed timer does not stop probing.
         long now = nanoTime.getAsLong();
         int missedTicks = isThrottling
                 ? (int) Math.max(0, Math.min(MAX_MISSED_TICKS, (now - lastTickNanos) / TICK.toNanos() - 1))

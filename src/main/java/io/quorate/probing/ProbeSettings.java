@@ -11,7 +11,8 @@ import java.time.Duration;
  * @param pingTimeout how long a ping waits for each reply ({@code PulseTimeoutMilliseconds})
  * @param probeTimeout how long a full probe of a source waits for a reply before the source counts as unreachable;
  *     other servers get the gateway's timeout
- * @param fastRetries how many times a failing source is retried at the ping interval before the poll interval applies
+ * @param fastRetries how many times a failing source is retried at the ping interval; later retries use the poll
+ *     interval
  * @param limits limits for large fleets and for unreachable servers
  */
 public record ProbeSettings(

@@ -20,13 +20,13 @@ import org.slf4j.LoggerFactory;
  * Probes one server, over a single connection that this actor owns. Calls run on a blocking executor, one at a time.
  *
  * <p>A <em>source</em> (a server with replicas) is pinged between full probes. A failed ping is reported immediately.
- * The server is then retried at the ping interval until a full probe succeeds, or until it has failed for so long that
- * the poll interval is enough. An overdue full probe of a source is interrupted, because it would keep the pings from
- * detecting a hang. For any other server, an overdue probe is reported as still running.
+ * The server is then retried at the ping interval until a full probe succeeds. After {@link ProbeSettings#fastRetries}
+ * failures, it is retried only at the poll interval. An overdue full probe of a source is interrupted, because it would
+ * keep the pings from detecting a hang. For any other server, an overdue probe is reported as still running.
  *
  * <p>A server is <em>awaited</em> if its return after a failure must be noticed at once, as for a fenced former
  * primary. An awaited server is pinged both while it is healthy and for as long as it fails, so that it is probed
- * within a fraction of a second of its return. Its continued failure is reported only at the poll interval.
+ * within a fraction of a second of its return. While it keeps failing, the failure is reported once per poll interval.
  *
  * <p>With shared probing, another node's result can replace a regular probe ({@link PeerResults}).
  */
@@ -159,7 +159,8 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     /**
      * Creates a prober whose first probe is delayed.
      *
-     * @param delay ignored if a probe is requested, or the server turns out to be a source or fenced
+     * @param delay the time until the first probe. The probe starts earlier if it is requested, or if the server turns
+     *     out to be a source or a fenced server
      */
     static Behavior<Command> create(ServerGateway gateway, ProbeServices services, Sources sources, Duration delay) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {

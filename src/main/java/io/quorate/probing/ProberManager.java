@@ -50,16 +50,16 @@ public final class ProberManager extends AbstractBehavior<ProberManager.Command>
     /** Probes the server immediately, whether or not it is watched, and replies with the result. */
     public record ProbeAndReply(InstanceKey key, ActorRef<Observation> replyTo) implements Command {}
 
-    /** As {@link ProbeAndReply}, but the reply for an unwatched server is an unprobed observation. */
+    /** Like {@link ProbeAndReply}, but an unwatched server is not probed: the reply is {@link Observation#unprobed}. */
     public record ProbeIfWatched(InstanceKey key, ActorRef<Observation> replyTo) implements Command {}
 
     /** Another node has probed a server. */
     public record PeerResult(Observation result) implements Command {}
 
-    /** The server has gained its first replica and is pinged from now on, or has lost its last one. */
+    /** Sets whether the server has replicas. A server with replicas is pinged between full probes. */
     public record SetSource(InstanceKey key, boolean isSource) implements Command {}
 
-    /** Replaces the set of servers whose return must be noticed immediately. */
+    /** Replaces the set of awaited servers, which must be probed as soon as they become reachable again. */
     public record AwaitReturn(Set<InstanceKey> keys) implements Command {
         public AwaitReturn {
             keys = Set.copyOf(keys);
@@ -142,7 +142,7 @@ public final class ProberManager extends AbstractBehavior<ProberManager.Command>
 
     /**
      * The delay of a server's first probe, which spreads first probes over the poll interval. The servers of a cluster
-     * get the same delay, so that no topology stays incomplete.
+     * get the same delay, so that the cluster's whole topology becomes known at once.
      */
     private Duration firstProbeDelay(InstanceKey key, int addedCount) {
         long spreadMillis =

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 /**
  * The state that a prober keeps between messages.
  *
- * @param isAwaited whether the server's return must be noticed immediately
- * @param isProbeRequested whether a full probe is to follow the running call
+ * @param isAwaited whether the server must be probed as soon as it becomes reachable again after a failure
+ * @param isProbeRequested whether a full probe must start when the running call ends
  * @param consecutiveFailures consecutive failed attempts
  * @param waitingRequesters the requesters that wait for the result of a probe
  */

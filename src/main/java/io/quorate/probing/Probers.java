@@ -20,9 +20,9 @@ public interface Probers {
      */
     CompletionStage<Observation> probe(InstanceKey server);
 
-    /** The server has gained its first replica and is pinged from now on, or has lost its last replica. */
+    /** Sets whether the server has replicas. A server with replicas is pinged between full probes. */
     void setSource(InstanceKey server, boolean isSource);
 
-    /** Replaces the set of servers whose return must be noticed immediately. */
+    /** Replaces the set of awaited servers, which must be probed as soon as they become reachable again. */
     void awaitReturn(Set<InstanceKey> servers);
 }

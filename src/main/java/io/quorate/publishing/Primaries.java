@@ -24,8 +24,8 @@ public final class Primaries {
     }
 
     /**
-     * The cluster's primary. Right after a failover the topology may still show the successor below the fenced server
-     * that it replaced; the successor is then returned.
+     * The cluster's primary. Right after a failover, the topology may still show the new primary as a replica of the
+     * fenced former primary. The new primary is returned in that case too.
      */
     public static Optional<Member> current(ClusterView cluster, ServerStatuses statuses) {
         return firstPrimary(cluster)

@@ -21,8 +21,8 @@ public final class PrimaryEntries {
     }
 
     /**
-     * Omits the address keys if the lookup fails. A host without an IPv4 or an IPv6 address gets an empty value for
-     * that key.
+     * Returns the entries for the primary. The {@code ipv4} and {@code ipv6} keys are omitted if the DNS lookup fails.
+     * If the lookup finds no address of one family, the key for that family gets an empty value.
      */
     public static CompletionStage<Map<String, String>> of(HostNames hostNames, String baseKey, InstanceKey primary) {
         Map<String, String> pairs = new LinkedHashMap<>();

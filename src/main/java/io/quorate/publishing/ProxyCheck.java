@@ -102,9 +102,9 @@ public record ProxyCheck(Topology cluster, ServerStatuses statuses, boolean hasQ
     }
 
     /**
-     * Whether replicas still replicate from the primary, which shows a node without a Raft quorum that no failover has
-     * happened. Replicas in the primary's data center could be isolated along with it, so they count only if there are
-     * no others, and then all of them must be reachable.
+     * Whether replicas still replicate from the primary. A node without a Raft quorum uses this as evidence that no
+     * failover has happened. Replicas in the primary's data center could be isolated along with the primary, so they
+     * count only if no other data center has a replica. In that case all replicas must be reachable.
      */
     private boolean hasConnectedReplicas(Member primary) {
         List<Member> replicas = cluster.members().stream()

@@ -63,7 +63,7 @@ public record ConfiguredFilters(
         return patterns;
     }
 
-    /** The entries that match nothing in the fleet; none while the fleet is empty. */
+    /** The filter entries that match no known cluster or server. Returns an empty list if no cluster is known yet. */
     public List<UnmatchedFilterEntry> unmatchedEntries(FleetView fleet) {
         if (fleet.clusters().isEmpty()) {
             return List.of();

@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 
 /**
  * Records a replica's gap (transactions that it skipped) in the {@code incomplete-data} tag, because later probes may
- * no longer show the gap. A MariaDB position moves past a gap, and a lagging MySQL replica cannot be compared with the
- * end of its source's log. Removes such a tag once the gap is provably filled.
+ * no longer show the gap. On MariaDB, the GTID position advances past the gap. On MySQL, a lagging replica cannot be
+ * compared with the end of its source's binary log. The tag is removed once the gap is provably filled.
  */
 final class GapTags {
 
@@ -30,13 +30,13 @@ final class GapTags {
     private Map<InstanceKey, GapObservation> gapObservations = Map.of();
 
     /**
-     * The last probes of MariaDB servers without a source. A restored server shows which transactions it really has
-     * only until it starts to replicate.
+     * The last probe of each MariaDB server from a time when it had no source. Once a server that was restored from a
+     * backup starts to replicate, its GTID position no longer shows which transactions it really has.
      */
     private Map<InstanceKey, Instance> probesWithoutSource = Map.of();
 
     /**
-     * Returns the tag changes that the latest probes call for. Call with all clusters, once per round.
+     * Returns the tag changes that the latest probes call for. Call with all clusters, once per periodic check.
      *
      * @param hasNewProbe false for a server that has no new probe; its earlier findings are kept unchanged
      */
@@ -92,8 +92,8 @@ final class GapTags {
                 ReplicationGaps.observedGapOf(member, topology).filter(ReplicationGap::isPermanent);
         GapObservation previousObservation = gapObservations.get(member.key());
         if (gap.isEmpty()) {
-            // Keep the earlier observation. While the source takes writes, each new probe of the source hides the gap
-            // until the replica's next probe.
+            // Keep the earlier observation. While the source takes writes, the gap cannot be detected whenever the
+            // source was probed more recently than the replica.
             if (previousObservation != null
                     && !previousObservation.gap().isFilledOn(member.instance().orElseThrow())) {
                 nextGapObservations.put(member.key(), previousObservation);
@@ -129,7 +129,7 @@ final class GapTags {
 
     /**
      * The change to the server's tag, if any. If the server is also incomplete for another reason, such as a filter,
-     * the tag gets a value without GTIDs, which only an operator can remove.
+     * the tag gets a value without GTIDs. Such a tag is never removed automatically.
      */
     private static Optional<MetadataChange> tagChange(
             Member member, Instance server, Topology topology, Optional<ReplicationGap> detectedGap) {

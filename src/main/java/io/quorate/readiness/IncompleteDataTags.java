@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 
 /**
  * Tags each replica that has a replication filter or replicates from a filtered server. The tag records that rows may
- * be missing, even after the filter is removed or the replica is moved. Only an operator removes it. {@link GapTags}
- * does the same for skipped transactions.
+ * be missing. It stays after the filter is removed or the replica is moved, until an operator removes it.
+ * {@link GapTags} tags replicas that have skipped transactions.
  */
 public final class IncompleteDataTags {
 
@@ -24,8 +24,8 @@ public final class IncompleteDataTags {
     private IncompleteDataTags() {}
 
     /**
-     * Starts the periodic check, which acts only on the leader. If a tag cannot be committed, it is proposed again
-     * after the server's next probe.
+     * Starts the periodic check, which does nothing while this node is not the leader. If a tag cannot be
+     * committed, it is proposed again after the server's next probe.
      */
     public static void start(Scheduler scheduler, ReadModel readModel, ReplicatedLog log) {
         GapTags gapTags = new GapTags();

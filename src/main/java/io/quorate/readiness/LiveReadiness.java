@@ -32,9 +32,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Answers readiness queries from the newest view. The answer for the whole fleet is cached for twenty times as long as
- * it took to compute: about ten seconds for a thousand clusters. Continuous polling therefore costs a twentieth of a
- * processor. A change to the recovery switch, server metadata, policies, recoveries or leadership invalidates the cache
+ * Answers readiness queries from the newest view. The answer for the whole fleet is cached for twenty times its
+ * computation time (with 1,000 clusters, for about ten seconds). Continuous polling therefore uses about 5% of one
+ * CPU core. A change to the recovery switch, server metadata, policies, recoveries or leadership invalidates the cache
  * at once.
  */
 public final class LiveReadiness implements ReadinessQueries {

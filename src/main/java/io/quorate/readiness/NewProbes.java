@@ -12,14 +12,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Selects the servers that were probed since the previous round, so that each probe is examined once. Not thread-safe. */
+/** Selects the servers that were probed since the previous call, so that each probe is examined once. Not thread-safe. */
 final class NewProbes {
 
     private Map<InstanceKey, Optional<Instant>> examinedProbeTimes = Map.of();
 
     /**
-     * Call with all clusters, once per round. A MariaDB replica is also selected after a probe of its source, because its
-     * position can move past a gap before its own next probe.
+     * Each call must pass all clusters. A MariaDB replica is also selected after a probe of its source, because the
+     * replica's GTID position can advance past skipped transactions before the replica is probed again.
      */
     Set<Member> selectNewlyProbed(Collection<Topology> clusters) {
         Map<InstanceKey, Optional<Instant>> currentProbeTimes = new HashMap<>(2 * examinedProbeTimes.size());

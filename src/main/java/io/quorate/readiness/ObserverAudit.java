@@ -21,10 +21,10 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Audits what an observe-only leader would have done. Each conclusion is recorded once for as long as the failure lasts. */
+/** Writes to the audit log what an observe-only leader would have done. Each conclusion is recorded once per failure. */
 public final class ObserverAudit {
 
-    /** Short, because the active failover tool may recover a failure within seconds. */
+    /** Short, because the tool that really performs failovers, such as orchestrator, may end a failure in seconds. */
     public static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
     private static final Logger LOG = LoggerFactory.getLogger(ObserverAudit.class);
@@ -82,8 +82,8 @@ public final class ObserverAudit {
         List<Check> checks = readinessForecast.checks().stream()
                 .filter(check -> !check.equals(RecoveryGate.OBSERVE_ONLY))
                 .toList();
-        // On an observe-only node, the global switch's check always reports observe-only mode, so test the switch
-        // itself here.
+        // Test directly whether recoveries are disabled. On an observe-only node the GLOBAL_SWITCH check cannot show
+        // that, because it always reports observe-only mode.
         Optional<Check> failedCheck = readModel.state().recoveries().areRecoveriesDisabled()
                 ? Optional.of(Check.fail(Gate.GLOBAL_SWITCH, "recoveries are disabled", "", ""))
                 : Check.firstFailed(checks);

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Explains, in the answer to {@code why}, conditions of a cluster that do not lead to a recovery. */
+/** Builds the remarks of the {@code why} command, which describe cluster conditions that trigger no recovery. */
 final class Remarks {
 
     private final ClusterView cluster;
@@ -109,8 +109,8 @@ final class Remarks {
     }
 
     /**
-     * The command that makes the replaced primary a replica. Two co-primaries that a third server replaced still
-     * replicate from each other, and a server that has a source needs {@code relocate} rather than {@code rejoin}.
+     * The command that makes the replaced primary a replica. A former co-primary needs {@code relocate} rather than
+     * {@code rejoin}, because it still has a source: the other former co-primary.
      */
     private static String rejoinCommand(Member primary, InstanceKey currentPrimary) {
         return primary.isCoPrimary()

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reports each filter entry that has matched nothing for several rounds. An entry is reported again only after it has
- * matched in between. Not thread-safe.
+ * Reports each filter entry that has matched nothing in several consecutive checks. An entry is reported a second time
+ * only if it has matched something since the first report. Not thread-safe.
  */
 final class UnmatchedFilterTracker {
 
@@ -20,13 +20,13 @@ final class UnmatchedFilterTracker {
     /**
      * Creates a tracker.
      *
-     * @param minRounds how many rounds an entry must stay unmatched, because servers are discovered gradually
+     * @param minRounds for how many checks an entry must stay unmatched; this allows time for server discovery
      */
     UnmatchedFilterTracker(int minRounds) {
         this.minRounds = minRounds;
     }
 
-    /** Counts one more round, and returns the entries to report. */
+    /** Records the result of one check, and returns the entries to report. */
     List<UnmatchedFilterEntry> update(List<UnmatchedFilterEntry> unmatchedEntries) {
         unmatchedRoundCounts.keySet().retainAll(unmatchedEntries);
         reportedEntries.retainAll(unmatchedEntries);

@@ -1,4 +1,4 @@
-/** Answers {@code readiness} and {@code why} from the current view of the fleet. */
+/** Answers the {@code readiness} and {@code why} commands from the current view of the fleet. */
 @NullMarked
 package io.quorate.readiness;
 

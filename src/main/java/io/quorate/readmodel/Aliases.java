@@ -9,8 +9,8 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * Tracks which clusters claim each alias, and the cluster to which the alias resolves. A cluster claims an alias that
- * was set manually or returned by the alias query. Not thread-safe.
+ * Tracks which clusters claim each alias, and the cluster to which the alias resolves. A cluster claims an alias if an
+ * operator set that alias for it, or {@code DetectClusterAliasQuery} returned it. Not thread-safe.
  */
 final class Aliases {
     private final Map<String, ClusterNaming.Claim> claims = new HashMap<>();

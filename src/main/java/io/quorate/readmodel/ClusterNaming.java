@@ -40,9 +40,9 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
      * and the other clusters fall back to a pattern or their name. The cluster that already has an alias keeps it, even
      * if some servers split off and report the same alias.
      *
-     * @param rank the claim's priority. The criteria, most important first: the cluster already has the alias, the
-     *     alias was set manually, the cluster has more of the original servers, and the reporting server is reachable,
-     *     is writable and has more replicas
+     * @param rank the claim's priority. The criteria, most important first: (1) the cluster already has the alias;
+     *     (2) the alias was set manually; (3) after a split, the cluster has more of the original servers; (4) the server
+     *     that answered the alias query is reachable; (5) that server is writable; (6) it has more replicas
      */
     record Claim(String clusterName, String alias, int rank) {
 
@@ -79,8 +79,8 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
 
     /**
      * Ranks the parts of a cluster that has split. The part with the recorded primary keeps the alias, so that the
-     * alias and the published keys name the same primary. If no part has that primary, the part with most of the
-     * cluster's servers gets the alias.
+     * alias resolves to the primary that is published in the key-value stores. If no part has that primary, the part
+     * with the most servers gets the alias.
      */
     private static int continuityRank(Topology topology, ClusterRegistry registry) {
         if (registry.findByName(registry.recordedName(topology)).isPresent()) {
@@ -95,8 +95,8 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
     }
 
     /**
-     * Whether the server's answer to the alias query can be used. The answer of a multi-source replica cannot, because
-     * it may be the alias of any of its clusters.
+     * Whether the server's answer to the alias query can be used. A multi-source replica's answer is ignored, because
+     * it may be the alias of any of the replica's clusters.
      */
     private static boolean canNameCluster(Member member) {
         return member.observation().multiSource().isEmpty() || member.depth() == 0;

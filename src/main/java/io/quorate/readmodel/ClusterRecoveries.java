@@ -31,7 +31,7 @@ public final class ClusterRecoveries {
     }
 
     /**
-     * Finds the cluster's former names.
+     * Selects the cluster's recoveries, using the history to find its former names.
      *
      * @param recoveries the whole recovery history, of all clusters
      */
@@ -51,7 +51,7 @@ public final class ClusterRecoveries {
         return new ClusterRecoveries(currentNames, lastRecoveryIdByFormerName, recoveries);
     }
 
-    /** Whether the recovery or detection with this ID concerned this cluster. */
+    /** Whether the recovery or failure detection with this ID belongs to this cluster. */
     public boolean includes(long id, FailureSummary failure) {
         // A former name counts only up to the failover that ended it. Later records under that name belong to another
         // cluster, such as the replaced server on its own.
@@ -62,7 +62,7 @@ public final class ClusterRecoveries {
         return currentNames.contains(failure.clusterName()) || currentNames.contains(failure.clusterAlias());
     }
 
-    /** The scopes to acknowledge so that no finished recovery of this cluster blocks a new one. */
+    /** Selects the finished recoveries that must be acknowledged so that they do not block a new recovery. */
     private List<Scope> unacknowledgedScopes() {
         List<Scope> scopes = new ArrayList<>();
         currentNames.forEach(name -> scopes.add(new Scope(Scope.Kind.CLUSTER, name)));
@@ -75,8 +75,8 @@ public final class ClusterRecoveries {
     }
 
     /**
-     * The scopes to acknowledge for the named cluster; empty if the name is unknown. A cluster may no longer exist
-     * after its failover, so its name or alias at that time is accepted too.
+     * The scopes (selectors of recoveries) to acknowledge for the named cluster; empty if the name is unknown. A cluster
+     * may no longer exist after its failover, so the name or alias that it had at that time is accepted too.
      *
      * @param currentCluster the cluster to which the name resolves now
      */
@@ -93,7 +93,7 @@ public final class ClusterRecoveries {
         return isInHistory ? List.of(new Scope(Scope.Kind.CLUSTER, name)) : List.of();
     }
 
-    /** The scopes to acknowledge for one server: the recoveries from its failures, and those that promoted it. */
+    /** The scopes to acknowledge for one server: recoveries in which it failed, and those that promoted it. */
     public static List<Scope> scopesToAcknowledge(InstanceKey server, List<RecoveryRecord> recoveries) {
         List<Scope> scopes = new ArrayList<>(List.of(new Scope(Scope.Kind.INSTANCE, server.toString())));
         recoveries.stream()

@@ -41,7 +41,7 @@ public final class ClusterView {
      *
      * @param id empty until the cluster is recorded in the replicated state
      * @param conflict present if another cluster has the alias that this cluster claims
-     * @param settings the cluster's own overrides
+     * @param settings the settings with which this cluster overrides the global configuration
      * @param rootStatus the status, such as "fenced", that a recovery gave to the server at the top of the topology
      */
     record ClusterIdentity(
@@ -81,8 +81,8 @@ public final class ClusterView {
 
     /** The error message for a request that needs the cluster's ID while it has none. */
     public String describeMissingId() {
-        return name() + " is not yet confirmed as a separate cluster: its servers were discovered, or left another"
-                + " cluster, only recently";
+        return name() + " is not yet confirmed as a separate cluster: its servers were only recently"
+                + " discovered or split from another cluster";
     }
 
     /** Present if another cluster has the alias that this one claims. */
@@ -90,7 +90,7 @@ public final class ClusterView {
         return identity.conflict();
     }
 
-    /** The cluster's own overrides as text, by setting name. */
+    /** The settings with which this cluster overrides the global configuration, as text by setting name. */
     public SortedMap<String, String> settings() {
         return identity.settings();
     }
@@ -126,8 +126,9 @@ public final class ClusterView {
     }
 
     /**
-     * Why no recovery starts for the failed server although its diagnosis allows one, such as a disabled setting, a
-     * cluster filter or an earlier recovery. Empty if nothing blocks the recovery, and on a node that is not the leader.
+     * Why no recovery starts for the failed server although its diagnosis allows one. The cause may be a disabled
+     * setting, a cluster filter or an earlier recovery. Empty if nothing blocks the recovery or this node is not the
+     * leader.
      */
     public Optional<String> recoveryRefusalReason(InstanceKey failed) {
         return Optional.ofNullable(analysis.refusals().get(failed));

@@ -35,7 +35,7 @@ public final class ControlReplicas {
     }
 
     /**
-     * At most two from each group, in this order: intermediate sources, their replicas, third-level replicas,
+     * At most two from each category, in this order: intermediate sources, their replicas, third-level replicas,
      * first-level leaves.
      */
     public List<Member> selectedReplicas() {

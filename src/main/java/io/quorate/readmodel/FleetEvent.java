@@ -5,7 +5,7 @@ import io.quorate.model.DetectionRecord;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
 
-/** A change of which subscribers are notified immediately. */
+/** A change in the fleet. Subscribers are notified of each change immediately. */
 public sealed interface FleetEvent {
 
     /** Calls the listener's method for this kind of event. */

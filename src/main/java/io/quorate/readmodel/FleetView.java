@@ -63,8 +63,8 @@ public final class FleetView {
     }
 
     /**
-     * Whether the replicated state has a cluster with this alias whose primary is monitored. This is also true just
-     * after a promotion, when the new primary moves between topologies and briefly no topology may have the alias.
+     * Whether the replicated state records this alias for a cluster whose primary is monitored. The result stays true
+     * just after a promotion, when the new primary moves between topologies and the alias can briefly belong to none.
      */
     public boolean isRecordedAlias(String alias) {
         return recordedClusterName(alias)
@@ -108,8 +108,8 @@ public final class FleetView {
     }
 
     /**
-     * The refusals that still applied at the cluster's latest analysis, newest first. Omits those whose blocking
-     * recovery has expired or was acknowledged.
+     * The recoveries that were still blocked at their cluster's latest analysis, newest first. Omits a recovery if the
+     * earlier recovery that blocked it has since been acknowledged or has passed its block period.
      */
     public List<BlockedRecovery> blockedRecoveries(Instant now) {
         return blocked.values().stream()

@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 
 /**
  * The read model in memory. Published topologies are merged into a new view by the next read, or at once if there is a
- * subscriber. A running node always has a subscriber, so every publication causes a merge; its cost must therefore
- * depend on the size of the cluster and not of the fleet.
+ * subscriber. A running node always has a subscriber, so every publication causes a merge. The cost of a merge must
+ * therefore depend only on the size of the published cluster, not on the size of the fleet.
  */
 public final class LiveReadModel implements ReadModel, ViewPublisher {
 
@@ -45,8 +45,8 @@ public final class LiveReadModel implements ReadModel, ViewPublisher {
     /**
      * Starts with an empty view.
      *
-     * @param node called at each call of {@link #node()}
-     * @param clock decides which downtimes have expired
+     * @param node supplies the current value for {@link #node()}
+     * @param clock used to determine which downtimes have expired
      */
     public LiveReadModel(
             ReplicatedLog log,

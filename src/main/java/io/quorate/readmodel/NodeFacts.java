@@ -10,10 +10,11 @@ import java.util.function.Supplier;
 /**
  * This node's identity and health.
  *
- * @param token 64 hexadecimal digits, new at each start
+ * @param token identifies this process: 64 hexadecimal digits, generated at each start
  * @param database where the node stores its state: a file, or {@code host:port}
  * @param problem why the node is unhealthy, in one sentence; empty if it is healthy
- * @param stores the external stores to which primaries are published; a failing store does not make the node unhealthy
+ * @param stores the status of each external store to which the primaries' addresses are published; a failing store
+ *     does not make the node unhealthy
  * @param health the results of all nodes' health checks, computed on demand
  */
 public record NodeFacts(

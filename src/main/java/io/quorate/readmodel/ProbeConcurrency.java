@@ -5,7 +5,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Computes how many probes were running in each of the last seconds. */
+/** Computes how many probes were running in each second of a recent period. */
 public final class ProbeConcurrency {
 
     /**

@@ -14,9 +14,9 @@ import java.util.Optional;
 /**
  * A former primary or lost replica that is reachable again, but cannot rejoin because it has transactions that the
  * current primary never had. Quarantine is not stored but computed from each view, so it ends automatically once
- * the transactions are gone.
+ * the server no longer has errant transactions.
  *
- * @param currentPrimary the server that replaced this server or its source
+ * @param currentPrimary the server that replaced this former primary or, for a lost replica, its failed source
  * @param errantGtids the transactions that the current primary lacks, as of the two servers' last probes
  * @param isReadOnly whether the server is read-only, so that it gains no further errant transactions
  */

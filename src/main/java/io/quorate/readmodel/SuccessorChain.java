@@ -26,7 +26,7 @@ public final class SuccessorChain {
             RecoveryRecord recovery, List<RecoveryRecord> recoveries) {
         Optional<RecoveryRecord> lastRecovery = Optional.of(recovery);
         Optional<RecoveryRecord> nextRecovery = lastRecovery;
-        // A server may fail, rejoin and be promoted again. Following only later recoveries makes the loop end.
+        // A server may fail, rejoin and be promoted again. The loop terminates because it follows only later recoveries.
         while (nextRecovery.isPresent()) {
             lastRecovery = nextRecovery;
             long id = lastRecovery.get().id();

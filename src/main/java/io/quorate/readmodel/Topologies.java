@@ -6,7 +6,7 @@ import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import java.util.function.Function;
 
-/** Rebuilds a topology from the same observations with other annotations. */
+/** Copies a topology, keeping its observations and replacing its annotations. */
 final class Topologies {
 
     private Topologies() {}

@@ -27,7 +27,8 @@ import org.pcollections.TreePMap;
 
 /** Builds the next view from the previous one, visiting only the clusters that a change affects. Not thread-safe. */
 final class ViewBuilder {
-    /** A promoted server's own topology is normally published within milliseconds. */
+    /** The longest time for which an update is held back until a promoted server's new topology is published. That
+     * normally takes milliseconds. */
     private static final Duration DEFERRAL_LIMIT = Duration.ofSeconds(2);
 
     private record DeferredUpdate(LiveReadModel.Update update, Instant deadline) {}
@@ -41,7 +42,7 @@ final class ViewBuilder {
      */
     private final NameIndex<InstanceKey> clustersByServer = new NameIndex<>();
 
-    /** By cluster name, the latest update that {@link #dropsRecordedPrimary}. */
+    /** The updates that are held back, by cluster name; {@link #dropsRecordedPrimary} explains why. */
     private final Map<String, DeferredUpdate> deferredUpdates = new TreeMap<>();
 
     private TreePMap<String, ClusterView> clusters = TreePMap.empty();
@@ -93,7 +94,7 @@ final class ViewBuilder {
         Set<String> renamedClusters = new HashSet<>();
         changedClusters.forEach(name -> renamedClusters.addAll(aliases.replaceClaim(name, claim(name, state, now))));
         for (String name : renamedClusters) {
-            cluster(name).ifPresent(view -> put(view.withNaming(naming(name, state.clusters()))));
+            cluster(name).ifPresent(view -> put(view.withNaming(identityOf(name, state.clusters()))));
             aliases.setDisplayedAlias(
                     name, cluster(name).filter(view -> !isFenced(view)).map(ClusterView::alias));
         }
@@ -142,8 +143,8 @@ final class ViewBuilder {
                 names, before.clusters().byName(), after.clusters().byName());
         MapDifference.collectChangedKeys(
                 names, before.metadata().aliasOverrides(), after.metadata().aliasOverrides());
-        // Also revisit the topologies of a changed cluster record's members. A topology without a record of its own
-        // uses the record that lists its top server.
+        // If a cluster's registry entry changed, also revisit every topology that contains one of its members. A
+        // topology without an entry of its own uses the entry that lists its root server.
         for (String name : names) {
             before.clusters().findByName(name).ifPresent(entry -> servers.addAll(entry.members()));
             after.clusters().findByName(name).ifPresent(entry -> servers.addAll(entry.members()));
@@ -156,7 +157,7 @@ final class ViewBuilder {
         return names;
     }
 
-    /** Returns whether the cluster is new, is gone, or has other servers than before. */
+    /** Returns whether the cluster was added or removed, or its list of servers changed. */
     private boolean applyUpdate(String name, Optional<LiveReadModel.Update> update, ReplicatedState state) {
         Optional<ClusterView> before = cluster(name);
         ClusterView.ClusterIdentity previousIdentity =
@@ -192,8 +193,8 @@ final class ViewBuilder {
     }
 
     /**
-     * Chooses the cluster that a lookup of the server returns: the main ("home") cluster of a multi-source replica,
-     * otherwise the cluster in which the server was seen last.
+     * Chooses the cluster that a lookup of the server returns: for a multi-source replica, its main ("home") cluster;
+     * for any other server, the cluster in which it was seen last.
      */
     private void updateClusterLookup(InstanceKey key) {
         Comparator<String> byPreference = Comparator.comparing((String name) -> isHomeCluster(name, key))
@@ -236,7 +237,7 @@ final class ViewBuilder {
      * The cluster's ID, alias and settings. A cluster gets the alias that it claims only if its claim ranks highest;
      * otherwise it gets the alias of a matching pattern, or its own name.
      */
-    private ClusterView.ClusterIdentity naming(String name, ClusterRegistry registry) {
+    private ClusterView.ClusterIdentity identityOf(String name, ClusterRegistry registry) {
         Optional<String> id = registry.findByName(name).map(ClusterRegistry.Entry::id);
         SortedMap<String, String> settings =
                 registry.of(name).map(ClusterRegistry.Entry::settings).orElse(Collections.emptySortedMap());

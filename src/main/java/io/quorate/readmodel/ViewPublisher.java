@@ -11,7 +11,7 @@ import java.util.Map;
 public interface ViewPublisher {
 
     /**
-     * Replaces the view of the cluster with the topology's name.
+     * Publishes a new view of the cluster named {@code topology.name()}, replacing the previous view.
      *
      * @param diagnoses in the analyzer's order
      * @param refusals for each failed server, why no automatic recovery starts although its diagnosis allows one

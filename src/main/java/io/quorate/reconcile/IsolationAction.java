@@ -33,8 +33,8 @@ final class IsolationAction {
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * How long the server stays locked at most; enough for one probe and two statements. If this leader dies meanwhile,
-     * the next leader has to wait this long.
+     * The maximum time for which Quorate holds its maintenance lock on the server; enough for one probe and two
+     * statements. If this leader dies meanwhile, the next leader has to wait this long.
      */
     private static final Duration MAX_LOCK_DURATION = Duration.ofSeconds(15);
 
@@ -91,7 +91,7 @@ final class IsolationAction {
                         ? makeWritable(gateway, lock.id())
                         : verdict == Verdict.OBSOLETE;
             } finally {
-                // The lock expires if this change is lost.
+                // No need to wait: if the unlock is never committed, the lock expires.
                 var unused =
                         services.log().propose(new MetadataChange.UnlockServers(new TreeSet<>(List.of(lock.id()))));
             }

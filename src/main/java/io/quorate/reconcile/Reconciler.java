@@ -137,8 +137,8 @@ public final class Reconciler {
         }
         ReplicatedState state = log.state();
         dropForgottenServers(state);
-        // This runs even on a node that is not the leader, because only this node knows that it has stopped these I/O
-        // threads.
+        // Retry even if this node is no longer the leader, because only this node knows which replicas' I/O threads it
+        // has stopped.
         reconnects.retryUnfinished(key -> observations.containsKey(key) && !isUnreachable(key));
         if (log.leadership().isLeader()) {
             serversWithUnfinishedWork(state).forEach(key -> enqueue(key, Trigger.TIMER));
@@ -146,14 +146,14 @@ public final class Reconciler {
     }
 
     /**
-     * Prevents further repairs. Call this at shutdown before running operations are interrupted, so that an interrupted
-     * operation is not recorded as a final failure.
+     * Prevents further repairs. Call this at shutdown before interrupting the operations in progress, so that an
+     * interrupted operation is not recorded as a final failure.
      */
     public void stop() {
         actions.stop();
     }
 
-    /** Whether no repair is running, apart from retries of a failover's fencing and of forced reconnects. */
+    /** Whether no repair is running. Background retries of fencing and of forced reconnects are not counted. */
     public boolean isIdle() {
         return runningRepairs.get() == 0;
     }

@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a server that has returned after a failover a replica of the current primary, and stores the result in the
+ * Attaches a server to the current primary when the server returns after a failover, and stores the result in the
  * server's status. Runs the same {@code rejoin} operation that an operator would request, with its locks and refusals.
  * Blocks the calling thread, possibly for as long as a clone takes.
  */
@@ -34,7 +34,7 @@ final class RejoinAction {
     private static final Logger LOG = LoggerFactory.getLogger(RejoinAction.class);
     private static final String LOCK_OWNER = "automatic rejoin";
 
-    /** These refusals are retried; all others are final. */
+    /** A rejoin that is refused with one of these codes is retried. */
     private static final Set<RefusalCode> TEMPORARY_REFUSALS = EnumSet.of(
             RefusalCode.UNREACHABLE,
             RefusalCode.UNKNOWN_SERVER,
@@ -49,8 +49,8 @@ final class RejoinAction {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
     /**
-     * For this long after the node's start, a refusal for lack of a replication account is retried. The node may not
-     * yet have probed every server that could supply the account.
+     * For this long after the node starts, a rejoin that is refused because no replication credentials are known is
+     * retried. The node may not yet have probed every server from which it can read the credentials.
      */
     private static final Duration STARTUP_PERIOD = Duration.ofSeconds(30);
 

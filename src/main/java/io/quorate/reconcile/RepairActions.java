@@ -98,8 +98,8 @@ final class RepairActions {
     }
 
     /**
-     * Repeats a failover's fencing plan without waiting for a probe: the old primary may hang and wake up, or be restarted by
-     * its host a moment later. Does not block.
+     * Retries fencing the old primary without waiting for its next probe, because a hung server can resume, and a crashed
+     * server can be restarted, at any moment. Does not block.
      */
     void retryFence(FenceAttempt attempt) {
         services.tasks().schedule(FENCE_RETRY_INTERVAL, () -> {

@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 final class RepairMemory {
 
     // Guarded by the server's RepairSchedule.
+    /** The start time of mysqld according to the last probe that showed the server read-only. */
     private Optional<Instant> startTimeWhenLastReadOnly = Optional.empty();
     private Map<String, Instant> tagFirstSeenTimes = Map.of();
 
@@ -30,7 +31,7 @@ final class RepairMemory {
     /** The UID of the recovery whose timeline announces a clone of the server. */
     String cloneAnnouncedRecoveryUid = "";
 
-    /** The UID of the recovery for which the automatic rejoin has ended, even if the status does not show that. */
+    /** The UID of the recovery whose automatic rejoin has ended. Prevents a repeat if the stored status is unchanged. */
     String rejoinEndedRecoveryUid = "";
 
     Optional<RepointAttempts> repointAttempts = Optional.empty();

@@ -40,7 +40,7 @@ final class ReplicaReconnect {
         GRANTED,
         /** Not now: a running recovery of the source may rely on the I/O threads being stopped. */
         DEFERRED,
-        /** The source has been replaced, and a reconnected replica would acknowledge its commits. */
+        /** Never: the source has been replaced, and a reconnected replica would send it semi-sync acknowledgements. */
         DENIED;
 
         static Permission of(RecoveryHistory history, InstanceKey source) {
@@ -90,7 +90,7 @@ final class ReplicaReconnect {
     ForcedReconnect.Result run() {
         try (replica) {
             ForcedReconnect.Result result = attempt();
-            // On a node that is not the leader, the tag may belong to the leader's reconnect.
+            // Only the leader deletes the reconnect tag. A tag that another node sees may belong to the leader's reconnect.
             if (!isUnfinished && log.leadership().isLeader() && storedIntent().isPresent()) {
                 // If this fails, the leader finds the tag and tries again.
                 commit(new MetadataChange.DeleteTag(replica.key(), ReconnectIntent.TAG));
@@ -119,7 +119,7 @@ final class ReplicaReconnect {
             }
         }
         if (isUnfinished && channelBefore.isPresent() && isRepointPending()) {
-            // Keep the tag: it shows the pending repoint that Quorate, not an operator, stopped the replica.
+            // Keep the tag. RepointAttempts reads it to learn that Quorate, not an operator, stopped the replica.
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
         if (channelBefore.isEmpty()

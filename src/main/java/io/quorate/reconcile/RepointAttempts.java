@@ -57,7 +57,7 @@ final class RepointAttempts {
     private final StepJournal journal;
     private final Set<String> recordedReasons = new HashSet<>();
 
-    /** The replica's channel at the last decision, if it could still receive events from the replaced primary. */
+    /** The replica's channel from the replaced primary, if its I/O thread was not stopped at the last probe. */
     private Optional<ReplicationChannel> channelFromOldPrimary = Optional.empty();
 
     private boolean shouldReplicate;
@@ -129,8 +129,8 @@ final class RepointAttempts {
         Instance replica;
         Optional<Blockage> blockage;
         try (ServerGateway gateway = services.gateways().withTimeout(key, REPLY_TIMEOUT)) {
-            // Check for a blockage before probing, so that the probe shows the effect of a pending STOP REPLICA that
-            // ends between the two calls.
+            // Look for a blockage (such as a hanging STOP REPLICA) before probing. If the statement completes between
+            // the two calls, the probe then shows its effect.
             blockage = gateway.clients().findBlockage(true);
             replica = gateway.probe();
         } catch (ServerException e) {

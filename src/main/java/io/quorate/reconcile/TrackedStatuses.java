@@ -33,8 +33,8 @@ final class TrackedStatuses {
     }
 
     /**
-     * The statuses in the given state. Cached, because until the statuses are migrated to format 2, deriving them scans
-     * the whole recovery history.
+     * The statuses in the given state. The result is cached because, until {@link #migrate} has stored the statuses,
+     * they must be derived from the whole recovery history.
      */
     ServerStatuses of(ReplicatedState state) {
         return refresh(state.recoveries());

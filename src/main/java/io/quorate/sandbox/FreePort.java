@@ -55,8 +55,8 @@ public final class FreePort {
         try {
             return ALLOCATED.add(port) && lockFile().tryLock(port, 1, false) != null;
         } catch (IOException e) {
-            // The lock file is unwritable, so use the port without a lock. Other processes of this user cannot reserve
-            // ports either.
+            // The lock file is unwritable, so use the port without a lock. No reservation is violated, because
+            // the other processes of this user cannot lock the file either.
             return true;
         }
     }

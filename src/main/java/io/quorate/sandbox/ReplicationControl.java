@@ -44,7 +44,7 @@ public final class ReplicationControl {
         server.execute(sql.stop(), sql.changeSource(source.key(), link), sql.start());
     }
 
-    /** Like {@link #replicateFrom}, but deletes the present channel first, which may have another name. */
+    /** Like {@link #replicateFrom}, but deletes the existing channel first, which may have another name. */
     public void replaceChannel(SandboxServer source, ReplicationLink link) {
         server.execute(sql.stop(), sql.reset(channel()), sql.changeSource(source.key(), link), sql.start());
     }

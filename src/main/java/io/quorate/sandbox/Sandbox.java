@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * process is killed, the kernel kills the servers (see {@link Launcher}), and the next sandbox on this machine deletes
  * their files.
  *
- * <p>Safe for use by several threads and processes; the individual servers are not.
+ * <p>A sandbox is safe for use by several threads and processes, but a {@link SandboxServer} is not thread-safe.
  */
 public final class Sandbox implements AutoCloseable {
 

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A real server with its own folder. It can be stopped, killed, frozen and restarted on the same port with the same
+ * A real server with its own folder. It can be stopped, killed, paused and restarted on the same port with the same
  * data. For its accounts, see {@link SandboxAccounts}. Methods block; use from one thread at a time.
  */
 public final class SandboxServer implements AutoCloseable {

@@ -131,7 +131,7 @@ final class SharedLibraries {
         }
     }
 
-    /** Finds the library in the package, also under its name after the 64-bit time transition (libaio.so.1t64). */
+    /** Finds the library in the package, with or without Debian's {@code t64} suffix (libaio.so.1t64). */
     private static Optional<Path> extractLibrary(Path packageFile, Path scratch, String library) {
         Path tree = scratch.resolve("tree");
         List<String> unpackCommand = List.of("dpkg-deb", "-x", packageFile.toString(), tree.toString());

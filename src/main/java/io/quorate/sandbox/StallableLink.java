@@ -12,7 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 
 /**
- * A loopback TCP proxy in front of a server that simulates network faults: stalls, cuts and latency. It reads the user
+ * A loopback TCP proxy in front of a server that simulates network faults: stalls, disconnects and latency. It reads the user
  * name from each login, so it can stall Quorate and let replicas through, or the reverse. The user of an encrypted
  * connection is unreadable and matches no account.
  *

@@ -84,7 +84,7 @@ public record Clusters(FleetLookup fleet, Changes changes, String keyPrefix, Con
                 requester, new SetPolicy(FleetLookup.requireClusterId(cluster), replace, validatedSettings));
     }
 
-    /** The server recorded for the cluster's domain. */
+    /** The server that the cluster's domain name is recorded as pointing to. */
     public Optional<String> domainInstance(ClusterView cluster) {
         String domain = requireDomain(cluster);
         return Optional.ofNullable(
@@ -93,7 +93,7 @@ public record Clusters(FleetLookup fleet, Changes changes, String keyPrefix, Con
                 .map(HostAttribute::value);
     }
 
-    /** Records the only writable primary for the cluster's domain, and returns it. */
+    /** Maps the cluster's domain name to its single writable primary, and returns that primary. */
     public CompletionStage<InstanceKey> setDomainInstance(Requester requester, ClusterView cluster) {
         String domain = requireDomain(cluster);
         List<InstanceKey> writablePrimaries = Primaries.writable(cluster);

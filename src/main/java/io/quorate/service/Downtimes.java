@@ -52,7 +52,7 @@ public record Downtimes(FleetLookup fleet, Changes changes) {
         return changes.propose(requester, new MetadataChange.EndDowntime(key));
     }
 
-    /** An empty period ends the cluster's downtime. */
+    /** Sets the cluster's downtime, or ends it if {@code period} is absent. */
     public CompletionStage<ReplicatedState> setForCluster(
             Requester requester, ClusterView cluster, Optional<Period> period) {
         Optional<ClusterDowntime> downtime =

@@ -13,6 +13,6 @@ public interface Requester {
 
     boolean isDryRun();
 
-    /** The ID with a fingerprint of the request, which detects an ID reused for another request. */
+    /** The request's ID and fingerprint. The fingerprint reveals when an ID is reused for a different request. */
     RequestRegistry.Request idempotentRequest(String description);
 }

@@ -27,7 +27,7 @@ public final class Area {
         return new KeyBuilder<>(keys::add, name, KeyType.FLAG, defaultValue);
     }
 
-    /** A whole number, 0 or more unless {@link KeyBuilder#between} says otherwise. */
+    /** A whole number of 0 or more. {@link KeyBuilder#between} can replace these bounds. */
     KeyBuilder<Integer> nonNegativeInteger(String name, int defaultValue) {
         return new KeyBuilder<>(keys::add, name, KeyType.INTEGER, defaultValue);
     }

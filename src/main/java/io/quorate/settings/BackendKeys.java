@@ -22,7 +22,7 @@ public final class BackendKeys {
                     "SkipOrchestratorDatabaseUpdate", false)
             .requiresRestart()
             .doc("Do not create the MySQL schema or the journal tables; if they are missing, the node"
-                    + " refuses to start. If the journal exists, the node still adds the tables for the leader's"
+                    + " refuses to start. If they exist, the node does create any missing tables for the leader's"
                     + " lease.");
     public static final Key<Boolean> PANIC_IF_DIFFERENT_DATABASE_DEPLOY = AREA.flag(
                     "PanicIfDifferentDatabaseDeploy", false)
@@ -94,7 +94,7 @@ public final class BackendKeys {
             .between(1000, 60_000)
             .from(Origin.QUORATE)
             .requiresRestart()
-            .doc("On a shared backend, how long the leader may be silent before another node takes over.");
+            .doc("On a shared backend, another node takes over if the leader has not renewed its lease for this long.");
     public static final Key<Boolean> START_WITH_NEW_STORE = AREA.flag("StartWithNewStore", false)
             .from(Origin.QUORATE)
             .requiresRestart()

@@ -47,7 +47,7 @@ public final class ClassificationKeys {
             .doc("How long a pool that was submitted through the API stays valid.");
     public static final Key<List<String>> OSC_IGNORE_HOSTNAME_FILTERS = AREA.hostPatterns("OSCIgnoreHostnameFilters")
             .requiresRestart()
-            .doc("Replicas that Quorate never suggests to an online schema change tool for monitoring lag.");
+            .doc("Replicas to omit when an online schema change tool asks which replicas to check for lag.");
     public static final Key<Boolean> VERIFY_REPLICATION_FILTERS = AREA.flag("VerifyReplicationFilters", false)
             .doc("Refuse to attach a replica that has no replication filters to a source that has filters.");
     public static final Key<Boolean> LOWER_REPLICA_VERSION_ALLOWED = AREA.flag("LowerReplicaVersionAllowed", false)

@@ -43,7 +43,7 @@ public final class DiscoveryKeys {
             .requiresRestart()
             .doc("Servers to discover at start-up, `host:port`. One per topology is enough.");
     public static final Key<Boolean> DISCOVER_BY_SHOW_SLAVE_HOSTS = AREA.flag("DiscoverByShowSlaveHosts", false)
-            .noEffect("Quorate always runs that statement. It also searches the process list, to find replicas"
+            .noEffect("Quorate always runs `SHOW REPLICAS`. It also searches the process list, to find replicas"
                     + " that do not set `report_host`.")
             .doc("Find replicas with `SHOW REPLICAS`.");
     public static final Key<List<String>> DISCOVERY_IGNORE_REPLICA_HOSTNAME_FILTERS =
@@ -67,7 +67,7 @@ public final class DiscoveryKeys {
             .atLeast(1)
             .from(Origin.PERCONA)
             .doc("Factor by which the probe interval of an unreachable server grows after each failed probe;"
-                    + " 1 = no backoff. Does not apply to sources and fenced servers.");
+                    + " 1 = no backoff. Does not apply to replication sources or to fenced (kept read-only) servers.");
     public static final Key<Integer> DEAD_INSTANCE_POLL_SECONDS_MAX = AREA.nonNegativeInteger(
                     "DeadInstancePollSecondsMax", 300)
             .withUnit(ChronoUnit.SECONDS)
@@ -111,7 +111,7 @@ public final class DiscoveryKeys {
             .doc("If a name was registered for a binlog server with `register-hostname-unresolve`, use that"
                     + " name without checking that it resolves to the binlog server.");
     public static final Key<Integer> EXPIRY_HOSTNAME_RESOLVES_MINUTES =
-            AREA.integer("ExpiryHostnameResolvesMinutes", 60).doc("How long a resolved name is cached; at least 1.");
+            AREA.integer("ExpiryHostnameResolvesMinutes", 60).doc("How many minutes a resolved name is cached; the minimum is 1.");
     public static final Key<String> REJECT_HOSTNAME_RESOLVE_PATTERN = AREA.pattern("RejectHostnameResolvePattern")
             .doc("If a resolved name matches this pattern, Quorate discards it and keeps the previous name.");
     public static final Key<Integer> SNAPSHOT_TOPOLOGIES_INTERVAL_HOURS = AREA.nonNegativeInteger(

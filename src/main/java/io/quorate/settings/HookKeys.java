@@ -34,8 +34,8 @@ public final class HookKeys {
             .doc("Run after an intermediate source or Group Replication member is replaced.");
     public static final Key<List<?>> POST_FAILOVER_PROCESSES = AREA.commands("PostFailoverProcesses")
             .doc("Run after every recovery that ends with a successor (a server that replaces the failed"
-                    + " server). `PostMasterFailoverProcesses` or `PostIntermediateMasterFailoverProcesses` run"
-                    + " first.");
+                    + " server). These hooks run after `PostMasterFailoverProcesses` or"
+                    + " `PostIntermediateMasterFailoverProcesses`.");
     public static final Key<List<?>> POST_UNSUCCESSFUL_FAILOVER_PROCESSES = AREA.commands(
                     "PostUnsuccessfulFailoverProcesses")
             .doc("Run after a recovery that ends without a successor.");

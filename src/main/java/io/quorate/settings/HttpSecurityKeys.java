@@ -13,7 +13,7 @@ public final class HttpSecurityKeys {
     public static final Key<Boolean> HTTP_MUTATIONS_BY_GET = AREA.flag("HTTPMutationsByGet", true)
             .from(Origin.QUORATE)
             .requiresRestart()
-            .doc("Accept GET requests that make changes, as orchestrator's clients send them. Otherwise"
+            .doc("Accept GET requests that make changes, which orchestrator's clients rely on. If false,"
                     + " changes require POST.");
     public static final Key<List<String>> HTTP_ALLOWED_ORIGINS = AREA.textList("HTTPAllowedOrigins")
             .from(Origin.QUORATE)

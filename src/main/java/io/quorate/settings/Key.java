@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * @param name as spelled in the file; unique when compared case-sensitively
  * @param type the kind of value
  * @param defaultValue the value if no file sets the key, of the Java type named by {@link KeyType}
- * @param policyName the name under which a cluster's policy overrides the key; empty if it cannot
+ * @param policyName the name under which a cluster's policy overrides the key; empty if no policy can override it
  * @param origin the program that introduced the key
  * @param status whether Quorate implements the key
  * @param reload when a change takes effect
@@ -64,7 +64,7 @@ public record Key<T>(
         return status instanceof Status.Implemented;
     }
 
-    /** Describes a valid value, to follow the word "expected" in a message. */
+    /** Describes a valid value. An error message puts this text after the word "expected". */
     public String describeExpectedValue() {
         return switch (type) {
             case FLAG -> "true or false, without quotes";

@@ -77,7 +77,7 @@ final class KeyBuilder<T> {
         return this;
     }
 
-    /** Treats any unknown word as this word, with a warning, as orchestrator does. */
+    /** Sets the word that replaces any value that is not allowed, as in orchestrator. A warning is reported. */
     KeyBuilder<T> fallbackWord(String word) {
         fallbackWord = Optional.of(word);
         return this;

@@ -1,6 +1,6 @@
 package io.quorate.settings;
 
-/** The kind of value that a key takes. Each constant names the Java type of the parsed value. */
+/** The kind of value that a key takes. The comment on each constant gives the Java type of the parsed value. */
 public enum KeyType {
     /** {@link Boolean}. */
     FLAG("true/false"),

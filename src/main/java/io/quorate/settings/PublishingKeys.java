@@ -39,8 +39,8 @@ public final class PublishingKeys {
                     + " that Consul can reject a write from a node with outdated information.");
     public static final Key<Integer> CONSUL_MAX_KVS_PER_TRANSACTION = AREA.integer("ConsulMaxKVsPerTransaction", 5)
             .requiresRestart()
-            .doc("Keys per transaction, 5 to 64. Has no effect: each cluster uses one transaction of"
-                    + " at most six keys.");
+            .doc("Has no effect, because Quorate writes the keys of a cluster (at most six) in one"
+                    + " transaction. In orchestrator, this is the number of keys per transaction, 5 to 64.");
     public static final Key<String> ZK_ADDRESS =
             AREA.text("ZkAddress").requiresRestart().doc("ZooKeeper servers, `host[:port],…`; empty = none.");
     public static final Key<String> ETCD_ADDRESS = AREA.text("EtcdAddress")

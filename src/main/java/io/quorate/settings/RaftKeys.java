@@ -61,8 +61,8 @@ public final class RaftKeys {
     public static final Key<String> DATA_CENTER = AREA.text("DataCenter")
             .from(Origin.QUORATE)
             .requiresRestart()
-            .doc("Data center of this node. It is displayed, and is used by `FenceIsolatedPrimary` and when"
-                    + " `ProbeAssignment` is `shared`.");
+            .doc("Data center of this node, as shown in its status. `FenceIsolatedPrimary` needs it. If"
+            + " `ProbeAssignment` is `shared`, it also affects which servers this node probes.");
     public static final Key<Integer> RAFT_SNAPSHOT_ENTRIES = AREA.nonNegativeInteger("RaftSnapshotEntries", 10_000)
             .atLeast(10)
             .from(Origin.QUORATE)
@@ -100,8 +100,8 @@ public final class RaftKeys {
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("A node exits if its backend has been unwritable for this long. The node checks the backend"
-                    + " even when it has nothing to write; 0 turns these idle checks off. If the node is the"
-                    + " leader, it transfers leadership after a sixth of this time.");
+                    + " even when it has nothing to write; 0 turns these idle checks off. A leader whose backend"
+                    + " is unwritable transfers leadership after a sixth of this time.");
     public static final Key<Boolean> RAFT_TLS_ENABLED = AREA.flag("RaftTLSEnabled", false)
             .from(Origin.QUORATE)
             .requiresRestart()

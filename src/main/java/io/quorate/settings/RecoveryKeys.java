@@ -55,7 +55,7 @@ public final class RecoveryKeys {
             .from(Origin.QUORATE)
             .perCluster("stallSeconds")
             .doc("How long to wait for an unresponsive primary before a failover. Quorate does not wait if"
-                    + " the primary refuses connections, or if lossless semi-sync prevents the primary from"
+                    + " the primary refuses connections, or if lossless semi-sync already prevents the primary from"
                     + " acknowledging commits.");
     public static final Key<List<String>> RECOVERY_IGNORE_HOSTNAME_FILTERS = AREA.patterns(
                     "RecoveryIgnoreHostnameFilters")
@@ -94,9 +94,9 @@ public final class RecoveryKeys {
     public static final Key<Boolean> FENCE_ISOLATED_PRIMARY = AREA.flag("FenceIsolatedPrimary", false)
             .from(Origin.QUORATE)
             .perCluster("fenceIsolatedPrimary")
-            .doc("Set a primary read-only when its data center is isolated. A node in that data center does"
-                    + " so if it has lost its quorum and cannot reach the replicas in other data centers. A"
-                    + " failover waits long enough for this to happen. Requires `DataCenter`.");
+            .doc("Set a primary read-only when its data center is isolated. The Quorate node in that data center"
+            + " does so if it has lost its quorum and cannot reach the replicas in other data centers. The"
+            + " leader delays its failover to give that node time to act. Requires `DataCenter`.");
     public static final Key<Boolean> RECOVER_WRITABLE_REPLICAS = AREA.flag("RecoverWritableReplicas", false)
             .from(Origin.QUORATE)
             .perCluster("recoverWritableReplicas")
@@ -132,11 +132,10 @@ public final class RecoveryKeys {
                     "FailMasterPromotionOnKnownLoss", false)
             .from(Origin.QUORATE)
             .perCluster("refuseKnownLoss")
-            .doc("Abort a failover if Quorate knows that it would lose a transaction. This happens if no"
-                    + " replica received the transaction, or if the transaction cannot be copied from the"
-                    + " replicas that have it. If false, the failover continues and reports the loss, except that"
-                    + " a loss that [breaks the semi-sync guarantee](recovery/successor.md) still aborts the"
-                    + " failover.");
+            .doc("Abort a failover that is known to lose a transaction. A transaction is lost if no replica"
+            + " received it, or if it cannot be copied from the replicas that have it. If false, the"
+            + " failover continues and reports the loss. A loss that [breaks the semi-sync"
+            + " guarantee](recovery/successor.md) aborts the failover regardless of this key.");
     public static final Key<Boolean> PREVENT_LAST_RESORT_PROMOTION = AREA.flag("PreventLastResortPromotion", false)
             .from(Origin.QUORATE)
             .perCluster("preventLastResort")
@@ -160,10 +159,10 @@ public final class RecoveryKeys {
     public static final Key<Integer> AWAIT_FAILED_PRIMARY_HOURS = AREA.nonNegativeInteger("AwaitFailedPrimaryHours", 24)
             .from(Origin.QUORATE)
             .requiresRestart()
-            .doc("For how many hours after a failover `AutomaticRejoin` applies to the old primary. The old"
-                    + " primary stays fenced (kept read-only) after that time. With 0, Quorate does not keep the"
-                    + " old primary read-only: it sets the server read-only once, and only if the server returns"
-                    + " within a minute.");
+            .doc("`AutomaticRejoin` applies only if the old primary returns within this many hours of the"
+            + " failover. Fencing (keeping the old primary read-only) continues beyond this time. The"
+            + " value 0 is special: Quorate then sets the old primary read-only just once, and only if it"
+            + " returns within a minute.");
     public static final Key<String> AUTOMATIC_REJOIN = AREA.word("AutomaticRejoin", "never", "never", "attach", "clone")
             .from(Origin.QUORATE)
             .perCluster("onReturn")

@@ -14,7 +14,7 @@ final class RetiredKeys {
         AREA.flag("DatabaselessMode__experimental", false).noEffect(DROPPED).doc("Run without a database.");
         AREA.flag("BufferBinlogEvents", false).noEffect(DROPPED).doc("Buffer binary log reads.");
         AREA.nonNegativeInteger("BinlogFileHistoryDays", 1).noEffect(DROPPED).doc("Retention of binary log history.");
-        AREA.text("MaintenanceOwner").noEffect(DROPPED).doc("Default owner of a maintenance.");
+        AREA.text("MaintenanceOwner").noEffect(DROPPED).doc("Default owner of a maintenance lock.");
         AREA.flag("ReadLongRunningQueries", false).noEffect(DROPPED).doc("List long-running queries.");
         AREA.nonNegativeInteger("DiscoveryPollSeconds", 1)
                 .noEffect(DROPPED)

@@ -21,7 +21,7 @@ public sealed interface Status {
     /** An alias of the key {@code target}. */
     record Alias(String target) implements Status {}
 
-    /** One word for the reference table. */
+    /** The text in the configuration reference's column that says whether a key is supported. */
     default String label() {
         if (this instanceof Alias) {
             return "alias";

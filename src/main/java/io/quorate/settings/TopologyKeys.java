@@ -91,11 +91,12 @@ public final class TopologyKeys {
     public static final Key<Integer> MAX_PINGS_PER_SECOND = AREA.nonNegativeInteger("MaxPingsPerSecond", 300)
             .from(Origin.QUORATE)
             .doc("Maximum total rate of pings to healthy sources; 0 = no limit. If the rate would be higher,"
-                    + " Quorate lengthens the ping interval, up to 2 seconds. A server that closes its connection"
-                    + " is then pinged immediately. See [pings](probe-scheduling.md#pings).");
+                    + " Quorate lengthens the ping interval, up to 2 seconds. While the interval is lengthened, a"
+                    + " server that closes its connection is pinged immediately. See"
+                    + " [pings](probe-scheduling.md#pings).");
     public static final Key<Integer> WRITE_PROBE_SECONDS = AREA.nonNegativeInteger("WriteProbeSeconds", 0)
             .from(Origin.QUORATE)
-            .doc("Interval at which the leader tests commits by writing one row on each writable"
+            .doc("Interval at which the leader checks that commits succeed, by writing one row on each writable"
                     + " primary that has replicas; 0 = off.");
     public static final Key<Integer> WRITE_PROBE_TIMEOUT_SECONDS = AREA.nonNegativeInteger(
                     "WriteProbeTimeoutSeconds", 5)

@@ -14,7 +14,7 @@ public sealed interface Change
                 OperationChange,
                 ClusterChange {
 
-    /** Applies the change. Must be deterministic and return a result for every state. */
+    /** Applies the change. Must be deterministic, and must not throw for any state. */
     Transition applyTo(ReplicatedState state);
 
     /** The oldest format version (see {@link Formats}) that a node must support to apply this change correctly. */

@@ -125,7 +125,7 @@ public sealed interface ClusterChange extends Change {
     }
 
     /**
-     * Sets a downtime, which suspends automatic recoveries for the whole cluster and replaces any earlier downtime.
+     * Sets or replaces the cluster's downtime, which suspends automatic recoveries for the whole cluster.
      * Refused if no cluster has this ID.
      *
      * @param downtime empty to end the downtime

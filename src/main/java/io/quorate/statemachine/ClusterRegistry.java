@@ -83,8 +83,8 @@ public record ClusterRegistry(SortedMap<String, Entry> byName) {
     }
 
     /**
-     * The cluster with this name, or else the cluster that last contained the server with this name. The fallback
-     * covers a change of primary that is not recorded yet.
+     * Finds a cluster by name. If there is none, reads the name as a server's {@code host:port} and finds the cluster
+     * of that server. This fallback covers a change of primary that is not recorded yet.
      */
     public Optional<Entry> of(String name) {
         return findByName(name).or(() -> InstanceKey.parse(name).flatMap(this::findByMember));

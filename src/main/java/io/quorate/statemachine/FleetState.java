@@ -20,7 +20,7 @@ import org.pcollections.TreePSet;
  *
  * @param known every server that was discovered and not forgotten
  * @param forgotten for each forgotten server, the time until which it must not be rediscovered as a source or replica
- * @param lastKnown the role, settings and addresses of known servers; absent in format 1
+ * @param lastKnown the last known role, settings and addresses of each server; not stored in log format 1
  */
 public record FleetState(
         SortedSet<InstanceKey> known,

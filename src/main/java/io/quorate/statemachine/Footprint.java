@@ -9,13 +9,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Estimates the bytes that a change or a part of the state takes, on the heap or encoded, whichever is more. */
+/** Estimates the size in bytes of a change or a part of the state: the larger of its heap size and encoded size. */
 public final class Footprint {
 
     /** The estimated size in bytes of a small object, or of a node of a collection. */
     private static final int OBJECT_BYTES = 32;
 
-    /** The tree node, entry and string headers of one key. */
+    /** The overhead of one key in the key-value store: its tree node, its entry and the string headers. */
     private static final int KEY_OVERHEAD_BYTES = 160;
 
     private static final ClassValue<List<Method>> ACCESSORS = new ClassValue<>() {

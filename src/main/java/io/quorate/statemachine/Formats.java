@@ -4,8 +4,8 @@ package io.quorate.statemachine;
  * Versions of the format of log entries and snapshots. Each node advertises the newest format that it supports, and a
  * format is used only when every member of the Raft cluster supports it.
  *
- * <p>A new kind of change needs a new format, declared by {@link Change#format()}. So does a new field or enum constant
- * in an existing change, and any change to the result of applying one.
+ * <p>A new {@link Change} type needs a new format, declared by {@link Change#format()}. A new format is also needed
+ * when an existing type gains a field or enum constant, or when applying it gives a different result than before.
  */
 public final class Formats {
 

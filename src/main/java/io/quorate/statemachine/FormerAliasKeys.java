@@ -4,9 +4,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds keys under which a cluster's primary is still published although they are named after a former alias or a
- * former primary. Clients that read those keys expect the current primary, so the keys must be updated when the primary
- * changes.
+ * Finds the keys in the key-value store that hold a cluster's primary, but are named after a former alias or a former
+ * primary of that cluster. Clients may still read those keys, so they must be updated when the primary changes.
  */
 public final class FormerAliasKeys {
 

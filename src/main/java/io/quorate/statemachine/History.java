@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The parts of the state that record past events, and lose their oldest records when they grow too large. */
+/** The parts of the state that record past events. When a part grows too large, its oldest records are removed. */
 public enum History {
     AUDITS,
     RECOVERIES,
@@ -60,8 +60,8 @@ public enum History {
     }
 
     /**
-     * Removes the records that are older than {@code cutoffTime}. Running operations are kept, as are recoveries that are
-     * running, are within their block period, or still have a replica to repoint.
+     * Removes the records that are older than {@code cutoffTime}. Running operations are kept. A recovery is kept
+     * if it is running, is within its block period, or still has a replica to repoint.
      */
     ReplicatedState trim(ReplicatedState state, Instant cutoffTime, Instant now) {
         return switch (this) {

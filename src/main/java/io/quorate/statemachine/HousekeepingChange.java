@@ -12,8 +12,10 @@ public sealed interface HousekeepingChange extends Change {
      * Removes expired entries from all parts of the state.
      *
      * @param at the current time
-     * @param candidatesRegisteredAfter older promotion rules expire ({@code CandidateInstanceExpireMinutes})
-     * @param historyAfter older detections, recoveries, steps and audit records are removed ({@code AuditPurgeDays})
+     * @param candidatesRegisteredAfter promotion rules that were registered before this time are removed
+     *     ({@code CandidateInstanceExpireMinutes})
+     * @param historyAfter detections, recoveries, steps and audit records from before this time are removed
+     *     ({@code AuditPurgeDays})
      */
     record RemoveExpired(Instant at, Instant candidatesRegisteredAfter, Instant historyAfter)
             implements HousekeepingChange {

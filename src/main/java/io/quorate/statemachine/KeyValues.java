@@ -14,8 +14,8 @@ import org.pcollections.TreePMap;
 
 /**
  * The key-value store, which holds the primary of each cluster for scripts and proxies, and any keys that clients
- * write. Every write gets a revision, and a key's version is the revision that last wrote it. Immutable; a write copies
- * only one path of the tree.
+ * write. Every write gets a revision, and a key's version is the revision that last wrote it. The store is an
+ * immutable persistent tree, so a write copies only the nodes on the path to its key.
  *
  * <p>The store also keeps its recent writes for watchers. They are not stored in snapshots and do not affect
  * {@code equals}.

@@ -33,7 +33,7 @@ public sealed interface MetadataChange extends Change {
         }
     }
 
-    /** Refused while the server has an active maintenance. {@link Outcome.Done} carries the new maintenance ID. */
+    /** Refused if the server is already in maintenance. {@link Outcome.Done} carries the new maintenance ID. */
     record BeginMaintenance(
             InstanceKey key,
             String owner,
@@ -223,7 +223,7 @@ public sealed interface MetadataChange extends Change {
     }
 
     /**
-     * Sets a manual alias, which takes precedence over the alias that the servers suggest. An empty alias removes the
+     * Sets a manual alias, which takes precedence over the alias that discovery detects. An empty alias removes the
      * override.
      */
     record SetAliasOverride(String clusterName, String alias) implements MetadataChange {

@@ -10,8 +10,8 @@ import java.util.Optional;
 public sealed interface OperationChange extends Change {
 
     /**
-     * Registers an operation before it changes any server. Refused if the request ID is in use; the registry then shows
-     * the earlier request.
+     * Registers an operation before it changes any server. Refused if the request ID is in use; the caller can then
+     * look up the earlier request in the registry.
      */
     record BeginOperation(
             String requestId, @JsonProperty("what") String description, String digest, String node, Instant at)

@@ -21,7 +21,7 @@ import org.pcollections.TreePMap;
  */
 public record OperationRegistry(SortedMap<String, Entry> entries) {
 
-    /** How long a finished operation is kept; the same as for other request IDs. */
+    /** How long a finished operation is kept. The IDs of other kinds of request are remembered equally long. */
     static final Duration RETENTION = Duration.ofHours(1);
 
     /** How long an operation is kept if it never finishes because its node died. */
@@ -36,9 +36,9 @@ public record OperationRegistry(SortedMap<String, Entry> entries) {
      * A started operation.
      *
      * @param description a description, such as "relocate db2:3306 below db3:3306"
-     * @param digest a digest of the request, which reveals a different request with the same ID
+     * @param digest a hash of the request, used to detect a different request that reuses the ID
      * @param node the node that runs the operation
-     * @param result empty while the operation runs, and permanently if its node died
+     * @param result empty while the operation runs; stays empty if the operation's node died
      * @param updatedAt when the operation started or, once finished, when it ended
      */
     public record Entry(
@@ -87,7 +87,7 @@ public record OperationRegistry(SortedMap<String, Entry> entries) {
             this(moved, skipped, failed, selectedServer, internalError, Optional.empty());
         }
 
-        /** The result of a recovery or takeover, which only refers to its record. */
+        /** The result of a recovery or takeover. It holds only the UID of the recovery record. */
         public static OperationResult ofRecovery(String uid) {
             return new OperationResult(
                     List.of(), new TreeMap<>(), new TreeMap<>(), Optional.empty(), Optional.empty(), Optional.of(uid));

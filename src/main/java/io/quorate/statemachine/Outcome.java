@@ -9,8 +9,8 @@ public sealed interface Outcome {
     /**
      * The change took effect.
      *
-     * @param id the ID of the created recovery, detection or maintenance, or another number that the change documents;
-     *     otherwise 0
+     * @param id the number that the change returns, as described in its Javadoc: usually the ID of the created
+     *     recovery, detection or maintenance lock. 0 if the change returns no number
      */
     record Done(long id) implements Outcome {}
 

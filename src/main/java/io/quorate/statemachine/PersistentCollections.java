@@ -10,7 +10,7 @@ import org.pcollections.TreePVector;
 
 /**
  * Converts collections to persistent ones, which share structure between versions, so that an update copies only one
- * path of a tree. Any other collection, such as one from a decoder, is copied once.
+ * path of a tree. A persistent collection is returned as it is. Any other collection, such as a decoded one, is copied.
  */
 final class PersistentCollections {
 

@@ -23,7 +23,7 @@ public sealed interface RecoveryChange extends Change {
      * Registers a detected failure. Refused while the server has an active detection with the same
      * {@code isActionable}, so that hooks run only once. {@link Outcome.Done} carries the detection ID.
      *
-     * @param blockPeriod how long the same failure is not registered again
+     * @param blockPeriod the minimum time before the same failure can be registered again
      */
     record RegisterDetection(
             FailureSummary failure, boolean isActionable, String node, Instant at, Duration blockPeriod)
@@ -48,7 +48,8 @@ public sealed interface RecoveryChange extends Change {
     /**
      * Starts a recovery. It is refused while another recovery runs on the cluster. Unless forced, it is also refused
      * during the block period of an unacknowledged recovery that conflicts with it ({@link RecoveryRecord#blocks}). The
-     * refusal names the blocking recovery. Forcing acknowledges the server's finished recoveries. {@link Outcome.Done}
+     * refusal names the blocking recovery. A forced recovery also acknowledges the server's finished recoveries.
+     * {@link Outcome.Done}
      * carries the recovery ID.
      *
      * @param blockPeriod how long automatic recoveries of the cluster are blocked afterwards
@@ -233,7 +234,8 @@ public sealed interface RecoveryChange extends Change {
     }
 
     /**
-     * Marks a recovery's hooks as pending before its result is recorded. If the node dies before it has run the hooks,
+     * Marks a recovery's hooks as pending; proposed before the recovery's result is recorded.
+     * If the node dies before it has run the hooks,
      * the next leader runs them. Refused unless the recovery is running.
      */
     record MarkHooksPending(String uid) implements RecoveryChange {
@@ -246,8 +248,8 @@ public sealed interface RecoveryChange extends Change {
     /**
      * Records that a recovery's hooks have run, or will never run. Refused unless the hooks are pending.
      *
-     * @param failures the hook failures that make the recovery count as failed; empty unless a hook is configured to
-     *     fail the recovery
+     * @param failures the hook failures that make the recovery count as failed; by default, a failed hook does not
+     *     have that effect and is not listed
      */
     record CompleteHooks(String uid, List<String> failures) implements RecoveryChange {
 
@@ -357,10 +359,11 @@ public sealed interface RecoveryChange extends Change {
     }
 
     /**
-     * Changes the status of a server. Accepted during and after the recovery, from any leader; refused if a later recovery
-     * has set the status, or if the server has rejoined or was released.
+     * Changes the status of a server on behalf of the recovery {@code uid}. Any leader may do so, during or after that
+     * recovery. Refused if a later recovery has set the status, or if the status is {@code REJOINED} or
+     * {@code RELEASED}.
      *
-     * @param message for the timeline; empty for none
+     * @param message the text to add to the recovery's timeline; empty to add nothing
      */
     record SetServerStatus(String uid, InstanceKey key, ServerStatus.Event event, Instant at, String message)
             implements RecoveryChange {

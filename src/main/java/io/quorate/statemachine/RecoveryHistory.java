@@ -52,6 +52,7 @@ public record RecoveryHistory(
         return List.of(detection.failure().key());
     }
 
+    /** The index keys of a recovery: its UID, whether it is running, its failed server and its successor. */
     private static List<?> recoveryKeys(RecoveryRecord recovery) {
         InstanceKey failedServer = recovery.failure().key();
         InstanceKey successor = recovery.successor().orElse(failedServer);
@@ -106,8 +107,9 @@ public record RecoveryHistory(
     }
 
     /**
-     * If the recovery has no intent, returns it with the intent of the interrupted recovery that it replaced. A
-     * replacement commits its own intent only after its registration, and may be interrupted in between.
+     * Fills in a missing intent (the recorded plan of a recovery) from the interrupted recovery that this recovery
+     * replaced. The intent is missing if this recovery was itself interrupted after it was registered, but before it
+     * committed its own intent.
      */
     public RecoveryRecord withInheritedIntent(RecoveryRecord recovery) {
         if (recovery.intent().isPresent()) {
@@ -129,8 +131,8 @@ public record RecoveryHistory(
     }
 
     /**
-     * The start time of the failover that set this status; empty after a planned takeover, or if the record has
-     * expired.
+     * The start time of the failover that set this status. Empty if a planned takeover set the status, if the status is
+     * resolved, or if the recovery record has expired.
      */
     public Optional<Instant> failoverStart(ServerStatus status) {
         return recovery(status.recoveryUid())
@@ -233,8 +235,8 @@ public record RecoveryHistory(
     }
 
     /**
-     * Removes the records before {@code cutoff}. Running and active records are kept, as are recoveries that still have
-     * a replica to repoint.
+     * Removes the records before {@code cutoff}. Detections and recoveries that are within their block period
+     * are kept, as are recoveries that are running or still have a replica to repoint.
      */
     RecoveryHistory withoutOlderThan(Instant cutoff, Instant now) {
         List<RecoveryRecord> keptRecoveries = recoveries.stream()

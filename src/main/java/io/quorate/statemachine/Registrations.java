@@ -28,10 +28,10 @@ public record Registrations(
     /** Beyond this count the oldest access token is dropped. */
     static final int MAX_ACCESS_TOKENS = 1_000;
 
-    /** A reentrant access token issues at most this many secrets. */
+    /** A reusable ("reentrant") access token can be exchanged for at most this many secrets. */
     static final int MAX_SECRETS = 1_000;
 
-    /** The placeholder host for attributes that belong to no host, such as the server behind a domain name. */
+    /** The placeholder host for attributes that belong to no host, such as a cluster domain's current primary. */
     public static final String NO_HOST = "*";
 
     public static final Registrations EMPTY =
@@ -50,8 +50,8 @@ public record Registrations(
      * Grants access to the web UI. A user exchanges the public token for a secret, and then authenticates with the
      * secret.
      *
-     * @param usableUntil the deadline for exchanging the public token, unless it is reentrant
-     * @param expiresAt when the secrets expire, unless the token is reentrant
+     * @param usableUntil the deadline for exchanging the public token; ignored if {@code isReentrant} is true
+     * @param expiresAt when the secrets expire; ignored if {@code isReentrant} is true
      * @param isReentrant whether the token can be exchanged repeatedly, for secrets that do not expire
      * @param secretDigests the hexadecimal SHA-256 of each issued secret; the secrets themselves are not stored
      */

@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The whole replicated state, as one immutable value. The log produces it and snapshots store it. States from older
+ * The whole replicated state, as one immutable value. It results from applying the Raft log, and is stored in snapshots.
+ * States from older
  * versions may lack {@code registrations} and the components after it, which then default to empty.
  *
  * @param fleet the monitored servers
@@ -22,7 +23,7 @@ import java.util.function.Function;
  * @param topologies earlier topologies
  * @param operations the requested operations by request ID
  * @param clusters the identities and settings of replication clusters
- * @param activatedFormat see {@link #format()}; empty in format 1
+ * @param activatedFormat the log format that was last activated; empty while format 1 is in use
  */
 public record ReplicatedState(
         FleetState fleet,
@@ -57,7 +58,7 @@ public record ReplicatedState(
         activatedFormat.ifPresent(Formats::requireSupported);
     }
 
-    /** The active version among the {@link Formats}; never decreases. */
+    /** The log format in use (see {@link Formats}); never decreases. */
     public int format() {
         return activatedFormat.orElse(Formats.V1);
     }

@@ -18,11 +18,11 @@ import java.util.stream.Stream;
 
 /**
  * Adds records from a backup to the recovery history. It never adds a running recovery or pending hooks, and changes no
- * existing record or status. Repeating it has no effect. The added records keep their IDs unless those may already be
- * in use; then all their IDs are shifted up.
+ * existing record or status. Repeating it has no effect. The added records normally keep their IDs. If any of those
+ * IDs could collide with an existing ID, the same offset is added to all of them.
  *
- * @param fences the statuses of fenced servers; a fence is skipped if its server already has a status, or if its
- *     primary is fenced
+ * @param fences the statuses of fenced servers; an entry is skipped if its server already has a status, or if the
+ *     primary that replaced its server is itself fenced
  */
 public record RestoreRecoveries(
         List<DetectionRecord> detections,

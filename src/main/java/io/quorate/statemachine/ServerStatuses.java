@@ -117,9 +117,9 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
     }
 
     /**
-     * Updates the statuses after the primary has changed from {@code from} to {@code to}. If {@code from} was still
-     * recorded as the candidate of an unfinished failover, its promotion must have succeeded, so the server that it
-     * replaced is fenced.
+     * Updates the statuses after the primary has changed from {@code from} to {@code to}. {@code from} may still be
+     * recorded as the candidate of an unfinished failover. That promotion evidently succeeded, so this method marks the
+     * server that {@code from} replaced as {@code FENCE_PENDING}.
      */
     ServerStatuses withPrimaryMoved(InstanceKey from, InstanceKey to) {
         ServerStatuses updatedStatuses = this;
@@ -134,8 +134,8 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
     }
 
     /**
-     * Applies an event. Empty if the event is outdated: a later recovery has set the status, or the server has rejoined or
-     * was released.
+     * Applies an event. Empty if the event is outdated: a later recovery has set the status, or the status is already
+     * {@code REJOINED} or {@code RELEASED}.
      *
      * @param recovery the recovery with this uid; empty once it has been purged
      */
@@ -191,7 +191,7 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
 
     /**
      * Drops the statuses that last changed before {@code cutoff}. A status is kept if its server is still monitored and
-     * has neither rejoined nor been released.
+     * the status is neither {@code REJOINED} nor {@code RELEASED}.
      */
     ServerStatuses withoutOlderThan(Instant cutoff, Set<InstanceKey> monitoredServers) {
         ServerStatuses updatedStatuses = this;

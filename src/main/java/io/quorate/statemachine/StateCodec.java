@@ -44,10 +44,10 @@ import java.util.TreeMap;
  */
 public final class StateCodec {
 
-    /** The stored name of each kind of change. A name must never be reused with another meaning. */
+    /** The stored name of each kind of change. A name must never be changed, or reused with another meaning. */
     public static final Map<String, Class<? extends Change>> NAMES = names();
 
-    /** The longest map key, in UTF-8, that a node of format 1 can read. */
+    /** The length, in UTF-8 bytes, of the longest map key that a node limited to log format 1 can read. */
     public static final int MAX_NAME_BYTES = 50_000;
 
     private static final ObjectMapper MAPPER = mapper();
@@ -198,8 +198,8 @@ public final class StateCodec {
     }
 
     /**
-     * Returns the length in UTF-8 bytes of the longest field name or map key in a CBOR document. Host name values are
-     * measured too, with room for a port, because a later change may use any server as a map key.
+     * Returns the length in UTF-8 bytes of the longest field name or map key in a CBOR document. Host names that
+     * occur as values count too, plus the longest possible port, because a later change may use that server as a map key.
      */
     public static int maxNameLength(byte[] encoded) {
         int longest = 0;

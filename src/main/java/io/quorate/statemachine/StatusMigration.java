@@ -47,8 +47,8 @@ public final class StatusMigration {
     private StatusMigration() {}
 
     /**
-     * Converts a status change to timeline steps for format 1, including the message that a node of the first release
-     * recognizes.
+     * Converts a status change to timeline steps for format 1, including the message that nodes running Quorate's first
+     * release recognize.
      */
     public static RecordSteps asSteps(SetServerStatus change) {
         boolean hasNoMessage = change.message().isEmpty();
@@ -126,8 +126,9 @@ public final class StatusMigration {
     }
 
     /**
-     * Fences a candidate that became unreachable during its promotion. A message of the first release is ignored if its
-     * recovery ended without a successor, because that release then stopped tracking the candidate.
+     * Fences a candidate that became unreachable during its promotion. A message that Quorate's first release
+     * wrote is ignored if the recovery ended without a successor, because in that case the first release stopped
+     * tracking the candidate.
      */
     private void fenceCandidate(RecoveryRecord recovery, InstanceKey key, Instant at, boolean isLegacyMessage) {
         InstanceKey primary = recovery.successor().orElse(recovery.failure().key());

@@ -11,7 +11,7 @@ import org.pcollections.PSequence;
 public record TopologyHistory(List<TopologySnapshot> snapshots) {
 
     /**
-     * The limit for the servers in all snapshots together. Beyond it the oldest snapshots are dropped, but never the
+     * The maximum total number of servers in all snapshots. Beyond it the oldest snapshots are dropped, but never the
      * newest.
      */
     static final int MAX_SERVERS = 20_000;

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Collects what the analysis needs to know of a cluster beyond one topology. */
+/** Collects what the analysis needs to know about a cluster's servers that are outside the given topology. */
 final class ClusterContexts {
 
     private ClusterContexts() {}

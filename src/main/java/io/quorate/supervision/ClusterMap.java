@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * Assigns servers to clusters. A cluster is named after its root, the server at the top of the replication chain. With
  * circular replication there is no root: the cluster keeps its name if the server of that name is in the ring, and is
  * otherwise named after the lowest key in the ring. The additional channels of a multi-source replica do not merge clusters;
- * they only make their sources known.
+ * they only add their sources to this map.
  *
  * <p>Not thread-safe. A change takes time in proportion to the subtree that moves.
  */
@@ -105,7 +105,7 @@ final class ClusterMap {
     }
 
     /**
-     * Removes a server that is no longer monitored. It stays as the root of its replicas while it has any.
+     * Removes a server that is no longer monitored. If it still has replicas, it stays in the map as their root.
      *
      * @return the servers whose cluster has changed
      */

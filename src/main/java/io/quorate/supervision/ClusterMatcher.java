@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * Matches the observed topologies to the recorded clusters, so that a cluster keeps its ID when its primary changes.
  * Quorate's recoveries and takeovers record a new primary themselves, but other tools and manual changes do not.
  *
- * <p>A recorded cluster is matched to the topology that contains most of its servers. It stays with its recorded
- * primary, however, while that primary is writable and has a replica. Servers that have left get a cluster ID of their
- * own once their topology is stable, and belong to their former cluster until then.
+ * <p>A recorded cluster is matched to the topology that contains most of its servers. However, as long as its
+ * recorded primary is writable and has a replica, the cluster is matched to that primary's topology. Servers that have
+ * split off get a new cluster ID once their topology is stable, and belong to their former cluster until then.
  *
  * <p>The leader calls this class every two seconds, which takes about 13 ms of processor time for 10,000 servers. Not
  * thread-safe.
@@ -63,11 +63,11 @@ public final class ClusterMatcher {
      * An observed topology.
      *
      * @param alias the alias that the topology has now
-     * @param claimedAlias the alias that the topology would have if no other cluster claimed it. It is never
-     * recorded, because two clusters would then own the same alias, which would move between them whenever a
-     * primary became unreachable
+     * @param claimedAlias the alias that the topology would have if no other cluster claimed it. This alias is
+     *     never recorded: two clusters would then own it, and it would switch between them whenever one of their
+     *     primaries became unreachable
      * @param reachable the members whose last probe succeeded
-     * @param wasReplaced whether a failover replaced the top server, and that server has not rejoined since
+     * @param wasReplaced whether a failover replaced the topology's root server, and that server has not rejoined since
      * @param multiSourceReplicas the multi-source replicas, which are in several clusters and so do not identify this cluster
      */
     public record ObservedTopology(
@@ -124,7 +124,7 @@ public final class ClusterMatcher {
      */
     private final Map<String, Set<InstanceKey>> splitOffTopologies = new HashMap<>();
 
-    /** Names that a cluster has moved away from, while a separate topology still has that name. */
+    /** Former names of renamed clusters. A name is kept as long as an observed topology still has it. */
     private final Set<String> formerNames = new HashSet<>();
 
     /** @param idGenerator returns a new cluster ID on each call */
@@ -275,9 +275,9 @@ public final class ClusterMatcher {
     }
 
     /**
-     * Whether the other topology lacks writes that the cluster's recorded primary has accepted, so that the cluster
-     * must not move there. A server that split off earlier must not take over the cluster when the primary becomes
-     * unreachable, and a former primary must not take it back by returning.
+     * Whether the other topology lacks writes that the cluster's recorded primary has accepted, in which case the
+     * cluster must not be matched to it. This covers a server that split off before the primary became unreachable,
+     * and a former primary that has returned.
      */
     private boolean isStale(ObservedTopology recordedTopology, ObservedTopology other) {
         boolean isUnchanged =
@@ -350,7 +350,7 @@ public final class ClusterMatcher {
                         topology);
     }
 
-    /** The members of all recorded clusters. Collected on first use, because most rounds do not need them. */
+    /** The members of all recorded clusters. Collected on first use, because they are rarely needed. */
     private static final class RecordedMembers {
 
         private final ClusterRegistry registry;
@@ -361,8 +361,8 @@ public final class ClusterMatcher {
         }
 
         /**
-         * Whether none of the given servers belongs to a recorded cluster. Multi-source replicas are ignored, because
-         * they may be in any number of clusters, unless they are the observed or recorded primary of a cluster.
+         * Whether none of the given servers belongs to a recorded cluster. A multi-source replica may be in any number
+         * of clusters, so it counts only if it is the observed or recorded primary of a cluster.
          */
         boolean isDisjointFrom(Collection<InstanceKey> servers, ObservedTopology cluster) {
             Set<InstanceKey> recordedKeys = keys;

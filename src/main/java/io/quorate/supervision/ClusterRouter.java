@@ -134,7 +134,10 @@ final class ClusterRouter {
         formerOtherSources.forEach(this::onReplicaLeft);
     }
 
-    /** @param onIdle called on any thread for each empty cluster that has no work left; must lead to {@link #retire} */
+    /**
+     * @param onIdle called on any thread for each empty cluster that has no work left; must arrange for
+     *     {@link #retire} to be called
+     */
     void findIdle(Consumer<String> onIdle) {
         Set<String> nonEmptyClusters = new HashSet<>();
         clustersByServer.values().forEach(nonEmptyClusters::addAll);

@@ -22,13 +22,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Proposes changes to the set of known servers, based on what probes report. Only the leader proposes, and each server is
- * in at most one open proposal. Not thread-safe.
+ * in at most one proposal at a time. Not thread-safe.
  */
 final class DiscoveryProposer {
     private static final Logger LOG = LoggerFactory.getLogger(DiscoveryProposer.class);
 
     /**
-     * How long a server that was excluded by its replication user is kept from being rediscovered through its source.
+     * How long rediscovery is blocked for a server that was excluded because of its replication user.
      */
     private static final Duration REDISCOVERY_BLOCK_PERIOD = Duration.ofHours(1);
 
@@ -69,8 +69,8 @@ final class DiscoveryProposer {
     }
 
     /**
-     * Proposes the collected servers as one batch. While {@code MAX_OPEN_PROPOSALS} proposals are open, further servers are only
-     * collected, so that a large fleet is discovered in few commits.
+     * Proposes the queued servers as one batch. While the maximum number of proposals is in flight, servers stay in the
+     * queue, so that a large fleet is discovered in few commits.
      */
     private void proposeQueued() {
         if (queuedServers.isEmpty() || openProposals >= MAX_OPEN_PROPOSALS) {
@@ -101,7 +101,7 @@ final class DiscoveryProposer {
         }
     }
 
-    /** Whether the server is excluded by its replication user, which only a probe of the server reveals. */
+    /** Whether the server's replication user matches an ignore filter. The user is known only after a probe. */
     boolean isExcludedByUser(Observation observation) {
         return observation
                 .instance()

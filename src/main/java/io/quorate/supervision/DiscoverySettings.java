@@ -12,7 +12,7 @@ import java.util.List;
  *     DiscoveryIgnoreMasterHostnameFilters})
  * @param ignoredReplicas replicas that are not discovered through their source ({@code
  *     DiscoveryIgnoreReplicaHostnameFilters})
- * @param ignoredAccounts replicas that are not monitored, by replication user ({@code
+ * @param ignoredAccounts replication users whose replicas are not monitored ({@code
  *     DiscoveryIgnoreReplicationUsernameFilters})
  * @param logsIgnoredServers {@code EnableDiscoveryFiltersLogs}
  */

@@ -29,7 +29,8 @@ final class ErrantCheck {
      *
      * @param executedGtids the replica's GTID set at the time {@code probedAt}; to be compared with a later probe of the
      *     source
-     * @param verifiedGtids an earlier GTID set of the replica, after which the source has already been probed
+     * @param verifiedGtids an earlier GTID set of the replica, which was read before the source's latest probe and can
+     *     therefore be compared with that probe
      */
     private record Suspect(
             InstanceKey source, GtidSet executedGtids, Instant probedAt, Optional<GtidSet> verifiedGtids) {}

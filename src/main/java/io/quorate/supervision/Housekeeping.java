@@ -27,7 +27,7 @@ import java.util.Optional;
  */
 public record Housekeeping(Duration forgetAfter, Duration candidateExpiry, Duration historyRetention) {
 
-    /** The downtime of a server that was lost in a recovery lasts at least this long. */
+    /** The minimum downtime of a server that a recovery marked as lost, even if it replicates again sooner. */
     private static final Duration MIN_LOST_DOWNTIME = Duration.ofMinutes(1);
 
     /** The changes to propose now. */
@@ -44,8 +44,8 @@ public record Housekeeping(Duration forgetAfter, Duration candidateExpiry, Durat
 
     /**
      * The change that forgets servers which have been unreachable for too long. The time counts from the first failed
-     * probe and not from the last successful probe, because after a restart of this node the latter comes from a stored
-     * record and may be old.
+     * probe and not from the last successful probe, because after this node restarts, the time of the last successful probe
+     * comes from a stored record and may be outdated.
      */
     private Optional<Change> forgetUnreachable(
             ReplicatedState state, Map<InstanceKey, Observation> observations, Instant now) {

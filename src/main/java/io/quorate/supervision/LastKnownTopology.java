@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the last known topology in the replicated state, and supplies it for servers that this process has never reached.
- * The leader writes a server only when it changed, one batch at a time. Thread-safe.
+ * The leader writes a server's record only when it has changed, one batch at a time. Thread-safe.
  */
 public final class LastKnownTopology {
 
@@ -108,8 +108,9 @@ public final class LastKnownTopology {
     }
 
     /**
-     * Preserves the settings that a primary lost in a restart (its "role"). Copies them from the stored record into a
-     * tag, and removes the tag once the record shows those settings again. Either the record or the tag holds the
+     * Remembers the settings that a primary lost in a restart (see {@link PrimaryRole}). Copies them from the stored
+     * record into a tag, and removes the tag once the record shows those settings again.
+     * Either the record or the tag holds the
      * settings at all times, so a change of leader cannot lose them.
      *
      * @return whether the record must stay as it is until the tag is committed

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Corrects the last successful probe of a server that was promoted afterwards and has not answered since. That probe
- * still shows the old source, so the server would count as an intermediate source and would not be failed over as a
+ * Corrects the observation of a server that was promoted after its last successful probe and is now unreachable.
+ * That probe still shows the old source, so the server would count as an intermediate source and would not be failed over as a
  * primary.
  */
 final class Promotions {
@@ -56,7 +56,7 @@ final class Promotions {
                 .map(recovery -> recovery.failure().key());
     }
 
-    /** Whether one of these running recoveries has committed to making the server a primary. */
+    /** Whether one of these running recoveries has recorded its intent to promote the server. */
     static boolean isBeingPromoted(InstanceKey server, List<RecoveryRecord> runningRecoveries) {
         return runningRecoveries.stream()
                 .filter(recovery -> recovery.kind().replacesPrimary())

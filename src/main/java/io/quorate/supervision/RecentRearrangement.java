@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
 /**
  * Delays a recovery while the topology may be incomplete. Servers are probed independently, so if a primary dies just
  * after an operator has rearranged the cluster, some of its replicas still appear under their previous source and would
- * be left out of the failover. There is no delay if the topology has been stable or has only direct replicas. Use only
+ * be left out of the failover. There is no delay if the topology has been stable, or if all replicas already appear
+ * directly below the failed server. Use only
  * on one supervisor's thread.
  */
 final class RecentRearrangement {

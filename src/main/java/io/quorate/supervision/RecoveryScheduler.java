@@ -35,8 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when to pass one cluster's diagnoses to the {@link RecoveryRunner}. A new failure is "announced", that is,
- * recorded and passed to the detection hooks. A failure is also recovered if the {@link RecoveryGate} allows that. Use
+ * Decides when to pass one cluster's diagnoses to the {@link RecoveryRunner}. Each new failure is "announced", that
+ * is, recorded and passed to the detection hooks. If the {@link RecoveryGate} allows it, a recovery starts as well.
+ * Use
  * only on one supervisor's thread.
  */
 final class RecoveryScheduler {
@@ -59,8 +60,8 @@ final class RecoveryScheduler {
     private final Map<InstanceKey, String> blockReasons = new HashMap<>();
 
     /**
-     * For a failure that is recovered by changing settings, the time since which the planner has found no setting to
-     * change.
+     * Some failures are recovered by changing server settings. This map holds, for each such failed server, when the
+     * planner first found that no setting needs to change.
      */
     private final Map<InstanceKey, Instant> nothingToAdjustSince = new HashMap<>();
 
@@ -197,7 +198,7 @@ final class RecoveryScheduler {
     }
 
     /**
-     * Whether to wait before reporting that a settings recovery has nothing to change. A primary and its replicas are
+     * Whether to wait before reporting that a recovery found no server setting to change. A primary and its replicas are
      * probed at different times, so their states can briefly contradict each other. Once all have been probed again,
      * either a setting needs to change or the failure is gone.
      */
@@ -250,9 +251,9 @@ final class RecoveryScheduler {
     }
 
     /**
-     * Acknowledges the earlier recovery that blocks making a primary writable, if the server has restarted since. The
-     * block period exists so that Quorate does not undo a {@code read_only} that an operator has set again; it should
-     * not apply when a restart has set {@code read_only}.
+     * After a recovery has made a primary writable, the block period keeps Quorate from doing so again, because an
+     * operator may have set {@code read_only} on purpose. If the server has restarted since, the restart has set
+     * {@code read_only}, so this method ends the block by acknowledging that recovery.
      */
     private void endBlockAfterRestart(FailureSummary failure, Topology topology, Instant now) {
         history()
@@ -299,7 +300,8 @@ final class RecoveryScheduler {
     /**
      * Starts or refuses an operator's recovery.
      *
-     * @return an obstacle that should end shortly, in which case the caller tries again; empty if the command was handled
+     * @return the description of a temporary obstacle, in which case the caller must retry; empty if the command was
+     *     handled
      */
     Optional<String> recover(RecoverCommand command, Diagnosis diagnosis, Topology topology) {
         InstanceKey key = diagnosis.key();

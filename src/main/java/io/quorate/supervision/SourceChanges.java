@@ -14,12 +14,13 @@ import java.util.Set;
  */
 final class SourceChanges {
 
-    /** Read-only replicas whose source has become their replica since they were last probed. */
+    /** Read-only replicas that have swapped roles with their source since their last probe. */
     private final Set<InstanceKey> serversWithOutdatedSource = new HashSet<>();
 
     /**
-     * Returns the servers to probe at once. If this server's source has changed, that is the whole cluster, unless
-     * Quorate itself is moving the server and will probe the cluster afterwards.
+     * Records the observation. If the server's source has changed, returns the other servers of its cluster, which must
+     * be probed at once. Returns an empty set if the source is unchanged, or if Quorate itself is moving the server and
+     * will probe the cluster afterwards.
      *
      * @param latestObservations the latest observation of each server before {@code observation}
      */

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  *
  * @param views receives each cluster's topology and diagnoses
  * @param readModel gives cluster aliases and the servers of other clusters
- * @param recovery also gives the supervisors the replicated log, the clock and the policies
+ * @param recovery the recovery services, which include the replicated log, the clock and the policies
  * @param changelogRetention how long changes of diagnoses are kept ({@code UnseenInstanceForgetHours})
  * @param startedAt when this process began to probe; older observations do not count as evidence
  * @param agreement collects the other nodes' votes on failures

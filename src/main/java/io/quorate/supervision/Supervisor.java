@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 final class Supervisor implements SupervisedCluster {
 
     /**
-     * How soon a requested review runs. In both cases the review is queued behind other changes, so that one review
-     * covers all of them.
+     * The priority of a requested review. At either priority, the review runs after the changes that are already
+     * queued, so that one review covers all of them.
      */
     private enum Urgency {
         NORMAL,
@@ -53,8 +53,8 @@ final class Supervisor implements SupervisedCluster {
     private static final Duration COMMAND_RETRY_INTERVAL = Duration.ofMillis(100);
 
     /**
-     * How long an operator's command waits for an obstacle, such as a cancelled recovery, to go away. That normally
-     * takes a moment; after this time the command is refused with the reason.
+     * How long an operator's command waits for an obstacle, such as a cancelled recovery, to go away. An obstacle
+     * normally ends quickly. If it lasts longer than this, the command is refused.
      */
     private static final Duration OBSTACLE_TIMEOUT = Duration.ofSeconds(30);
 
@@ -324,8 +324,8 @@ final class Supervisor implements SupervisedCluster {
             } else {
                 command.refuse(
                         "",
-                        command.failedServer() + " is not recovered yet: " + obstacle + ", for more than "
-                                + OBSTACLE_TIMEOUT.toSeconds() + " s; retry when that has finished");
+                        command.failedServer() + " is not recovered yet: " + obstacle + ". Quorate gave up waiting after "
+                                + OBSTACLE_TIMEOUT.toSeconds() + " s; retry later");
             }
         });
     }

@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors every server that the replicated state knows and no filter ignores, and passes each observation through the
+ * Monitors every server in the replicated state that no filter excludes, and passes each observation through the
  * {@link ClusterRouter} to the {@link Supervisor} of its cluster. The leader proposes newly found servers ({@link
  * DiscoveryProposer}).
  *
@@ -174,8 +174,8 @@ public final class Supervisors {
     }
 
     /**
-     * The observation of a multi-source replica as the listener should see it. If the replica still has an open status
-     * from a recovery, the result shows the channel of the recovered cluster; otherwise the observation is unchanged.
+     * The observation of a multi-source replica as the listener should see it. If the replica still has an unresolved
+     * status from a recovery, the result shows the channel of the recovered cluster; otherwise the observation is unchanged.
      */
     private Observation recoveredClusterView(Observation observation) {
         InstanceKey key = observation.key();
@@ -225,7 +225,7 @@ public final class Supervisors {
     private void startMonitoring(Observation observation, Consumer<Observation> reply) {
         Optional<InstanceKey> reportedKey = observation.instance().map(Instance::key);
         if (reportedKey.isEmpty() || !observation.isLastCheckValid()) {
-            // Stops the prober again, unless the server is already monitored.
+            // Stop the prober that was started for this probe. The prober of a monitored server keeps running.
             probers.watch(monitoredServers);
             reply.accept(observation);
             return;

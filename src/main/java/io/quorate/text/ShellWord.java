@@ -12,7 +12,7 @@ public final class ShellWord {
 
     private ShellWord() {}
 
-    /** Whether a POSIX shell passes the text on unchanged, and a command does not take it for an option. */
+    /** Whether a POSIX shell passes the text on unchanged, and a command cannot mistake it for an option. */
     public static boolean isPlain(String text) {
         return PLAIN.matcher(text).matches();
     }

@@ -10,7 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** PKCS #12 and JKS files with an empty password, which are accepted in place of PEM. */
+/** Reads PKCS #12 and JKS files that have an empty password. Quorate accepts them in place of PEM files. */
 final class KeyStores {
 
     private KeyStores() {}

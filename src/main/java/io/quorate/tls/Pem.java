@@ -49,7 +49,7 @@ public final class Pem {
         }
     }
 
-    /** All certificates in file order, at least one. Also accepts DER and {@link KeyStores}. */
+    /** All certificates in file order, at least one. The file may also be DER or a key store ({@link KeyStores}). */
     public static List<X509Certificate> certificates(Path file) {
         byte[] content = read(file);
         List<PEMParser> blocks = findBlocks(content, ".*CERTIFICATE|PKCS7");

@@ -18,7 +18,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Builds TLS contexts from {@link Pem} files. An unusable file is an {@link IllegalArgumentException}. */
+/** Builds TLS contexts from {@link Pem} files. An unusable file causes an {@link IllegalArgumentException}. */
 public final class TlsContexts {
 
     private TlsContexts() {}

@@ -31,7 +31,7 @@ class AnalysisDocTest {
 
     @Test
     void listsAllKindsOfReplicaEvidence() throws IOException {
-        assertSectionMatches("testimonies", evidenceTable());
+        assertSectionMatches("replica-evidence", evidenceTable());
     }
 
     private static void assertSectionMatches(String section, String table) throws IOException {

@@ -1,6 +1,6 @@
 package io.quorate.analysis;
 
-/** Test shorthands for {@link AnalysisSettings}. */
+/** Creates copies of {@link AnalysisSettings} with one setting changed. */
 public final class AnalysisSettingsFixtures {
 
     private AnalysisSettingsFixtures() {}

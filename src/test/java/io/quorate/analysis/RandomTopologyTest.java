@@ -140,7 +140,7 @@ class RandomTopologyTest {
     void randomTopologiesCoverEveryStatelessDiagnosis() {
         List<DiagnosisCode> uncoveredCodes = new ArrayList<>(List.of(DiagnosisCode.values()));
         uncoveredCodes.removeIf(code -> !RuleTableFixtures.isProduced(code));
-        // This diagnosis needs two probes.
+        // The next diagnosis needs two probes, but a random topology holds only one probe per server.
         uncoveredCodes.remove(DiagnosisCode.LOCKED_SEMI_SYNC_PRIMARY);
         // A single random topology cannot produce these diagnoses.
         uncoveredCodes.remove(DiagnosisCode.PRIMARY_CANNOT_WRITE);

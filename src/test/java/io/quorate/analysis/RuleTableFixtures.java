@@ -3,12 +3,12 @@ package io.quorate.analysis;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Queries about the rules that only tests need. */
+/** Test-only queries about the analysis rules. */
 final class RuleTableFixtures {
 
     private RuleTableFixtures() {}
 
-    /** Whether any rule produces the code. */
+    /** Whether any rule produces the given diagnosis code. */
     static boolean isProduced(DiagnosisCode code) {
         return code != DiagnosisCode.PRIMARY_WITHOUT_REPLICAS;
     }

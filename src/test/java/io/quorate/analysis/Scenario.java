@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  * # Description of the scenario.
- * shows DeadMaster                    (or) near DeadMaster of dead-primary.txt
+ * shows DeadMaster                    (in a near miss: near DeadMaster of dead-primary.txt)
  * settings window=5s                  (optional)
  * --- 2s earlier                      (optional: an earlier snapshot)
  * db1
@@ -37,6 +37,9 @@ import java.util.stream.Stream;
  * db1 DeadMaster: act
  *   says 1 lost the connection
  * </pre>
+ *
+ * <p>The last section is the expected output. In this example, db1 must have an actionable DeadMaster diagnosis, and
+ * the reason for acting must contain the text after {@code says}.
  */
 public record Scenario(
         String name,
@@ -160,7 +163,7 @@ public record Scenario(
         for (int i = setting("failed-writes=").map(Integer::valueOf).orElse(0); i > 0; i--) {
             Instant startedAt = Topologies.NOW.minusSeconds(5L * i);
             updatedMemory = updatedMemory.updatedWith(
-                    settings.contains("somebody-locks")
+                    settings.contains("global-read-lock")
                             ? WriteCheckResult.failed(primary, startedAt, "Waiting for global read lock")
                             : WriteCheckResult.cannotWrite(primary, startedAt, "Waiting for disk space"));
         }
@@ -177,8 +180,8 @@ public record Scenario(
                 settings.contains("exact-semi-sync"),
                 settings.contains("recover-non-writable"),
                 settings.contains("replace-unable-to-write"),
-                setting("replace-refusing=").map(Topologies::duration).orElse(defaults.refusalTimeout()),
-                !settings.contains("keep-all-entries"),
+                setting("refusal-timeout=").map(Topologies::duration).orElse(defaults.refusalTimeout()),
+                !settings.contains("analyze-healthy-leaves"),
                 setting("ignore=")
                         .map(value -> List.of(UserPattern.compile(value)))
                         .orElse(List.of()),
@@ -193,7 +196,7 @@ public record Scenario(
         return new Confirmation(
                 setting("attempts=").map(Integer::valueOf).orElse(defaults.attempts()),
                 setting("window=").map(Topologies::duration).orElse(defaults.window()),
-                setting("witnesses=").map(Integer::valueOf).orElse(defaults.replicas()),
+                setting("confirming-replicas=").map(Integer::valueOf).orElse(defaults.replicas()),
                 setting("stall=").map(Topologies::duration).orElse(defaults.stallTimeout()));
     }
 

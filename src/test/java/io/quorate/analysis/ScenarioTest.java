@@ -44,8 +44,8 @@ class ScenarioTest {
     }
 
     /**
-     * Omits {@code WRITABLE_REPLICA} for orchestrator's fixture, where all servers are writable and no such diagnosis
-     * is expected.
+     * Returns the scenario's diagnoses, except {@code WRITABLE_REPLICA} on {@code testhost}. That host comes from
+     * orchestrator's test data, where all servers are writable and no such diagnosis is expected.
      */
     private static List<Diagnosis> diagnoses(Scenario scenario) {
         return scenario.diagnose().stream()
@@ -97,6 +97,7 @@ class ScenarioTest {
         };
     }
 
+    /** Checks an indented line. Its first word selects the part of the diagnosis to compare with the rest of the line. */
     private static void checkDetail(String line, Diagnosis diagnosis, String report) {
         String expectedText = line.substring(line.indexOf(' ') + 1);
         switch (line.substring(0, line.indexOf(' '))) {
@@ -116,7 +117,7 @@ class ScenarioTest {
         }
     }
 
-    /** Formats each action like {@code RE_READ_REPLICAS db2 db3}. */
+    /** Formats each action like {@code PROBE_REPLICAS db2 db3}. */
     private static List<String> emergencyActions(Diagnosis diagnosis) {
         return diagnosis.emergencyActions().stream()
                 .map(action -> action.kind() + " "

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 class WaitingReplicasTest {
 
     /**
-     * The replicas to reconnect {@code seconds} after the source returns, on a node that has forced no reconnect so
-     * far.
+     * Returns the replicas that the node would reconnect this many seconds after their source becomes reachable again.
+     * The node has not forced any reconnect yet.
      */
     private static List<InstanceKey> replicasToReconnect(String sourceFailure, String replicaAttributes, int seconds) {
         Topology topologyAfterOutage = Topologies.parse("db1\n+ db2 " + replicaAttributes);

@@ -11,7 +11,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** While a binary log rotation waits for semi-sync, the query for the running primary's binlog coordinates blocks. */
+/** A binary log rotation that waits for a semi-sync acknowledgement blocks the query for the binlog coordinates. */
 class BlockedBinaryLogIT {
 
     @Test

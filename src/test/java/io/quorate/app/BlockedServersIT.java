@@ -86,7 +86,7 @@ class BlockedServersIT {
         }
     }
 
-    /** New clients keep retrying, while clients that are already connected can still write. */
+    /** The primary is at its connection limit: it refuses new clients, but connected clients can still write. */
     @Test
     void replacesAPrimaryThatRefusesNewClientsIfConfigured() throws Exception {
         try (FailoverFixture fixture = FailoverFixture.start(

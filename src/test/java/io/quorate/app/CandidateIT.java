@@ -33,7 +33,8 @@ class CandidateIT {
                             .flatMap(Member::instance)
                             .filter(instance -> !instance.configuredDelay().isZero())
                             .isPresent());
-            // If only the delayed replica had the last row, it would keep its old source so as not to lose that row.
+            // Both replicas must receive the last row. If only the delayed replica had that row, the recovery would
+            // not repoint it, because repointing would discard its relay log.
             fixture.load().stop();
             GtidSet primaryGtids = ServerInspector.of(fixture.primary()).executedGtids();
             FailoverFixture.awaitThat("both replicas have received every transaction")

@@ -49,7 +49,7 @@ class ClusterIdentityIT {
         }
     }
 
-    /** Both clusters report the alias shop, and the recovery filter matches only that alias. */
+    /** The detached replica forms a second cluster that also reports "shop", the only alias with recovery enabled. */
     @Test
     void aDetachedWritableReplicaDoesNotTakeTheAliasDuringAFailover() {
         try (FailoverFixture fixture = FailoverFixture.start(

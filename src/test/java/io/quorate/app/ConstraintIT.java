@@ -129,7 +129,7 @@ class ConstraintIT {
         }
     }
 
-    /** An older replica may not understand the binary log of a newer source. */
+    /** A replica may not understand the binary log of a source that runs a newer version. */
     @Test
     void aNewerVersionReplicaIsNotPromotedOverAnOlderVersionReplica() {
         try (FailoverFixture fixture = FailoverFixture.start(
@@ -287,7 +287,10 @@ class ConstraintIT {
         fixture.assertReplicasUntouched();
     }
 
-    /** With this setting, an external tool makes the new primary writable, triggered by hooks or a key-value store. */
+    /**
+     * With ApplyMySQLPromotionAfterMasterFailover off, an external tool must make the new primary writable. A hook or
+     * a change in a key-value store triggers that tool.
+     */
     @Test
     @Tag("long") // Also covered in the simulation by sim.cases.ConstraintTest
     void theNewPrimaryStaysReadOnlyWhenApplyPromotionIsOff() {

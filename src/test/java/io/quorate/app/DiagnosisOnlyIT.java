@@ -136,8 +136,9 @@ class DiagnosisOnlyIT {
                     Statement statement = administrator.createStatement()) {
                 // The load, the administrator and two replicas already exceed the limit.
                 statement.execute("SET GLOBAL max_connections = 1");
-                // The node's account may finish a login that the server accepted under the old limit, so the link
-                // must keep rejecting that account. Error 1040 is sent before the login, so it still reaches the node.
+                // The node could still log in over a connection that the server accepted under the old limit. To
+                // prevent that, the proxy rejects every login of the node's account. The server sends error 1040
+                // before the login, so the node still receives that error.
                 primary.link().orElseThrow().reject("quorate");
                 fixture.awaitDiagnosis(primary, "TooManyConnections", "");
                 primary.link().orElseThrow().resume();

@@ -53,7 +53,7 @@ class EveryVersionIT {
                 .count();
     }
 
-    /** Returns a replica that has no replicas of its own. The errant GTID repair deletes that replica's binary logs. */
+    /** Returns a replica without replicas of its own, so that the errant GTID repair can delete its binary logs. */
     private static String leafReplica(RelocationFixture fixture) {
         return fixture.sourceOf("replica1").equals("primary") ? "replica2" : "replica1";
     }

@@ -39,7 +39,7 @@ final class FailoverFixture implements AutoCloseable {
 
     /**
      * Allows for a busy machine, and for the minute that MySQL may wait for the rest of a partially received
-     * transaction. Other waits should take less than a tenth of this.
+     * transaction. Apart from that case, a wait normally takes less than a tenth of this timeout.
      */
     private static final Duration TIMEOUT = Duration.ofSeconds(100);
 

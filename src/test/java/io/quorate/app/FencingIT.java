@@ -78,7 +78,10 @@ class FencingIT {
         }
     }
 
-    /** Which of the manual topology changes the node has seen when the reinstated original primary dies. */
+    /**
+     * The test restores the original topology by SQL and then kills the primary. Each constant names the manual changes
+     * that the node has seen by then.
+     */
     private enum ObservedChanges {
         EVERYTHING,
         ONLY_REPLICA1,

@@ -57,6 +57,7 @@ class GroupMemberIT {
                                                 .allMatch(member -> member.isLastCheckValid()))
                                 .isPresent());
                 JsonNode readiness = node.operator().forecast("readiness", secondMember.key());
+                // isRepaired: whether a failure of this server would be recovered automatically.
                 assertThat(readiness.path("isRepaired").asBoolean())
                         .as("%s", readiness)
                         .isTrue();

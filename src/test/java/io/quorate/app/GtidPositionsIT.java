@@ -110,7 +110,7 @@ class GtidPositionsIT {
             SandboxServer originalPrimary = fixture.primary();
             SandboxServer replica1 = fixture.server("replica1");
             fixture.operator().command("disable-gtid/" + path(replica1));
-            // As after restoring a dump that carries only coordinates: gtid_slave_pos lacks the idle domain.
+            // As after restoring a dump that carries only coordinates: gtid_slave_pos lacks domain 1.
             String domain0Position = originalPrimary.replication().position().replaceAll(",1-.*", "");
             replica1.execute("STOP SLAVE", "RESET MASTER", "SET GLOBAL gtid_slave_pos = '" + domain0Position + "'");
 
@@ -121,7 +121,7 @@ class GtidPositionsIT {
         }
     }
 
-    /** Row 1 is updated in domain 1 and then in domain 0, so replaying domain 1 reverts it. */
+    /** Row 1 is set to 1 in GTID domain 1, then to 2 in domain 0. A replay of domain 1 would set it back to 1. */
     private static FailoverFixture startWithTwoDomains(int replicas) {
         FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MARIADB_11_4,

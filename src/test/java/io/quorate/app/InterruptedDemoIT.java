@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Test;
 class InterruptedDemoIT {
 
     /**
-     * Command prefix for a new process group that handles SIGINT. Background jobs would otherwise ignore the signal.
+     * Runs a command in a new process group and restores the default SIGINT handling, because background jobs inherit
+     * a setting that ignores SIGINT.
      */
     private static final List<String> NEW_PROCESS_GROUP = List.of("env", "--default-signal=INT", "setsid");
 
@@ -219,7 +220,7 @@ class InterruptedDemoIT {
         return spawnedCommandLines().anyMatch(command -> command.contains(commandFragment));
     }
 
-    /** The command lines of all processes that name the work directory, except the demo itself. */
+    /** The command lines of all processes that mention the work folder, except the demo itself. */
     private Stream<String> spawnedCommandLines() {
         return ProcessHandle.allProcesses()
                 .filter(process -> process.pid() != demo().pid())

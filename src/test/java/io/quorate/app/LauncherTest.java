@@ -61,8 +61,8 @@ class LauncherTest {
             throws IOException {
         install(isPackagedInstall, "echo 2");
         Path firstArchive = launchAndGetArchive();
-        Files.writeString(firstArchive, "kept");
-        assertThat(launchAndGetArchive()).hasContent("kept");
+        Files.writeString(firstArchive, "original");
+        assertThat(launchAndGetArchive()).hasContent("original");
 
         Files.setLastModifiedTime(
                 home.resolve(jarFolder).resolve("quorate.jar"), FileTime.fromMillis(1_000_000_000_000L));

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * An in-process node on SQLite in a temporary directory. It has the settings of a new user: the defaults, the given
+ * An in-process node on SQLite in a temporary directory. It has a minimal configuration: the defaults, the given
  * seeds, and automatic recovery of all clusters. Closing the node deletes the directory.
  */
 public final class LocalNode implements AutoCloseable {
@@ -102,7 +102,7 @@ public final class LocalNode implements AutoCloseable {
         return new OperatorClient(node.awaitAddress());
     }
 
-    /** Waits until the node has stopped, and returns the reason unless the stop was requested. */
+    /** Waits until the node has stopped. Returns the failure that stopped it, or empty after a requested stop. */
     public Optional<String> awaitTermination() {
         return node.awaitTermination();
     }

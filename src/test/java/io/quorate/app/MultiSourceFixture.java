@@ -50,13 +50,13 @@ final class MultiSourceFixture implements AutoCloseable {
         isMariaDb = distribution.isMariaDb();
         shop = TestServers.topology(distribution)
                 .replicas(1)
-                .replica(ReplicaSpec.named("both").with("loose-gtid-domain-id=2"))
+                .replica(ReplicaSpec.named("multisource").with("loose-gtid-domain-id=2"))
                 .start();
         users = TestServers.topology(distribution)
                 .with("loose-gtid-domain-id=2")
                 .replicas(1)
                 .start();
-        multiSourceReplica = shop.server("both");
+        multiSourceReplica = shop.server("multisource");
         createSchema(SHOP_CHANNEL, shop);
         createSchema(USERS_CHANNEL, users);
         attachUsersChannel(users.server(usersSource).key());

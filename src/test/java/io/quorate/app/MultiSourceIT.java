@@ -157,8 +157,8 @@ class MultiSourceIT {
     }
 
     /**
-     * The multi-source replica is the hung server's only replica, so its channel must be reconnected to confirm the
-     * failure.
+     * The multi-source replica is the hung server's only replica. To confirm the failure, the node must reconnect the
+     * channel that reads from the hung server.
      */
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the general log of real servers during failures that an observe-only node would otherwise act on. */
+/** An observe-only node changes nothing, even when servers fail. The tests check this in each server's general log. */
 class ObserveOnlyIT {
 
     /** Matches reads and session settings. Deliberately independent of the node's own filter. */

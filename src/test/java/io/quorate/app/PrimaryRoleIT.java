@@ -27,18 +27,18 @@ class PrimaryRoleIT {
     void aTakeoverKeepsANamedChannelItsOptionsAndAPasswordThatNeedsEscaping(ServerDistribution version) {
         boolean isMariaDb = version.isMariaDb();
         Map<String, ?> settings =
-                isMariaDb ? Map.of("ReplicationCredentialsQuery", "SELECT 'odd', " + PASSWORD) : Map.of();
+                isMariaDb ? Map.of("ReplicationCredentialsQuery", "SELECT 'escaping_user', " + PASSWORD) : Map.of();
         try (FailoverFixture fixture = startWithoutLoad(version, 1, settings)) {
             SandboxServer oldPrimary = fixture.primary();
             SandboxServer target = fixture.server("replica1");
             oldPrimary.execute(
-                    "CREATE USER odd IDENTIFIED BY " + PASSWORD + (isMariaDb ? "" : " REQUIRE X509"),
-                    "GRANT REPLICATION SLAVE ON *.* TO odd");
+                    "CREATE USER escaping_user IDENTIFIED BY " + PASSWORD + (isMariaDb ? "" : " REQUIRE X509"),
+                    "GRANT REPLICATION SLAVE ON *.* TO escaping_user");
             SandboxTopology.awaitCaughtUp(target, oldPrimary, TIMEOUT);
             target.replication().stop();
             target.replication().reset();
             String options = "SOURCE_HOST = '127.0.0.1', SOURCE_PORT = " + oldPrimary.port()
-                    + ", SOURCE_USER = 'odd', SOURCE_PASSWORD = " + PASSWORD
+                    + ", SOURCE_USER = 'escaping_user', SOURCE_PASSWORD = " + PASSWORD
                     + ", SOURCE_CONNECT_RETRY = 7, SOURCE_HEARTBEAT_PERIOD = 3";
             if (isMariaDb) {
                 target.execute(
@@ -92,6 +92,7 @@ class PrimaryRoleIT {
                         "START REPLICA");
                 SandboxTopology.awaitReplicating(replica, TIMEOUT);
             }
+            // Clears the target's caching_sha2_password cache.
             target.execute("FLUSH LOCAL PRIVILEGES");
             oldPrimary.execute(
                     "SET GLOBAL rpl_semi_sync_source_timeout = 3600000", "SET GLOBAL rpl_semi_sync_source_enabled = 1");

@@ -115,19 +115,19 @@ class PseudoGtidIT {
                         "SET @word = 'it''s ÿ', @n = 7, @d = 1.5, @none = NULL",
                         "INSERT INTO s (word, at) VALUES (@word, NOW(6)), (CONCAT(@n, @d), NOW(6)), (@none, NOW())",
                         "INSERT INTO s (word) VALUES (RAND()), (LAST_INSERT_ID())",
-                        "CREATE TEMPORARY TABLE passing (id INT)",
-                        "INSERT INTO passing VALUES (1), (2)",
-                        "INSERT INTO s (word) SELECT id FROM passing",
-                        "DROP TEMPORARY TABLE passing",
+                        "CREATE TEMPORARY TABLE temp_ids (id INT)",
+                        "INSERT INTO temp_ids VALUES (1), (2)",
+                        "INSERT INTO s (word) SELECT id FROM temp_ids",
+                        "DROP TEMPORARY TABLE temp_ids",
                         "START TRANSACTION",
                         "UPDATE s SET word = UPPER(word) WHERE id > 2",
-                        "SAVEPOINT here",
+                        "SAVEPOINT before_delete",
                         "DELETE FROM s WHERE id = 1",
-                        "ROLLBACK TO SAVEPOINT here",
+                        "ROLLBACK TO SAVEPOINT before_delete",
                         "COMMIT",
-                        "CREATE PROCEDURE say(w VARCHAR(20)) INSERT INTO s (word) VALUES (w)",
-                        "CALL say('called')",
-                        "DROP PROCEDURE say");
+                        "CREATE PROCEDURE add_word(w VARCHAR(20)) INSERT INTO s (word) VALUES (w)",
+                        "CALL add_word('called')",
+                        "DROP PROCEDURE add_word");
     }
 
     private static void changeTables(RelocationFixture fixture) {
@@ -138,8 +138,8 @@ class PseudoGtidIT {
                         "ALTER TABLE app.t ADD COLUMN more INT",
                         "UPDATE app.t SET more = id",
                         "FLUSH BINARY LOGS",
-                        "CREATE TABLE app.gone (id INT PRIMARY KEY)",
-                        "DROP TABLE app.gone",
+                        "CREATE TABLE app.dropped (id INT PRIMARY KEY)",
+                        "DROP TABLE app.dropped",
                         "CREATE DATABASE other",
                         "DROP DATABASE other",
                         "DELETE FROM app.t WHERE id = 2");
@@ -169,14 +169,14 @@ class PseudoGtidIT {
         try (RelocationFixture fixture = startWithPseudoGtid(distribution)) {
             String makeWritable =
                     distribution.isMariaDb() ? "SET GLOBAL read_only = 0" : "SET GLOBAL super_read_only = 0";
-            fixture.server("low").execute(makeWritable, "CREATE TABLE app.own (id INT PRIMARY KEY)");
+            fixture.server("low").execute(makeWritable, "CREATE TABLE app.extra (id INT PRIMARY KEY)");
             assertThat(fixture.expectRefusal("match/%s/%s", "low", "replica1"))
                     .contains("differ after")
-                    .contains(distribution.isMariaDb() ? "'GTID 0-" : "CREATE TABLE app.own");
+                    .contains(distribution.isMariaDb() ? "'GTID 0-" : "CREATE TABLE app.extra");
             assertThat(fixture.sourceOf("low")).isEqualTo("replica3");
             if (distribution.isMariaDb()) {
-                // In strict mode, sequence numbers must increase. The local transaction stops the replica at its
-                // source's next transaction.
+                // GTID strict mode requires increasing sequence numbers. After its local transaction, "low" therefore
+                // stops at the next replicated transaction, so only replica1 is checked.
                 assertThat(fixture.server("replica1").replication().isRunning()).isTrue();
             } else {
                 fixture.assertConsistent();

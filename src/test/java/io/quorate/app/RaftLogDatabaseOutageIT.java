@@ -25,7 +25,7 @@ class RaftLogDatabaseOutageIT {
 
     private static final ServerDistribution DISTRIBUTION = ServerDistribution.MYSQL_8_0;
 
-    /** Long enough for the test to notice the paused server and resume it. */
+    /** Leaves the test enough time to see the node become unhealthy and then resume the paused backend. */
     private static final int BACKEND_OUTAGE_LIMIT_SECONDS = 8;
 
     @TempDir

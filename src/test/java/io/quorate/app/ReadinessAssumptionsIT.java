@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks what the readiness report and a failover say when real servers violate one of their assumptions. */
+/** Checks the readiness report and the failover result when real servers violate one of Quorate's assumptions. */
 class ReadinessAssumptionsIT {
 
     private static final ServerDistribution MARIADB = ServerDistribution.MARIADB_11_4;

@@ -122,7 +122,10 @@ class RejoinIT {
         }
     }
 
-    /** The recovery retries fencing for a minute. A restarted node knows of the fence only from the replicated log. */
+    /**
+     * A recovery retries fencing for a minute. The test restarts the node to end those retries, so that the node knows
+     * of the fence only from the replicated log.
+     */
     @Test
     void aFormerPrimaryIsFencedUntilAnOperatorMakesItWritable() {
         try (FailoverFixture fixture =
@@ -159,11 +162,11 @@ class RejoinIT {
             formerPrimary.execute(
                     "SET GLOBAL super_read_only = 0",
                     "SET GLOBAL read_only = 0",
-                    "CREATE DATABASE lonely",
-                    "CREATE TABLE lonely.t (id INT AUTO_INCREMENT PRIMARY KEY, name VARCHAR(20), more JSON)",
-                    "INSERT INTO lonely.t (name, more) VALUES ('it''s', '{\"a\": 1}'), ('\u00e4', NULL)",
-                    "UPDATE lonely.t SET name = CONCAT(name, '!')",
-                    "DELETE FROM lonely.t WHERE id = 2");
+                    "CREATE DATABASE errant_db",
+                    "CREATE TABLE errant_db.t (id INT AUTO_INCREMENT PRIMARY KEY, name VARCHAR(20), more JSON)",
+                    "INSERT INTO errant_db.t (name, more) VALUES ('it''s', '{\"a\": 1}'), ('\u00e4', NULL)",
+                    "UPDATE errant_db.t SET name = CONCAT(name, '!')",
+                    "DELETE FROM errant_db.t WHERE id = 2");
             FailoverFixture.awaitThat("the node can reach the former primary again")
                     .until(() -> fixture.member(formerPrimary).isLastCheckValid());
 
@@ -196,6 +199,7 @@ class RejoinIT {
             JsonNode page = fixture.operator().read(path);
             assertThat(page.path("items")).as("%s", page).isNotEmpty();
             page.path("items").forEach(transaction -> {
+                // The "trouble" field is set if the transaction could not be exported.
                 assertThat(transaction.path("trouble").isNull()).isTrue();
                 transaction.path("statements").forEach(statement -> statements.add(statement.asText()));
             });
@@ -204,7 +208,7 @@ class RejoinIT {
         }
         assertThat(pages).isEqualTo(3);
         promotedServer.execute(statements.toArray(String[]::new));
-        String contentsQuery = "SELECT GROUP_CONCAT(id, name, more) FROM lonely.t";
+        String contentsQuery = "SELECT GROUP_CONCAT(id, name, more) FROM errant_db.t";
         assertThat(promotedServer.queryOne(contentsQuery)).isPresent().isEqualTo(formerPrimary.queryOne(contentsQuery));
     }
 
@@ -223,7 +227,7 @@ class RejoinIT {
             SandboxServer promotedServer = fixture.assertThatRecovery(recovery).promotedServer();
             formerPrimary.start();
             awaitFenced(fixture, recovery, formerPrimary);
-            formerPrimary.execute("SET GLOBAL super_read_only = 0", "CREATE DATABASE lonely");
+            formerPrimary.execute("SET GLOBAL super_read_only = 0", "CREATE DATABASE errant_db");
             FailoverFixture.awaitThat("the former primary is listed as quarantined")
                     .untilAsserted(() -> assertThat(
                                     fixture.operator().read("v2/quarantined").path("items"))
@@ -236,7 +240,7 @@ class RejoinIT {
                             .path("Message")
                             .asText())
                     .contains("CLONE_ADMIN", "GRANT that privilege to the topology account");
-            assertThat(formerPrimary.queryOne("SHOW DATABASES LIKE 'lonely'")).isPresent();
+            assertThat(formerPrimary.queryOne("SHOW DATABASES LIKE 'errant_db'")).isPresent();
 
             formerPrimary.execute("SET GLOBAL super_read_only = 0", "GRANT CLONE_ADMIN ON *.* TO quorate@'%'");
             CompletableFuture<JsonNode> cloneResponse = CompletableFuture.supplyAsync(
@@ -248,7 +252,7 @@ class RejoinIT {
             cloneResponse.join();
             assertThat(formerPrimary.replication().source()).contains(promotedServer.key());
             assertThat(isReadOnly(formerPrimary)).isTrue();
-            assertThat(formerPrimary.queryOne("SHOW DATABASES LIKE 'lonely'")).isEmpty();
+            assertThat(formerPrimary.queryOne("SHOW DATABASES LIKE 'errant_db'")).isEmpty();
             promotedServer.execute("CREATE DATABASE later");
             FailoverFixture.awaitThat("the former primary replicates from the new primary")
                     .until(() -> formerPrimary

@@ -40,7 +40,7 @@ final class RelocationFixture implements AutoCloseable {
         this.node = LocalNode.withSeeds(List.of(servers.replicas().get(0).key()), settings);
     }
 
-    /** MariaDB does not expose a replica's replication credentials. */
+    /** Disables automatic failover. Adds a credentials query on MariaDB, which does not expose replica credentials. */
     private static Map<String, ?> settings(SandboxTopology servers) {
         return servers.primary().distribution().isMariaDb()
                 ? Map.of(

@@ -104,12 +104,12 @@ class RelocationIT {
     void rollsBackAndReportsAMoveWhenTheReplicaCannotConnect() {
         try (RelocationFixture fixture = RelocationFixture.start(
                 ServerDistribution.MYSQL_8_0,
-                builder -> builder.replicas(2).replica(ReplicaSpec.named("low").withAccount("lowly")))) {
+                builder -> builder.replicas(2).replica(ReplicaSpec.named("low").withAccount("locked_user")))) {
             fixture.server("replica1")
                     .execute(
                             "SET sql_log_bin = 0",
                             "SET GLOBAL super_read_only = 0",
-                            "ALTER USER 'lowly'@'%' ACCOUNT LOCK",
+                            "ALTER USER 'locked_user'@'%' ACCOUNT LOCK",
                             "SET GLOBAL super_read_only = 1");
             String message = fixture.expectRefusal("relocate/%s/%s", "low", "replica1");
             assertThat(message)
@@ -129,8 +129,8 @@ class RelocationIT {
             String makeWritable = "SET GLOBAL super_read_only = 0";
             String makeReadOnly = "SET GLOBAL super_read_only = 1";
             fixture.server("replica1")
-                    .execute("SET sql_log_bin = 0", makeWritable, "CREATE DATABASE own", makeReadOnly);
-            fixture.server("replica2").execute(makeWritable, "CREATE DATABASE own", makeReadOnly);
+                    .execute("SET sql_log_bin = 0", makeWritable, "CREATE DATABASE conflicting", makeReadOnly);
+            fixture.server("replica2").execute(makeWritable, "CREATE DATABASE conflicting", makeReadOnly);
             assertThat(fixture.expectRefusal("relocate/%s/%s", "replica1", "replica2"))
                     .contains("its SQL thread stopped with error 1007");
             assertThat(fixture.sourceOf("replica1")).isEqualTo("primary");

@@ -60,7 +60,7 @@ class RepeatedFailureIT {
         }
     }
 
-    /** The node may not yet have probed the new primary since its source was removed. */
+    /** The node's last probe of the new primary may be from before the promotion and still show it as a replica. */
     @Test
     @Tag("long") // Also covered in the simulation by sim.cases.RepeatedFailureTest
     void aServerThatHangsRightAfterItsPromotionIsReplacedToo() {

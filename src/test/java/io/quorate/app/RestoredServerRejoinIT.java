@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A former primary that was restored from a backup would skip the later events that carry its own server_id. */
+/**
+ * A former primary is restored from a backup. As a replica, it would skip the transactions that it wrote after the
+ * backup, because they carry its own server_id. Quorate therefore refuses the rejoin.
+ */
 class RestoredServerRejoinIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -20,9 +20,9 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class RetryingWriter implements AutoCloseable {
 
-    public static final String TABLE = "app.restless";
+    public static final String TABLE = "app.writer_rows";
 
-    private static final String ACCOUNT = "restless";
+    private static final String ACCOUNT = "retrying_writer";
     private static final Duration PAUSE = Duration.ofMillis(1);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 

@@ -284,7 +284,7 @@ class ReturningServersIT {
         try (ThreeServerFixture cluster = ThreeServerFixture.of(MYSQL_8_0, TopologyBuilder::behindLinks)) {
             StallableLink link = cluster.originalPrimary.link().orElseThrow();
             cluster.fixture.awaitProbeRounds(2);
-            // The replicas get ahead of the last probe of the primary.
+            // While probes of the primary fail, the replicas receive GTIDs that the node has not seen on the primary.
             link.reject("quorate");
             cluster.rows.write(cluster.originalPrimary, 20);
             cluster.rows.awaitAllPresentOn(cluster.replica1, cluster.replica2);

@@ -122,7 +122,10 @@ class RunningPrimaryIT {
         }
     }
 
-    /** The primary still counts the dead replica for 30 seconds, but the waiting commits reveal the problem sooner. */
+    /**
+     * The primary counts the dead replica as a semi-sync client for another 30 seconds, but the waiting commits reveal
+     * the problem sooner.
+     */
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_9", "MARIADB_11_4"})
     void enablesSemiSyncOnAnotherReplicaWhenTheOnlySemiSyncReplicaDies(ServerDistribution distribution) {
@@ -157,6 +160,7 @@ class RunningPrimaryIT {
             List<SandboxServer> replicas = fixture.servers().replicas();
             JsonNode readiness =
                     fixture.operator().forecast("readiness", fixture.primary().key());
+            // isRepaired: whether a failure of this server would be recovered automatically.
             assertThat(readiness.path("isRepaired").asBoolean())
                     .as("%s", readiness)
                     .isTrue();

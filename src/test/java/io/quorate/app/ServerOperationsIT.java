@@ -197,7 +197,7 @@ class ServerOperationsIT {
             String retainedGtids = server.queryOne("SELECT @@global.gtid_executed")
                     .orElseThrow()
                     .replace("\n", "");
-            // Reproduces the state after a node dies right after the reset.
+            // Simulates a node that died right after RESET MASTER. The gtid-kept tag holds the GTIDs to restore.
             fixture.command("tag/%s/gtid-kept/" + retainedGtids, "replica1");
             server.execute("SET GLOBAL super_read_only = 0", "RESET MASTER");
             fixture.command("gtid-errant-reset-master/%s", "replica1");

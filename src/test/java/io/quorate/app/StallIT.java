@@ -129,8 +129,8 @@ class StallIT {
     }
 
     /**
-     * Waits for the primary's second failure first. Until then, the downtime keeps the node from reconnecting the
-     * replicas.
+     * Ends the primary's downtime once the node has seen the primary fail again. If the downtime ended earlier, the
+     * node would reconnect the replicas.
      */
     private static void endDowntime(FailoverFixture fixture) {
         awaitThat("the node sees the failure")

@@ -254,7 +254,7 @@ class StuckReplicaIT {
             }
             fixture.load().stop();
             long lastRow = fixture.load().lastAcknowledgedRow();
-            awaitThat("the unlocked replica has all rows")
+            awaitThat("the replica has all rows after the lock is released")
                     .until(() -> ServerInspector.of(lockedReplica).countRowsUpTo(lastRow) == lastRow);
         }
     }

@@ -67,7 +67,7 @@ final class ThreeServerFixture implements AutoCloseable {
         return fixture.awaitRecovery(previousCount + 1);
     }
 
-    /** Kills the primary, and returns its successor after checking that the recovery succeeded with all rows. */
+    /** Kills the primary, asserts that the recovery succeeded and lost no rows, and returns the successor. */
     SandboxServer failOver(SandboxServer primary) {
         SandboxServer newPrimary =
                 fixture.assertThatRecovery(killAndAwaitRecovery(primary)).promotedServer();

@@ -28,7 +28,7 @@ class UnstoredAccountIT {
     private static final Map<String, ?> CREDENTIALS_QUERY =
             Map.of("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'");
 
-    /** The user and password that each replica has stored: none, a user without a password, and a dropped account. */
+    /** The stored credentials of each replica: none, a user without a password, and a nonexistent account. */
     private static final List<List<String>> STORED_ACCOUNTS =
             List.of(List.of("", ""), List.of("repl", ""), List.of("former", "former"));
 

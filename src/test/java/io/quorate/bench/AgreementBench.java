@@ -25,6 +25,7 @@ import java.util.concurrent.TimeoutException;
  */
 public final class AgreementBench {
 
+    /** Each entry is a {@code FailureAgreement} value followed by a {@code ProbeAssignment} value. */
     private static final List<String> SETUPS = List.of("leader all", "quorum all", "quorum shared");
 
     private final MonitoredCluster cluster;
@@ -74,7 +75,7 @@ public final class AgreementBench {
         Waiting.pause(countingPeriod);
         benches.forEach(bench -> bench.probeCount += bench.probesPerReplica());
         Report.line(
-                "full probes per replica in %d s: %s; shared / all: %.2f",
+                "full probes per replica in %d s: %s; ProbeAssignment ratio shared/all: %.2f",
                 countingPeriod.toSeconds(),
                 benches.stream().map(bench -> bench.probeCount).toList(),
                 benches.get(2).probeCount / benches.get(1).probeCount);
@@ -114,7 +115,7 @@ public final class AgreementBench {
                     SETUPS.get(i), times.get(i).summary("%.0f"));
         }
         Report.line(
-                "quorum / leader: %.2f; shared / all: %.2f; load average after: %s",
+                "FailureAgreement ratio quorum/leader: %.2f; ProbeAssignment ratio shared/all: %.2f; load average after: %s",
                 times.get(1).median() / times.get(0).median(),
                 times.get(2).median() / times.get(1).median(),
                 Machine.loadAverage());

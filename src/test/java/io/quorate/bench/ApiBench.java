@@ -36,7 +36,7 @@ public final class ApiBench {
     private static final int WARM_UP_ROUNDS = 3;
     private static final int CLIENTS = 16;
 
-    /** JIT compilation of three nodes takes about this long on two cores. The warm-up excludes it from the result. */
+    /** JIT compilation of three nodes takes about this long on two cores. The measurement starts only afterwards. */
     private static final Duration WRITE_WARM_UP = Duration.ofSeconds(60);
 
     private final Duration duration;
@@ -118,7 +118,7 @@ public final class ApiBench {
                 .start();
         try (BufferedReader out =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-            int port = port(out);
+            int port = readPort(out);
             List<String> paths = List.of(
                     "/api/instance/" + FleetServer.host(42, 7) + "/3306", "/api/clusters-info", "/api/all-instances");
             for (int i = 0; i < WARM_UP_ROUNDS; i++) {
@@ -147,7 +147,7 @@ public final class ApiBench {
     }
 
     /** Skips the log lines that the server prints before its port. */
-    private static int port(BufferedReader out) throws IOException {
+    private static int readPort(BufferedReader out) throws IOException {
         for (String line = out.readLine(); line != null; line = out.readLine()) {
             if (line.matches("\\d+")) {
                 return Integer.parseInt(line);

@@ -19,9 +19,9 @@ import java.util.concurrent.Future;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Measures the cost of one change on the leader and a follower of three nodes on loopback: CPU time, voluntary context
- * switches and bytes written. Unlike elapsed time, these values are comparable on a busy machine. Given the folder of
- * another build, both Raft clusters run side by side and take turns.
+ * Measures what one write request costs the leader and a follower in a three-node Raft cluster on loopback: CPU time,
+ * voluntary context switches and bytes written. Unlike elapsed time, these values are comparable on a busy machine. If
+ * the folder of another build is given, each build runs its own Raft cluster, and the two are measured alternately.
  *
  * <p>Arguments: requests per round (default 2000), rounds (default 5), folder of another build (optional).
  */
@@ -76,7 +76,7 @@ public final class CostBench {
         if (args.length > 2) {
             bench.installations.put("other", Path.of(args[2]).toAbsolutePath());
         }
-        Report.begin("Cost of one change on the leader and a follower");
+        Report.begin("Cost of one write request on the leader and a follower");
         bench.run();
         Report.line("load average after: %s", Machine.loadAverage());
     }
@@ -127,7 +127,7 @@ public final class CostBench {
 
     private void report(String workloadName, String installation) {
         Report.line(
-                "%-32s %-6s leader %.3f ms CPU, %.1f context switches, %.1f kB written; follower %.3f ms, %.1f, %.1f kB;"
+                "%-32s %-6s leader %.3f ms CPU, %.1f context switches, %.1f kB written; follower %.3f ms CPU, %.1f context switches, %.1f kB written;"
                         + " p50 %.2f ms, p99 %.2f ms",
                 workloadName,
                 installation,

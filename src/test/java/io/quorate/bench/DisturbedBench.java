@@ -75,7 +75,7 @@ public final class DisturbedBench {
     }
 
     private void startRandomStalls(SandboxTopology servers, SandboxServer server) {
-        Thread thread = new Thread(() -> stallRandomly(servers, server), "disturber-" + server.port());
+        Thread thread = new Thread(() -> stallRandomly(servers, server), "link-staller-" + server.port());
         thread.setDaemon(true);
         thread.start();
     }
@@ -129,7 +129,7 @@ public final class DisturbedBench {
         Report.line("stalls: %d", stalls.get());
         Report.line("time in which the node could not reach the primary: %.0f s", unreachableMillis / 1000.0);
         Report.line("rows written: %d", load.lastAcknowledgedRow());
-        Report.line("detections registered (each at most once an hour): %s", detections);
+        Report.line("failures detected (the same failure counts at most once an hour): %s", detections);
         Report.line("recoveries: %d (must be 0)", recoveries.get());
         Report.line(
                 "original primary: %s; clusters at the end: %s",

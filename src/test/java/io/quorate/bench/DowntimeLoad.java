@@ -13,7 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
-/** Sixteen clients that send {@code begin-downtime} for monitored servers, each one request at a time. */
+/** Sixteen clients that send {@code begin-downtime} for monitored servers. Each sends one request at a time. */
 final class DowntimeLoad {
 
     private static final int CLIENTS = 16;

@@ -17,7 +17,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** A primary with three replicas that can fail repeatedly. It is idle when it fails, so the old primary can always rejoin. */
+/**
+ * A primary and three replicas, for repeated failovers. No writes are in flight when the primary fails, so the old
+ * primary can always rejoin as a replica.
+ */
 final class FailingCluster implements AutoCloseable {
 
     static final int REPLICAS = 3;

@@ -21,8 +21,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Measures freshly started node processes: their first failover, later ones, a hung primary, and their write rate. Several
- * installations take turns on the same servers, so that the machine's load affects them equally.
+ * Measures freshly started node processes: the time of the first failover, of later failovers and of the failover of a
+ * hung primary, and the write rate. Several Quorate installations take turns on the same servers, so that the
+ * machine's load affects them equally.
  */
 @Command(name = "failover", mixinStandardHelpOptions = true, showDefaultValues = true)
 public final class FailoverBench implements Callable<Integer> {
@@ -33,10 +34,10 @@ public final class FailoverBench implements Callable<Integer> {
     @Parameters(index = "1", arity = "0..1", description = "One of ${COMPLETION-CANDIDATES}.")
     ServerDistribution distribution = ServerDistribution.MYSQL_8_0;
 
-    @Option(names = "--against", description = "Folder of another installation to alternate with.")
+    @Option(names = "--against", description = "Folder of another installation to compare with.")
     List<Path> otherInstallations = new ArrayList<>();
 
-    @Option(names = "--nodes", split = ",", description = "Node counts to measure failovers with; 0 skips them.")
+    @Option(names = "--nodes", split = ",", description = "Node counts to measure failovers with; 0 skips the failovers.")
     int[] nodeCounts = {1, 3};
 
     @Option(names = "--settle", description = "Seconds between discovery and the first measurement.")
@@ -48,7 +49,7 @@ public final class FailoverBench implements Callable<Integer> {
     @Option(names = "--hung", description = "Number of rounds that end with a SIGSTOP of the primary.")
     int roundsWithHungPrimary = 1;
 
-    @Option(names = "--writes", description = "Seconds of begin-downtime load on three new nodes; 0 skips it.")
+    @Option(names = "--writes", description = "Seconds of begin-downtime load on three new nodes; 0 skips the load.")
     int writeSeconds = 10;
 
     private final Map<String, List<Double>> results = new TreeMap<>();

@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  *   <li>{@code warmup} (25) and {@code seconds} (15): the seconds of warm-up and of steady-state measurement
  *   <li>{@code mass} (0): kill this many simulated primaries at once instead of the real primary
  *   <li>{@code jdk}: the nodes' JDK, by default the JDK that runs the benchmark
- *   <li>{@code flags}: start the nodes from this class path with these JVM flags, and not with {@code bin/quorate}
+ *   <li>{@code flags}: JVM flags; if set, the nodes run from the benchmark's class path instead of {@code bin/quorate}
  *   <li>{@code log}: a file for the leader's output
  * </ul>
  */
@@ -117,13 +117,13 @@ public final class FleetBench {
                         leader.number(),
                         leader.process().pid());
                 Waiting.pause(Duration.ofSeconds(intOption("warmup")));
-                measure("steady", fleet, group, intOption("seconds"));
+                measure("steady state", fleet, group, intOption("seconds"));
                 if (intOption("mass") > 0) {
                     failSimulatedPrimaries(fleet, group);
                 } else {
                     failRealPrimary(fleet, realCluster);
                 }
-                measure("afterwards", fleet, group, 8);
+                measure("after the failure", fleet, group, 8);
                 Report.line(
                         "simulated servers promoted: %d; writable: %d; overload warnings: %d; load average: %s",
                         fleet.promotedCount(),

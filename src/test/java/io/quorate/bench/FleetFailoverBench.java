@@ -37,7 +37,7 @@ public final class FleetFailoverBench {
             Report.line("single failure, median (min to max): %s ms", singleFailureSeries.summary("%.0f"));
             Report.line("simultaneous failures, median (min to max): %s ms", simultaneousFailureSeries.summary("%.0f"));
             Report.line(
-                    "the slowest failover takes %.1f times as long as a single failure; load average after: %s",
+                    "the slowest simultaneous failover takes %.1f times as long as a single failover; load average after: %s",
                     simultaneousFailureSeries.max() / singleFailureSeries.median(), Machine.loadAverage());
         }
         System.exit(0);

@@ -19,8 +19,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.StreamSupport;
 
 /**
- * New node processes with default settings, started by an installation's {@code bin/quorate}. Uses only API v1 calls that
- * run no recovery code, so that code is not JIT-compiled before the measurement and older releases work too.
+ * New node processes with default settings, started by an installation's {@code bin/quorate}. This class calls
+ * only API v1, which older releases also have. It avoids calls that run recovery code, because the JIT compiler must
+ * not optimize the recovery code before the measurement.
  */
 final class FreshNodes implements AutoCloseable {
 
@@ -28,7 +29,7 @@ final class FreshNodes implements AutoCloseable {
 
     private final NodeGroup group;
 
-    /** A single node runs without Raft. */
+    /** If {@code nodeCount} is 1, the node runs without Raft. */
     FreshNodes(Path installation, int nodeCount, InstanceKey seed) {
         group = NodeGroup.of(
                 new LoopbackNetwork(nodeCount),

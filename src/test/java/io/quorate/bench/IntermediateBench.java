@@ -22,8 +22,8 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Measures how long the three replicas of a killed intermediate source stop replicating: from SIGKILL until all have a
- * row that was written on the primary right after it. The primary is under light load, and the intermediate source may
- * have a sibling. Settings are the defaults, except for the recovery filter.
+ * row that was written on the primary right after the kill. The primary is under light load, and the intermediate
+ * source may have a sibling. Settings are the defaults, except for the recovery filter.
  *
  * <p>Arguments: number of runs (default 10), version (default {@code MYSQL_8_0}), and one of {@code SIBLING},
  * {@code ALONE} or {@code BOTH}.
@@ -94,9 +94,9 @@ public final class IntermediateBench {
         if (withSibling) {
             builder.replica(ReplicaSpec.named("sibling"));
         }
-        builder.replica(ReplicaSpec.named("middle"));
+        builder.replica(ReplicaSpec.named("intermediate"));
         for (int i = 1; i <= LEAF_REPLICAS; i++) {
-            builder.replica(ReplicaSpec.named("low" + i).below("middle"));
+            builder.replica(ReplicaSpec.named("leaf" + i).below("intermediate"));
         }
         try (SandboxTopology servers = builder.start();
                 WriteLoad load = WriteLoad.on(servers.primary());
@@ -114,9 +114,9 @@ public final class IntermediateBench {
         try (Connection primary = servers.primary().connect();
                 Statement statement = primary.createStatement()) {
             for (int i = 1; i <= LEAF_REPLICAS; i++) {
-                leafConnections.add(servers.server("low" + i).connect());
+                leafConnections.add(servers.server("leaf" + i).connect());
             }
-            SandboxServer intermediate = servers.server("middle");
+            SandboxServer intermediate = servers.server("intermediate");
             Instant signalledAt = Instant.now();
             long signalledNanos = System.nanoTime();
             intermediate.kill();

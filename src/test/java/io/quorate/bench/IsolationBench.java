@@ -58,12 +58,12 @@ public final class IsolationBench {
     private static int runRounds(DataCenters dataCenters, int rounds) throws InterruptedException {
         int splitBrainRounds = 0;
         int primaryIndex = 0;
-        System.out.println("round  isolated node  last old write (ms)  first new write (ms)  gap (ms)  load");
+        System.out.println("round  isolated node  last write to old primary (ms)  first write to new primary (ms)  gap (ms)  load");
         for (int round = 1; round <= rounds; round++) {
             boolean isLeader = dataCenters.get(primaryIndex, "leader-check").isPresent();
             DataCenters.Isolation isolation = dataCenters.isolate(primaryIndex);
             System.out.printf(
-                    "%5d  %13s  %19d  %20d  %8d  %4.1f%n",
+                    "%5d  %13s  %30d  %31d  %8d  %4.1f%n",
                     round,
                     isLeader ? "leader" : "follower",
                     isolation.lastOldWrite().toMillis(),

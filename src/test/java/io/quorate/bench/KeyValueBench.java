@@ -21,7 +21,7 @@ import java.util.function.ToDoubleFunction;
 
 /**
  * Compares the key-value store with etcd. Each runs three nodes on loopback and syncs every write. They take turns on
- * the same disk for several rounds, each after a one-minute write warm-up.
+ * the same disk for several rounds. Each turn begins with a one-minute write warm-up.
  *
  * <p>Each client has its own connection to the leader and sends one request at a time: gRPC over HTTP/2 to etcd, JSON
  * over HTTP/1.1 to Quorate. Both clients are minimal implementations in this package.
@@ -76,9 +76,9 @@ public final class KeyValueBench {
         for (int round = 1; round <= rounds; round++) {
             Report.line("round %d", round);
             if (EtcdCluster.isInstalled()) {
-                try (EtcdCluster group = EtcdCluster.start()) {
-                    int leader = group.leaderPort();
-                    measure("etcd", etcdResults, () -> group.connect(leader));
+                try (EtcdCluster etcd = EtcdCluster.start()) {
+                    int leaderPort = etcd.leaderPort();
+                    measure("etcd", etcdResults, () -> etcd.connect(leaderPort));
                 }
             }
             try (Network network = new LoopbackNetwork(3);
@@ -90,7 +90,7 @@ public final class KeyValueBench {
         workloads.forEach(this::printComparison);
     }
 
-    /** Starts nodes with {@code bin/quorate}, which creates its CDS archive on the first run. */
+    /** Returns options that start nodes with {@code bin/quorate}, which creates its CDS archive on the first run. */
     static NodeOptions options() throws IOException {
         return NodeOptions.fromInstallation(
                 Path.of(System.getProperty("quorate.home", ".")).toAbsolutePath());

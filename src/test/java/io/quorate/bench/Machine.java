@@ -45,7 +45,7 @@ final class Machine {
         return kilobytes("/proc/meminfo", "MemAvailable") / 1024;
     }
 
-    /** The value of a line such as {@code VmRSS:  1234 kB}; 0 if the file has no such line. */
+    /** The number in a line such as {@code VmRSS:  1234 kB}, without its unit; 0 if the file has no such line. */
     static long kilobytes(String file, String name) {
         String digits = firstLine(file, name).replaceAll("[^0-9]", "");
         return digits.isEmpty() ? 0 : Long.parseLong(digits);

@@ -45,8 +45,9 @@ import java.util.stream.Stream;
 
 /**
  * Measures the scrape time and the CPU time of metrics for generated clusters of ten servers. The CPU time is compared
- * with a reference load, which probes one real server at the probe rate of the whole fleet and publishes a cluster
- * after each probe. That load omits pings, analysis and actors, so metrics take a smaller share in a real node.
+ * with a reference load, which probes one real server at the probe rate of the whole fleet and publishes one
+ * cluster's topology after each probe. The reference load omits pings, analysis and actors, so in a real node metrics
+ * account for a smaller share of the CPU time.
  *
  * <p>Arguments: servers (default 1000), seconds of the CPU measurement (default 60).
  */

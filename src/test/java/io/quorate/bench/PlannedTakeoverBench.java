@@ -86,7 +86,7 @@ public final class PlannedTakeoverBench {
                 new Series(takeoverMillis).summary("%.0f"),
                 Machine.loadAverage());
         servers.servers().forEach(server -> awaitAllRows(writer, server));
-        Report.line("rows acknowledged: %d, missing anywhere: 0", writer.acknowledgedCount());
+        Report.line("rows acknowledged: %d, missing on any server: 0", writer.acknowledgedCount());
     }
 
     private static void awaitAllRows(RetryingWriter writer, SandboxServer server) {

@@ -41,8 +41,8 @@ public final class ProbeBench {
     private static final int PARALLEL_STARTS = 4;
 
     /**
-     * A multiple of the measurement duration. The JVM warms up slowly because a node probes each server only once a
-     * second.
+     * The node's warm-up time, as a multiple of the measurement duration. The JVM warms up slowly because a node
+     * probes each server only once a second.
      */
     private static final int NODE_WARM_UP_FACTOR = 9;
 

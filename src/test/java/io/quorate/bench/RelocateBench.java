@@ -63,7 +63,7 @@ public final class RelocateBench {
                 "relocate of one replica, median (min to max): %s ms, target: 250 ms",
                 new Series(singleMoveTimes).summary("%.0f"));
         Report.line(
-                "relocate-replicas of %d, median (min to max): %s ms, target: 600 ms; load average after: %s",
+                "relocate-replicas of %d replicas, median (min to max): %s ms, target: 600 ms; load average after: %s",
                 REPLICAS - 1, new Series(bulkMoveTimes).summary("%.0f"), Machine.loadAverage());
     }
 

@@ -3,7 +3,8 @@ package io.quorate.bench;
 import io.quorate.sim.SeedSeries;
 
 /**
- * Runs a range of the simulation's seeds and measures how many run in a second. Exits with status 1 if a seed fails.
+ * Runs the failure simulation once for each random seed in a range, and measures the runs per second. Exits with
+ * status 1 if a run fails.
  *
  * <p>Arguments: number of seeds (default 10,000), first seed (default 1), threads (default: one per processor).
  */

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /**
  * Injects a series of random server and node failures into three nodes and a loaded primary with four replicas. At the
- * first violation it prints the seed, the round and the timeline, and exits with 1.
+ * first failed check it prints the seed, the round and the timeline, and exits with 1.
  *
  * <p>Arguments: number of rounds (default 20), seed (by default generated and printed), number of the first round
  * (default 1), version (default {@code MYSQL_8_0}), then any of {@code semi-sync}, {@code rejoin} and
@@ -57,7 +57,7 @@ public final class SoakBench {
                     round -> {
                         passedRounds.add(round);
                         Report.line(
-                                "%4d  %-38s %s %6d ms outage, %d rows lost, %d rows before fencing, %2d s %s%n      %s",
+                                "%4d  %-38s %s %6d ms outage, %d rows lost, %d rows acknowledged before fencing, %2d s %s%n      %s",
                                 round.number(),
                                 round.fault(),
                                 round.wasPrimaryReplaced() ? "primary replaced " : "primary unchanged",

@@ -9,13 +9,13 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the options, variables and messages that scripts rely on, and the interactive output. */
+/** Tests the options, environment variables and messages that scripts rely on, and the interactive output. */
 class CommandLineTest {
 
     private static final String CLUSTER_JSON = """
         {"name":"db1:3306","alias":"shop","health":"degraded","diagnoses":[{"code":"NoProblem","server":"db3:3306",
-         "severity":"warning","description":"It lags","action":"nothing","refusal":"recoveries are disabled",
-         "warnings":["nobody could take over"]}],"members":[
+         "severity":"warning","description":"The replica lags","action":"nothing","refusal":"recoveries are disabled",
+         "warnings":["no replica could be promoted"]}],"members":[
          {"key":"db1:3306","isReachable":true,"isReadOnly":false,"version":"8.0.31","flavor":"MySQL"},
          {"key":"db2:3306","source":"db1:3306","isReachable":true,"isReadOnly":true,"version":"8.0.31","lagSeconds":0,
           "isReplicating":true,"hasErrantGtids":true,"dataCenter":"dc1","promotionRule":"prefer"},
@@ -122,7 +122,7 @@ class CommandLineTest {
     @Test
     void printsErrorsOnOneLineWithoutQuotes() {
         run("-c", "api", "-P", "refused/x");
-        assertThat(terminal.stderr()).isEqualTo("its so");
+        assertThat(terminal.stderr()).isEqualTo("cant do that");
     }
 
     @Test
@@ -299,8 +299,8 @@ class CommandLineTest {
             └─ db4:3306     not replicating  MariaDB 11.4.5  read-only  lag 99 s
                  Duplicate entry
 
-            NoProblem  db3:3306  It lags
-              nobody could take over
+            NoProblem  db3:3306  The replica lags
+              no replica could be promoted
               not recovered: recoveries are disabled\
             """);
     }

@@ -63,6 +63,7 @@ class OrchestratorClientCommandsTest {
         assertThat(terminal.runAs("orchestrator-client", Map.of("ORCHESTRATOR_API", node.address()), words(line)))
                 .as(() -> terminal.stderr())
                 .isEqualTo(expectedExitCode);
+        // In the file, "=" as the path means that no request is sent, and "*" as the output matches any output.
         assertThat(String.join(";", node.paths())).isEqualTo(expectedPaths.equals("=") ? "" : expectedPaths);
         if (!expectedOutput.equals("*")) {
             assertThat(terminal.stdout().replace("\n", ";"))

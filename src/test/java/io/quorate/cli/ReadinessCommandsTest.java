@@ -164,9 +164,9 @@ class ReadinessCommandsTest {
     void whyCommandPrintsRemarksBeforeTheForecast() {
         run(
                 RecoveryExplanationDocument.of(
-                        READY_CLUSTER, List.of("nobody can write: …"), List.of(), RecoveryHistory.EMPTY),
+                        READY_CLUSTER, List.of("no server accepts writes: …"), List.of(), RecoveryHistory.EMPTY),
                 "why",
                 "orders");
-        assertThat(terminal.stdout()).startsWith("nobody can write: …\n\nIf db1:3306 died now, it would be recovered");
+        assertThat(terminal.stdout()).startsWith("no server accepts writes: …\n\nIf db1:3306 died now, it would be recovered");
     }
 }

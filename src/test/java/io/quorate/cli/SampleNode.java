@@ -19,7 +19,7 @@ final class SampleNode {
     private static final String CLUSTER_DETAILS = "{\"ClusterName\":\"db1:3306\",\"ClusterAlias\":\"shop\"}";
     private static final String DIAGNOSES =
             "[{\"AnalyzedInstanceKey\":" + key("db1") + ",\"ClusterDetails\":" + CLUSTER_DETAILS
-                    + ",\"Analysis\":\"DeadMaster\",\"StructureAnalysis\":null,\"Description\":\"It is dead\"},"
+                    + ",\"Analysis\":\"DeadMaster\",\"StructureAnalysis\":null,\"Description\":\"The primary is unreachable\"},"
                     + "{\"AnalyzedInstanceKey\":" + key("db2") + ",\"ClusterDetails\":" + CLUSTER_DETAILS
                     + ",\"Analysis\":\"NoProblem\",\"StructureAnalysis\":[\"NoLoggingReplicasStructureWarning\"]}]";
 
@@ -68,7 +68,7 @@ final class SampleNode {
             case "tagged" -> Reply.json(KEYS);
             case "raft-leader" -> Reply.json("\"10.0.0.1:10008\"");
             case "raft-health" -> Reply.json("\"healthy\"");
-            case "refused" -> Reply.error(500, "it's   so", "null");
+            case "refused" -> Reply.error(500, "can't   do that", "null");
             default -> answerChange(pathSegments);
         };
     }

@@ -12,7 +12,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Tests the client library against three real nodes, one of which is killed. */
+/**
+ * Tests the client library against three real nodes, one of which is killed.
+ *
+ * <p>{@code withPatience} sets how long the client retries a request, {@code notes()} is the API for tags and
+ * downtimes, and {@code forOneQuestion} creates a client for short-lived programs.
+ */
 class ClientGroupIT {
 
     private static final Network NETWORK = new LoopbackNetwork(3);
@@ -47,10 +52,10 @@ class ClientGroupIT {
         QuorateClient client = QuorateClient.of(settingsForAllNodes());
         ClusterNode oldLeader = RAFT_CLUSTER.leader();
         assertThat(QuorateClient.await(client.endpoint())).hasToString(address(oldLeader) + "/api");
-        QuorateClient.await(client.notes().tag(DB1, "before=killed"));
+        QuorateClient.await(client.notes().tag(DB1, "before-kill=yes"));
         oldLeader.kill();
-        QuorateClient.await(client.notes().tag(DB1, "after=killed"));
-        assertThat(QuorateClient.await(client.notes().tags(DB1))).containsExactly("after=killed", "before=killed");
+        QuorateClient.await(client.notes().tag(DB1, "after-kill=yes"));
+        assertThat(QuorateClient.await(client.notes().tags(DB1))).containsExactly("after-kill=yes", "before-kill=yes");
         assertThat(QuorateClient.await(client.endpoint()))
                 .hasToString(address(RAFT_CLUSTER.leaderAmong(RAFT_CLUSTER.others(oldLeader))) + "/api");
         oldLeader.start();

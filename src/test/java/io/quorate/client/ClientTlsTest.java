@@ -111,6 +111,7 @@ class ClientTlsTest {
         assertThat(process.waitFor()).as(output).isZero();
     }
 
+    /** {@code withPatience(Duration.ZERO)} disables retries. */
     private static ClientSettings settings() {
         return ClientSettings.of("https://127.0.0.1:" + server.getAddress().getPort())
                 .withConnectTimeout(Duration.ofSeconds(60))
@@ -118,6 +119,7 @@ class ClientTlsTest {
                 .withPatience(Duration.ZERO);
     }
 
+    /** {@code of} uses the JDK's HTTP client, and {@code forOneQuestion} uses plain sockets. */
     private static List<Function<ClientSettings, QuorateClient>> clientFactories() {
         return List.of(QuorateClient::of, QuorateClient::forOneQuestion);
     }

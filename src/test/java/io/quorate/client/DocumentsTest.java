@@ -16,8 +16,8 @@ class DocumentsTest {
 
     private static final String FORECAST_JSON = """
             {"instance":"db1:3306","code":"dead_primary","isSupposed":false,"isRepaired":false,"obstacle":"cluster_filter",
-             "checks":[{"gate":"evidence","result":"pass","seen":"3 lost it","setBy":null,"remedy":null},
-              {"gate":"cluster_filter","result":"fail","seen":"no entry","setBy":"RecoverMasterClusterFilters","remedy":"add it"}],
+             "checks":[{"gate":"evidence","result":"pass","seen":"3 replicas lost the primary","setBy":null,"remedy":null},
+              {"gate":"cluster_filter","result":"fail","seen":"no filter matches","setBy":"RecoverMasterClusterFilters","remedy":"add a filter"}],
              "successor":null,"losses":[]}
             """;
 
@@ -67,12 +67,12 @@ class DocumentsTest {
 
     /**
      * The readiness list contains only summaries. The document for a single cluster wraps the summary and adds a
-     * failover forecast for the primary and for each intermediate source.
+     * failover forecast ({@link Outlook}) for the primary and for each intermediate source.
      */
     @Test
     void parsesClusterReadiness() {
         String summary = """
-            {"cluster":"db1:3306","alias":"shop","state":"not_ready","sentence":"No filter covers it","obstacle":"cluster_filter",
+            {"cluster":"db1:3306","alias":"shop","state":"not_ready","sentence":"No recovery filter matches","obstacle":"cluster_filter",
              "remedy":"quorate-client policy shop set recoverPrimary=true","primary":"db1:3306","successor":"db2:3306",
              "risk":"nothing","warnings":[{"kind":"lag","sentence":"db3:3306 lags"}]}
             """;

@@ -17,7 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests retries, leader detection and error reporting with both HTTP transports. */
+/**
+ * Tests retries, leader detection and error reporting with both HTTP transports.
+ *
+ * <p>{@code withPatience} sets how long the client retries a request, and {@code notes()} is the API for tags and
+ * downtimes.
+ */
 @ParameterizedClass
 @MethodSource("clientFactories")
 class QuorateClientTest {
@@ -34,8 +39,8 @@ class QuorateClientTest {
 
     static Stream<ClientFactory> clientFactories() {
         return Stream.of(
-                new ClientFactory("JDK's client", QuorateClient::of),
-                new ClientFactory("sockets", QuorateClient::forOneQuestion));
+                new ClientFactory("JDK HttpClient", QuorateClient::of),
+                new ClientFactory("plain sockets", QuorateClient::forOneQuestion));
     }
 
     private final ClientFactory clientFactory;
@@ -183,12 +188,12 @@ class QuorateClientTest {
     @Test
     void doesNotRetryAnOperationWhoseOutcomeTheNodeReportsAsUnknown() {
         firstNode.script(request ->
-                Reply.error(500, "It is not known whether this took effect: n1 began it under request id r1", "null"));
+                Reply.error(500, "It is not known whether this took effect: n1 started the operation with request ID r1", "null"));
         QuorateClient retryingClient =
                 client(ClientSettings.of(firstNode.address()).withPatience(Duration.ofSeconds(30)));
         assertThatThrownBy(() -> await(retryingClient.operations().stopReplica(new ServerKey("db2", 3306))))
                 .isInstanceOf(QuorateException.OutcomeUnknown.class)
-                .hasMessageEndingWith("n1 began it under request id r1");
+                .hasMessageEndingWith("n1 started the operation with request ID r1");
         assertThat(firstNode.requests()).hasSize(1);
     }
 

@@ -78,19 +78,19 @@ class AddressChangeIT {
     @Test
     void theClusterFindsANodeAtItsNewAddress() {
         ClusterNode movedNode = group.anyFollower();
-        keyClient.write(movedNode, "before", "1");
+        keyClient.write(movedNode, "before-move", "1");
         movedNode.kill();
         ADDRESSES.set(movedNode.number(), NETWORK.secondAddress(movedNode.number()));
         writeHostsFile();
         movedNode.setHttpHost(ADDRESSES.get(movedNode.number()));
         movedNode.start();
         group.awaitHealthy();
-        assertThat(keyClient.read(movedNode, "before")).isEqualTo("1");
+        assertThat(keyClient.read(movedNode, "before-move")).isEqualTo("1");
 
         // With the third node down, a write needs the moved node's acknowledgement.
         ClusterNode thirdNode = group.others(movedNode, group.leader()).get(0);
         thirdNode.kill();
-        keyClient.write(movedNode, "counted", "2");
+        keyClient.write(movedNode, "needs-moved-node", "2");
         thirdNode.start();
         group.awaitHealthy();
 
@@ -112,7 +112,7 @@ class AddressChangeIT {
                         .filter(response -> response.isOk() && response.body().contains("X-Quorate-Forwarded"))
                         .isPresent());
         assertThat(movedNode.isLeader()).isTrue();
-        keyClient.write(thirdNode, "passed-on", "3");
-        assertThat(keyClient.read(movedNode, "passed-on")).isEqualTo("3");
+        keyClient.write(thirdNode, "forwarded", "3");
+        assertThat(keyClient.read(movedNode, "forwarded")).isEqualTo("3");
     }
 }

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * Tests authentication of writes through a follower. Two nodes use {@code multi}, which adds a read-only user, and one
- * uses {@code basic}; later all use {@code proxy}. A joining node must authenticate too.
+ * Tests authentication of writes through a follower. Two nodes use the authentication method {@code multi}, which adds
+ * a read-only user, and one uses {@code basic}; later all use {@code proxy}. A joining node must authenticate too.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AuthenticationIT {

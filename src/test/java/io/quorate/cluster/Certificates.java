@@ -19,7 +19,7 @@ public record Certificates(Path folder) {
     /**
      * The PEM files of an issued certificate.
      *
-     * @param chain the certificate
+     * @param chain the issued certificate
      * @param key its private key, in PKCS #8
      * @param authority the CA's certificate
      */

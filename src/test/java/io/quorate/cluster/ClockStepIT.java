@@ -44,6 +44,7 @@ class ClockStepIT {
     private final List<SandboxServer> servers = new ArrayList<>();
     private final Path folder;
 
+    /** A network whose hosts can have a command prefix, which starts the node with a fake clock. */
     private record PrefixedNetwork(List<NodeHost> nodeHosts, int httpPort, int raftPort) implements Network {
         @Override
         public void close() {}
@@ -92,9 +93,9 @@ class ClockStepIT {
             steppedNode.kill();
             clock.setOffset(TWO_HOURS_AHEAD);
             steppedNode.start();
-            // A starting node forwards reads to the leader, and considers the downtime expired until it has
-            // aligned its clock with the Raft cluster's. Only after that does the node itself answer, with the
-            // downtime's end time shifted by the fake clock's offset.
+            // Until a starting node has aligned its clock with the Raft cluster's, it considers the downtime expired
+            // and forwards reads to the leader. After that, the node answers reads itself, and the downtime's end time
+            // in its answer is shifted by the fake clock's offset.
             group.await("the restarted node honours the downtime", Duration.ofMinutes(5), () -> {
                 assertThat(steppedNode.isRunning()).as(steppedNode::logOutput).isTrue();
                 LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
@@ -195,6 +196,7 @@ class ClockStepIT {
                         loopback.nodeHosts().get(i).clientAddress(),
                         i == 0 ? commandPrefix : List.of()))
                 .toList();
+        // quorate.rehearsal=false disables the failover warm-up.
         NodeOptions options = NodeOptions.fromClasspath()
                 .withJvmOption("-Dquorate.rehearsal=false")
                 .with("MySQLTopologyUser", NodeConfigFile.jsonString("quorate"))

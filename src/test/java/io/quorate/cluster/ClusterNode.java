@@ -14,8 +14,8 @@ import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
 
 /**
- * A node that runs as a separate process. Its database and Raft log survive restarts. Only the HTTP methods are
- * thread-safe.
+ * A node that runs as a separate process. Its database and Raft log survive restarts. Only the methods that send
+ * HTTP requests are thread-safe.
  */
 public final class ClusterNode {
 

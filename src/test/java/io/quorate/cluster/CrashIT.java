@@ -10,7 +10,10 @@ class CrashIT {
 
     private static final Network NETWORK = new LoopbackNetwork(3);
 
-    /** The nodes retain Raft log entries across several snapshots, as they do in production with large values. */
+    /**
+     * The nodes retain Raft log entries across several snapshots. In production this happens when clients write large
+     * values.
+     */
     private static final NodeGroup GROUP = NodeGroup.of(
             NETWORK,
             NodeOptions.fromClasspath().with("RaftSnapshotEntries", "50").with("RaftKeepEntries", "220"));

@@ -35,7 +35,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Prometheus, a JMX client and the console in tmux watch three node processes through one failover. The tests run in order. */
+/**
+ * Tests what Prometheus, a JMX client and the terminal console (run in tmux) show for three node processes before,
+ * during and after one failover. The tests run in order.
+ */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DashboardsIT {
 
@@ -71,7 +74,7 @@ class DashboardsIT {
                 .with(
                         "PreFailoverProcesses",
                         NodeConfigFile.jsonArray(
-                                List.of("for i in $(seq 600); do [ -e " + folder + "/go ] && break; sleep 0.2; done")))
+                                List.of("for i in $(seq 600); do [ -e " + folder + "/release-hook ] && break; sleep 0.2; done")))
                 .with(
                         "ConsulAddress",
                         NodeConfigFile.jsonString(failingConsul.address().substring("http://".length())))
@@ -193,7 +196,7 @@ class DashboardsIT {
         assertThat(awaitNotification("quorate.detection", "cluster")).isEqualTo("shop");
         assertThat(awaitNotification("quorate.recovery.started", "code")).isEqualTo("DeadMaster");
 
-        Files.createFile(folder.resolve("go"));
+        Files.createFile(folder.resolve("release-hook"));
         console.awaitScreen("succeeded", "shop \\(" + awaitNotification("quorate.recovery.ended", "successor"));
         prometheus.awaitData(
                 "quorate_cluster_primary_up{cluster='shop'} == 1 and quorate_cluster_last_recovery_success == 1");

@@ -43,7 +43,7 @@ class DataCenterIT {
 
     @Test
     void theMajorityElectsALeaderWhenTheLeadersDataCenterIsPartitioned() {
-        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "data-center-cut")) {
+        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "data-center-partitioned")) {
             ClusterNode leader = group.leader();
             ClusterNode sameDataCenterNode = group.anyFollower();
             List<ClusterNode> majority = group.others(leader, sameDataCenterNode);

@@ -61,7 +61,7 @@ class DebianPackageIT {
             String replicaKey = servers.replicas().get(0).key().toString();
             withRunningService(root, () -> {
                 servers.servers().forEach(sandboxServer -> runClient(root, "discover " + sandboxServer.key()));
-                runClient(root, "tag -i " + replicaKey + " --tag kept=yes");
+                runClient(root, "tag -i " + replicaKey + " --tag persisted=yes");
                 awaitSuccess(root, "quorate-client -U http://" + address + " readiness " + replicaKey);
                 PackagedFailover.killPrimaryAndAwaitFailover(servers, () -> serviceLog(root));
             });
@@ -72,7 +72,7 @@ class DebianPackageIT {
             assertThat(root.file(CONFIGURATION_FILE)).hasContent(configuration);
             withRunningService(
                     root,
-                    () -> assertThat(runClient(root, "tags -i " + replicaKey)).contains("kept=yes"));
+                    () -> assertThat(runClient(root, "tags -i " + replicaKey)).contains("persisted=yes"));
 
             String checksumCommand = "find /var/lib/quorate -type f -exec sha256sum {} +";
             String checksumsBefore = root.run("quorate", checksumCommand);

@@ -13,7 +13,7 @@ final class Distribution {
 
     static final String VERSION = readFromPom("/*/*[name()='version']");
 
-    /** Saves CPU time in short-lived nodes. */
+    /** Saves CPU time in short-lived nodes. {@code quorate.rehearsal=false} disables the failover warm-up. */
     static final String JAVA_OPTIONS = "QUORATE_JAVA_OPTS=-XX:TieredStopAtLevel=1 -Dquorate.rehearsal=false";
 
     private Distribution() {}

@@ -45,7 +45,7 @@ final class FakeClock implements AutoCloseable {
                 "FAKETIME_TIMESTAMP_FILE=" + offsetFile,
                 "FAKETIME_CACHE_DURATION=1",
                 "FAKETIME_DONT_FAKE_MONOTONIC=1",
-                // With this libfaketime workaround enabled, every timed wait of a JVM returns immediately.
+                // Disables a libfaketime workaround that makes every timed wait of a JVM return immediately.
                 "FAKETIME_FORCE_MONOTONIC_FIX=0",
                 "NO_FAKE_STAT=1");
     }

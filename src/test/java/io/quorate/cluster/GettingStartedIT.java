@@ -92,7 +92,7 @@ class GettingStartedIT {
         return Objects.requireNonNull(servers.get(name), name);
     }
 
-    /** Runs one command, and waits for its effect as a reader would. Only commands that change nothing are repeated. */
+    /** Runs one command and waits for its effect, as a user would. Only read-only commands are retried. */
     private void runDocumentedCommand(String command) throws IOException, InterruptedException {
         Matcher serviceMatcher = SERVICE_COMMAND.matcher(command);
         if (serviceMatcher.matches()) {

@@ -30,11 +30,11 @@ class HttpsGroupIT {
     @BeforeAll
     static void start() throws IOException, InterruptedException {
         Certificates certificates = new Certificates(folder);
-        certificates.createAuthority("ours");
-        SSLContext tls = ClientTls.trusting(folder.resolve("ours.crt"), "");
+        certificates.createAuthority("test-ca");
+        SSLContext tls = ClientTls.trusting(folder.resolve("test-ca.crt"), "");
         for (ClusterNode node : GROUP.nodes()) {
             IssuedCertificate issuedCertificate =
-                    certificates.issue("ours", "node" + node.number(), "IP:" + host(node));
+                    certificates.issue("test-ca", "node" + node.number(), "IP:" + host(node));
             node.configFile()
                     .set("HTTPAdvertise", NodeConfigFile.jsonString("https://" + hostAndPort(node)))
                     .set(
@@ -116,7 +116,7 @@ class HttpsGroupIT {
                 "--url",
                 "https://" + hostAndPort(joiningNode),
                 "--ca",
-                folder.resolve("ours.crt").toString());
+                folder.resolve("test-ca.crt").toString());
         assertThat(statusOutcome.status()).as(statusOutcome.output()).isZero();
         assertThat(statusOutcome.output()).contains(joiningNode.raftAddress());
 

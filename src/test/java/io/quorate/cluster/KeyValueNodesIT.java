@@ -106,10 +106,10 @@ class KeyValueNodesIT {
     void aNodeWithAnOnDiskLogKeepsItsKeysAfterAKill() {
         ClusterNode durableNode = group.node(3);
         durableNode.start();
-        keyClient.write(durableNode, "kept", "1");
+        keyClient.write(durableNode, "persisted", "1");
         durableNode.kill();
         durableNode.start();
-        assertThat(keyClient.read(durableNode, "kept")).isEqualTo("1");
+        assertThat(keyClient.read(durableNode, "persisted")).isEqualTo("1");
     }
 
     @Test

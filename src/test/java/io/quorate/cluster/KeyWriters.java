@@ -88,7 +88,10 @@ final class KeyWriters implements AutoCloseable {
         return lastAcknowledgedSendNanos.getOrDefault(node, sinceNanos) - sinceNanos > 0;
     }
 
-    /** The acknowledged keys that a linearizable read at this node lacks; empty if the node does not answer. */
+    /**
+     * Returns the acknowledged keys that are missing from a linearizable read on this node, or an empty
+     * {@code Optional} if the node does not answer.
+     */
     Optional<List<String>> missingKeysOn(ClusterNode node) {
         List<Integer> expected = List.of(acknowledgedKeyNumbers.toArray(Integer[]::new));
         Map<String, String> storedValues = new HashMap<>();

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes with host names, in network namespaces with the kernel's default TCP settings. */
+/**
+ * Tests that nodes reconnect after an address change or a long partition. The nodes address each other by host name,
+ * and run in network namespaces with the kernel's default TCP settings.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LinkHealingIT {
 
@@ -84,8 +87,8 @@ class LinkHealingIT {
     void aRunningNodeIsFoundAtANewAddress() {
         ClusterNode movedNode = group.anyFollower();
         hosts.set(HOST_NAMES.get(movedNode.number()), network.changeAddress(movedNode.number()));
-        keyClient.write(group.others(movedNode).get(0), "running-move", "1");
-        assertThat(keyClient.read(movedNode, "running-move")).isEqualTo("1");
+        keyClient.write(group.others(movedNode).get(0), "moved-while-running", "1");
+        assertThat(keyClient.read(movedNode, "moved-while-running")).isEqualTo("1");
         group.awaitHealthy();
     }
 

@@ -36,7 +36,7 @@ record ManualPage(String text) {
                 .toList();
     }
 
-    /** Returns the Quorate and {@code export} commands of indented blocks and code spans, in the order of the page. */
+    /** Returns the Quorate and {@code export} commands found in indented blocks and code spans, in page order. */
     List<String> commands() {
         return COMMAND.matcher(text)
                 .results()

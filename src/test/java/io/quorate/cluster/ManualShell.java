@@ -18,7 +18,10 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
 
-/** Runs commands of the manual in Bash. Shell functions replace the two launcher scripts and run the classes under test. */
+/**
+ * Runs commands from the manual in Bash. The {@code quorate} and {@code quorate-client} launcher scripts are replaced
+ * by shell functions that run the classes under test.
+ */
 final class ManualShell {
 
     static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -43,7 +46,7 @@ final class ManualShell {
         preamble.append(substitution.apply(command)).append('\n');
     }
 
-    /** Starts a node in the background. A failure of a later command reports the node's log. */
+    /** Starts a node in the background. If a later command fails, the assertion message includes the node's log. */
     void startNode(String command) throws IOException {
         node = new NodeProcess(command, start(command, nodeLogFile()));
     }

@@ -93,7 +93,7 @@ class MembershipIT {
     void raftCommandsAddAndRemoveMembersAndRecoverFromALostQuorum() {
         group.start(initialMembers());
         ClusterNode contactNode = group.node(0);
-        keyClient.write(contactNode, "kept", "1");
+        keyClient.write(contactNode, "persisted", "1");
 
         joinThroughRaftJoin(contactNode);
         removeAndReaddMember(contactNode);
@@ -113,7 +113,7 @@ class MembershipIT {
                 .set("RaftJoinTimeoutSeconds", "60");
         joiningNode.start();
         awaitVoters(group.nodes());
-        assertThat(keyClient.read(joiningNode, "kept")).isEqualTo("1");
+        assertThat(keyClient.read(joiningNode, "persisted")).isEqualTo("1");
 
         Outcome statusOutcome = commands.runAgainst(joiningNode, "status");
         assertThat(statusOutcome.status()).as(statusOutcome.output()).isZero();
@@ -148,7 +148,7 @@ class MembershipIT {
         assertThat(prematurePromotion.status()).as(prematurePromotion.output()).isNotZero();
         joiningNode.start();
         awaitVoters(group.nodes());
-        assertThat(keyClient.read(joiningNode, "kept")).isEqualTo("1");
+        assertThat(keyClient.read(joiningNode, "persisted")).isEqualTo("1");
         Outcome unknownMemberOutcome = commands.runAgainst(contactNode, "remove", "nobody:1");
         assertThat(unknownMemberOutcome.status()).isNotZero();
         assertThat(unknownMemberOutcome.output()).contains("node nobody:1 is not a member of the Raft cluster");
@@ -185,7 +185,7 @@ class MembershipIT {
 
         survivor.start();
         group.await(survivor + " is the leader of a one-node cluster", survivor::isLeader);
-        assertThat(keyClient.read(survivor, "kept")).isEqualTo("1");
+        assertThat(keyClient.read(survivor, "persisted")).isEqualTo("1");
         assertOldMemberIsRefused(survivor, staleMember);
 
         wipedMember.wipe();
@@ -195,7 +195,7 @@ class MembershipIT {
                 .isZero();
         Stream.of(wipedMember, staleMember).forEach(ClusterNode::start);
         awaitVoters(initialMembers());
-        assertThat(keyClient.read(staleMember, "kept")).isEqualTo("1");
+        assertThat(keyClient.read(staleMember, "persisted")).isEqualTo("1");
     }
 
     /** The old member is added again without being wiped. */

@@ -27,9 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the settings and commands of docs/migrating.md against orchestrator's configuration, backend and grants, and
- * then checks a failover and its hook. The test replaces only paths, the HTTP address and placeholders. The test skips
- * {@code quorate kv}, the Debian service, the import from a running orchestrator and the rollback.
+ * Follows docs/migrating.md, starting from an orchestrator configuration file, backend database and MySQL account, and
+ * then checks a failover and its hook. In the documented settings and commands, the test replaces only paths, the HTTP
+ * address and placeholders. The test skips {@code quorate kv}, the Debian service, the import from a running
+ * orchestrator and the rollback.
  */
 @Tag("long")
 class MigrationRecipeIT {
@@ -120,7 +121,7 @@ class MigrationRecipeIT {
             }
         }
         assertThat(shell.run("quorate-client downtimed"))
-                .as("the first start imports the backend")
+                .as("the node imports orchestrator's downtimes when it first starts")
                 .contains(topology.primary().key().toString());
     }
 
@@ -152,12 +153,12 @@ class MigrationRecipeIT {
         }
     }
 
-    /** Requests the table that a reader sees on a terminal, because redirected output has only a summary line. */
+    /** Passes {@code --output table} because, by default, redirected output has only a summary line. */
     private void assertReadinessReportsObserveOnlyAndMissingPrivilege(String command) {
         eventually(() -> assertThat(shell.run(command + " --output table", 1)).contains("ObserveOnly", "RELOAD"));
     }
 
-    /** The failover at the end succeeds only if the last import picks up these deletions. */
+    /** The test's failover succeeds only if the last {@code quorate import} picks up these deletions. */
     private void allowRecoveriesInOrchestrator() throws SQLException {
         try (Connection backend = DriverManager.getConnection("jdbc:sqlite:" + directory.resolve(BACKEND_FILE));
                 Statement statement = backend.createStatement()) {

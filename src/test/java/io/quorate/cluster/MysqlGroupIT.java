@@ -66,7 +66,10 @@ class MysqlGroupIT {
         NETWORK.close();
     }
 
-    /** In CI, the next two tests cover this in parts: a restart after a kill, and the loss of the leader under load. */
+    /**
+     * CI skips this long test. The next two tests cover its two parts there: a restart after a kill, and the loss of
+     * the leader under load.
+     */
     @Test
     @Tag("long")
     void aKilledLeaderIsReplacedAndRestartsFromItsDatabase() {
@@ -85,16 +88,16 @@ class MysqlGroupIT {
     @Test
     void killingAllNodesAtOnceLosesNoAcknowledgedWrite() {
         GROUP.awaitHealthy();
-        KEY_CLIENT.write(GROUP.node(0), "kept", "1");
+        KEY_CLIENT.write(GROUP.node(0), "persisted", "1");
         GROUP.nodes().forEach(node -> node.process().destroyForcibly());
         GROUP.nodes().forEach(ClusterNode::awaitExit);
         GROUP.start();
-        GROUP.nodes().forEach(node -> assertThat(KEY_CLIENT.read(node, "kept")).isEqualTo("1"));
+        GROUP.nodes().forEach(node -> assertThat(KEY_CLIENT.read(node, "persisted")).isEqualTo("1"));
     }
 
     @Test
     void aNodeThatCannotWriteToItsDatabaseExitsAndTheOthersKeepServing() {
-        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(GROUP, "mysql-gone")) {
+        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(GROUP, "mysql-unreachable")) {
             ClusterNode oldLeader = GROUP.leader();
             StallableLink link = LINKS.get(oldLeader.number());
             link.cut();
@@ -123,11 +126,11 @@ class MysqlGroupIT {
         assertThat(follower.logOutput())
                 .contains("could not be written for 8 s (RaftBackendGoneSeconds)")
                 .contains("The other nodes continue");
-        KEY_CLIENT.write(GROUP.others(follower).get(0), "without", "1");
+        KEY_CLIENT.write(GROUP.others(follower).get(0), "during-outage", "1");
         link.restore();
         follower.start();
         GROUP.awaitHealthy();
-        assertThat(KEY_CLIENT.read(follower, "without")).isEqualTo("1");
+        assertThat(KEY_CLIENT.read(follower, "during-outage")).isEqualTo("1");
     }
 
     /** Simulates loading one node's dump into another node's database. */
@@ -161,8 +164,8 @@ class MysqlGroupIT {
         copySchema(schema, "backup");
         restoredNode.start();
         GROUP.awaitHealthy();
-        KEY_CLIENT.write(leader, "since", "1");
-        assertThat(KEY_CLIENT.read(restoredNode, "since")).isEqualTo("1");
+        KEY_CLIENT.write(leader, "after-backup", "1");
+        assertThat(KEY_CLIENT.read(restoredNode, "after-backup")).isEqualTo("1");
         restoredNode.request("POST", "/api/v2/raft/snapshot", "", "");
         GROUP.await(
                 "the node has recorded its log index in the marker file", () -> indexInMarkerFile(restoredNode) > 0);
@@ -173,7 +176,7 @@ class MysqlGroupIT {
         GROUP.awaitHealthy();
         GROUP.await("the restored node is a voter again", () -> RaftStats.voterCount(leader) == NODE_COUNT);
         assertThat(restoredNode.logOutput()).contains("it was restored from a backup");
-        assertThat(KEY_CLIENT.read(restoredNode, "since")).isEqualTo("1");
+        assertThat(KEY_CLIENT.read(restoredNode, "after-backup")).isEqualTo("1");
     }
 
     private static long indexInMarkerFile(ClusterNode node) {

@@ -23,7 +23,7 @@ public final class NamespaceNetwork implements Network {
     private static final int HTTP_PORT = 3000;
     private static final int RAFT_PORT = 10008;
 
-    /** A node's addresses are this far apart, so their low bits identify the node in firewall rules. */
+    /** The step between a node's successive addresses. Their low bits stay the same, so firewall rules still match. */
     private static final int ADDRESS_STEP = 8;
 
     private static final int ADDRESSES_PER_NODE = 15;
@@ -109,7 +109,7 @@ public final class NamespaceNetwork implements Network {
         return namePrefix + "b";
     }
 
-    /** The bridge that {@link #split} moves nodes to. */
+    /** The bridge that connects the nodes on the other side of a partition. */
     private String partitionBridge() {
         return namePrefix + "c";
     }
@@ -168,7 +168,7 @@ public final class NamespaceNetwork implements Network {
                 "permanent");
     }
 
-    /** This process's address, at which all nodes reach the servers that a test binds to it. */
+    /** The test process's address. All nodes can reach a server that listens on this address. */
     String hostAddress() {
         return subnet + ".254";
     }

@@ -11,6 +11,7 @@ enum NodeFault {
     PARTITION(Scope.NODE_NETWORK, (cluster, target) -> {
         cluster.peersOf(target.node()).forEach(peer -> cluster.dropBothWays(target.node(), peer));
     }),
+    /** Partitions the node and its partner from the other nodes. The two can still reach each other. */
     SPLIT(Scope.PAIR_NETWORK, (cluster, target) -> {
         cluster.peersOf(target.node(), target.partner()).forEach(peer -> {
             cluster.dropBothWays(target.node(), peer);
@@ -41,6 +42,7 @@ enum NodeFault {
     FULL_DISK(Scope.PROCESS, (cluster, target) -> cluster.fillDisk(target.node())),
     HUNG_DISK(Scope.PROCESS, (cluster, target) -> cluster.freezeDisk(target.node())),
     WIPE(Scope.STORE, (cluster, target) -> cluster.wipe(target.node())),
+    /** Restarts the node from an earlier snapshot of its disk. */
     ROLLBACK(Scope.STORE, (cluster, target) -> cluster.restoreSnapshot(target.node()));
 
     /** What a fault affects. The scope determines which faults can be combined. */

@@ -57,7 +57,7 @@ public final class NodeGroup implements AutoCloseable {
     public static NodeGroup of(
             Network network, NodeOptions options, List<String> advertisedAddresses, Map<Integer, Path> dataFolders) {
         try {
-            Path folder = Files.createTempDirectory("quorate-group");
+            Path folder = Files.createTempDirectory("quorate-cluster");
             List<ClusterNode> nodes = new ArrayList<>();
             for (int i = 0; i < network.nodeHosts().size(); i++) {
                 Path nodeFolder = Files.createDirectories(folder.resolve("node" + i));
@@ -165,8 +165,8 @@ public final class NodeGroup implements AutoCloseable {
     }
 
     /**
-     * Tolerates one election, which a busy machine can cause. A disruptive node causes repeated elections, or returns
-     * with a much higher term.
+     * Tolerates one election, which a busy machine can cause. A disruptive node still fails this check, because it
+     * causes repeated elections or rejoins with a much higher term.
      */
     void assertAtMostOneElectionSince(long term) {
         assertThat(term())

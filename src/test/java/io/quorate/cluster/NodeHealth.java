@@ -19,7 +19,7 @@ final class NodeHealth {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int TIMEOUT_MILLIS = 10_000;
 
-    /** Stepped clocks cause clock_skew, and a busy machine causes probes_late. Neither prevents a failover. */
+    /** Clock faults cause clock_skew, and a busy machine causes probes_late. Neither prevents a failover. */
     private static final Set<String> TOLERATED_PROBLEMS = Set.of("clock_skew", "probes_late");
 
     private NodeHealth() {}

@@ -158,7 +158,7 @@ class NodeHealthIT {
         Files.createSymbolicLink(shellPath(node), Path.of("/bin/sh"));
     }
 
-    /** Also reloads the configuration, only so that the node notices the missing shell before its next check. */
+    /** Deletes the shell, then reloads the configuration so that the node notices this before its next check. */
     private static void removeShell(NodeGroup group, ClusterNode node) throws IOException {
         Files.delete(shellPath(node));
         node.get("/api/reload-configuration");

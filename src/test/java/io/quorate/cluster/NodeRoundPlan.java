@@ -17,14 +17,14 @@ import java.util.stream.Stream;
  * script that {@link #parse} reads.
  *
  * @param nodeCount the number of nodes
- * @param faults the faults, which start one after another in the first half of their duration and end together
+ * @param faults the faults, which start one by one in the first half of {@code faultDuration} and end together
  * @param killsLeader whether the leader must be among the nodes that are killed together with the primary
  */
 record NodeRoundPlan(int nodeCount, List<Injection> faults, Duration faultDuration, boolean killsLeader) {
 
     private static final String KILL_LEADER = "KILL_LEADER";
 
-    /** Changing the cluster size needs new processes, so consecutive rounds use the same size. */
+    /** Changing the cluster size needs new processes, so each block runs its three-node rounds consecutively. */
     private static final int ROUNDS_PER_BLOCK = 20;
 
     private static final int THREE_NODE_ROUNDS_PER_BLOCK = 12;
@@ -53,7 +53,8 @@ record NodeRoundPlan(int nodeCount, List<Injection> faults, Duration faultDurati
         List<NodeFault> faultTypes = random.ints(random.nextInt(1, 4), 0, NodeFault.values().length)
                 .mapToObj(List.of(NodeFault.values())::get)
                 .toList();
-        // Only the targets are generated again, so that the constraints do not make any kind of fault rare.
+        // A retry picks new targets for the same faults, so that the constraints do not make any kind of fault rare.
+        // After every 50 attempts, one fault is dropped.
         for (int attempt = 0; ; attempt++) {
             List<Injection> faults = faultTypes.stream()
                     .limit(Math.max(1, faultTypes.size() - attempt / 50))

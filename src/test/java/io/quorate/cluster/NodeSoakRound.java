@@ -112,7 +112,7 @@ final class NodeSoakRound {
     }
 
     private void takeSnapshot(ClusterNode node) {
-        addToTimeline("snapshot of " + node);
+        addToTimeline("disk snapshot of " + node);
         cluster.takeSnapshot(node.number());
         int targetCount = cluster.keyWriters().acknowledgedCount() + WRITES_AFTER_SNAPSHOT;
         await(

@@ -45,7 +45,7 @@ class PartitionIT {
 
     @Test
     void anIsolatedLeaderStopsServingClients() {
-        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "leader-alone")) {
+        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "isolated-leader")) {
             ClusterNode oldLeader = group.leader();
             network.split(oldLeader.number());
             group.await("the old leader steps down", DETECTION_TIMEOUT, () -> !oldLeader.isLeader());
@@ -63,7 +63,7 @@ class PartitionIT {
 
     @Test
     void anIsolatedFollowerRejoinsWithoutDisruptingTheCluster() {
-        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "follower-alone")) {
+        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "isolated-follower")) {
             long term = group.term();
             network.split(group.anyFollower().number());
             checkedWorkload.awaitProgress();
@@ -79,7 +79,7 @@ class PartitionIT {
 
     @Test
     void aLeaderThatCanReceiveButNotSendStepsDown() {
-        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "leader-mute")) {
+        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "leader-cannot-send")) {
             ClusterNode oldLeader = group.leader();
             group.others(oldLeader).forEach(other -> network.cutOneWay(oldLeader.number(), other.number()));
             group.await("the old leader steps down", DETECTION_TIMEOUT, () -> !oldLeader.isLeader());
@@ -110,7 +110,7 @@ class PartitionIT {
 
     @Test
     void aBrokenLinkBetweenLeaderAndFollowerDoesNotDisruptTheCluster() {
-        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "bridge")) {
+        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "broken-link")) {
             ClusterNode leader = group.leader();
             long term = group.term();
             ClusterNode follower = group.others(leader).get(0);

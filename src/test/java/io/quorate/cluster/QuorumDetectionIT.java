@@ -54,7 +54,7 @@ class QuorumDetectionIT {
         }
     }
 
-    /** The replicas also lose their connection to the primary, so only the followers' votes prevent the failover. */
+    /** The Raft leader and the replicas cannot reach the primary, so only the followers' votes prevent a failover. */
     private static void assertFollowersOutvoteTheLeader(MonitoredCluster cluster) {
         SandboxServer primary = cluster.servers().primary();
         primary.link().orElseThrow().stallAllBut(MonitoredCluster.FOLLOWER_ACCOUNT);

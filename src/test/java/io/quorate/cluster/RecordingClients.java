@@ -122,7 +122,7 @@ final class RecordingClients implements AutoCloseable {
     void awaitAcknowledged(int count) {
         long target = acknowledgedWriteCount.get() + count;
         group.await(
-                count + " more changes are acknowledged",
+                count + " more writes are acknowledged",
                 () -> acknowledgedWriteCount.get() >= target || !failures.isEmpty());
     }
 
@@ -139,7 +139,7 @@ final class RecordingClients implements AutoCloseable {
         Verdict verdict = new LinearizabilityChecker().check(List.copyOf(history));
         assertThat(verdict).as("history in " + file).isInstanceOf(Verdict.Linearizable.class);
         System.out.println(
-                name + ": " + history.size() + " operations, " + acknowledgedWriteCount + " changes acknowledged, "
+                name + ": " + history.size() + " operations, " + acknowledgedWriteCount + " writes acknowledged, "
                         + history.stream()
                                 .filter(operation -> operation.result() == Result.UNKNOWN)
                                 .count() + " with an unknown outcome, longest gap between writes "

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a node that refuses to start exits before it creates or changes a store. */
+/** When a node refuses to start, it must exit before it creates or changes a store. */
 class RefusedStartIT {
 
     @Test

@@ -65,7 +65,7 @@ class ReplacedRuntimeIT {
             node.start();
             await(
                     group,
-                    "the cluster is ready",
+                    "the MySQL cluster is ready for a failover",
                     () -> json(node, "/api/v2/readiness").path("isReady").asBoolean());
             simulateJdkUpgrade(runtime.resolve("lib/jspawnhelper"));
             assertions.accept(group, servers);

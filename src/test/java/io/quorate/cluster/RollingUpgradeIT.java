@@ -26,7 +26,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @EnabledIfSystemProperty(named = "quorate.previous", matches = ".+", disabledReason = "run bin/test-upgrade")
 class RollingUpgradeIT {
 
-    /** A file in each node's working directory whose class path selects the build that the node runs. */
+    /** A file in each node's working directory. The class path in this file selects the build that the node runs. */
     private static final String JVM_ARGUMENTS_FILE = "jvm.args";
 
     private static NodeOptions options() {

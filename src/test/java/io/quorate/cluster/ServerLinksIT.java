@@ -191,7 +191,7 @@ class ServerLinksIT {
         return resource;
     }
 
-    /** Writes a new value after the given fault, and returns the value once the node has committed it. */
+    /** Writes a new value after the given event, and returns the value once the node has committed it. */
     private String write(String fault) {
         long startNanos = System.nanoTime();
         String value = "db" + ++writeCount + ":3306";

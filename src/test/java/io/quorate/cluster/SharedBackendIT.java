@@ -31,8 +31,8 @@ class SharedBackendIT {
 
     @Test
     void everyNodeServesRequestsAndANewLeaderResumesAnInterruptedRecovery() throws IOException {
-        Path hookStartedFile = folder.resolve("begun");
-        Path releaseHookFile = folder.resolve("open");
+        Path hookStartedFile = folder.resolve("hook-started");
+        Path releaseHookFile = folder.resolve("release-hook");
         String blockingHook = "touch " + hookStartedFile + "; for i in $(seq 300); do [ -e " + releaseHookFile
                 + " ] && exit 0; sleep 0.1; done";
         NodeOptions options = NodeOptions.fromClasspath()

@@ -18,7 +18,7 @@ final class SmallDisk implements AutoCloseable {
 
     private SmallDisk(Path folder) {
         this.folder = folder;
-        this.fillerFile = folder.resolve("ballast");
+        this.fillerFile = folder.resolve("filler");
     }
 
     /** Why {@link #mount} cannot be used on this machine; empty if it can. */
@@ -79,8 +79,8 @@ final class SmallDisk implements AutoCloseable {
     }
 
     /**
-     * Blocks every write until {@link #thaw}. A process that is blocked there cannot end, not even by SIGKILL. The shell
-     * that freezes the disk also thaws it when its input ends, so a killed test leaves nothing frozen.
+     * Blocks every write until {@link #thaw}. Even SIGKILL cannot end a process that is blocked in such a write. The
+     * shell that freezes the disk also thaws it when its input ends, so a killed test leaves nothing frozen.
      */
     synchronized void freeze() {
         if (freezeProcess != null) {

@@ -118,7 +118,7 @@ class StoreLimitsIT {
     private static void assertRefusesOverlongPolicyName(NodeGroup group) throws Exception {
         String path = "/api/v2/clusters/shop/policy";
         group.await(
-                "the cluster has an ID",
+                "the MySQL cluster has an ID, so its policy can be changed",
                 () -> group.leader()
                         .request("PATCH", path, "Content-Type: application/json\r\n", "{\"settings\":{}}")
                         .filter(PlainHttp.Response::isOk)

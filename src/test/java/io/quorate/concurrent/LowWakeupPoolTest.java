@@ -126,7 +126,7 @@ class LowWakeupPoolTest {
     }
 
     /**
-     * Starting a thread requires the pool's monitor, so the test holds the monitor to control when that attempt ends.
+     * The pool needs its own monitor to start a thread, so the test holds that monitor to delay the thread start.
      */
     @Test
     void aTaskSubmittedDuringAFailedThreadStartRunsOnANewlyIdleThread() {

@@ -173,6 +173,6 @@ class ChecksTest {
     @Test
     void warnsOfPlaceholdersInAHookThatDoesNotSupportThem() {
         assertThat(files.warnings("{\"PostTakeMasterProcesses\": [\"echo {failedHost}\"]}"))
-                .anyMatch(line -> line.contains("has no placeholders"));
+                .anyMatch(line -> line.contains("does not support placeholders"));
     }
 }

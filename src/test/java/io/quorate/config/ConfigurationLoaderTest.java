@@ -178,7 +178,7 @@ class ConfigurationLoaderTest {
         assertThat(files.warnings("{\"Debug\": true}\n{\"Debug\": false}"))
                 .singleElement()
                 .asString()
-                .contains("text after the last closing bracket");
+                .contains("text after the end of the JSON object");
     }
 
     @Test

@@ -55,7 +55,7 @@ class LiveConfigurationTest {
                 liveConfiguration.derive(configuration -> configuration.get(TopologyKeys.MYSQL_TOPOLOGY_USER));
         Supplier<String> failingDerivedValue = liveConfiguration.derive(configuration -> {
             if (configuration.get(TopologyKeys.MYSQL_TOPOLOGY_USER).equals("b")) {
-                throw new IllegalArgumentException("b is nobody");
+                throw new IllegalArgumentException("user b does not exist");
             }
             return "fine";
         });
@@ -64,7 +64,7 @@ class LiveConfigurationTest {
 
         assertThat(((Reconfiguration.Refused) outcome).findings())
                 .extracting(Finding::toString)
-                .containsExactly("error: b is nobody");
+                .containsExactly("error: user b does not exist");
         assertThat(user.get()).isEqualTo("a");
         assertThat(failingDerivedValue.get()).isEqualTo("fine");
         assertThat(liveConfiguration.current().get(TopologyKeys.MYSQL_TOPOLOGY_USER))

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The configuration files that users start from must be secure as shipped. */
+/** The sample and packaged configuration files must be secure as shipped. */
 class ShippedFilesTest {
 
     private static final Path DEBIAN_CONFIG = Path.of("packaging/debian/quorate.conf.json");

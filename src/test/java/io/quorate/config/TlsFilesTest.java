@@ -35,7 +35,7 @@ class TlsFilesTest {
         }
         Files.writeString(folder.resolve("empty"), "");
         Files.writeString(
-                folder.resolve("cut.key"),
+                folder.resolve("corrupt.key"),
                 Files.readString(folder.resolve("rsa.key")).replaceFirst("\n.{64}", ""));
     }
 
@@ -62,9 +62,9 @@ class TlsFilesTest {
     @ParameterizedTest
     @CsvSource({"rsa", "ec", "ed"})
     void readsTraditionalAndPkcs8Keys(String keyType) throws Exception {
-        openssl("pkcs8 -topk8 -nocrypt -out 8.key -in " + keyType + ".key");
+        openssl("pkcs8 -topk8 -nocrypt -out pkcs8.key -in " + keyType + ".key");
         assertThat(checkTlsFiles(keyType + ".crt", keyType + ".key", "")).isEmpty();
-        assertThat(checkTlsFiles(keyType + ".crt", "8.key", "")).isEmpty();
+        assertThat(checkTlsFiles(keyType + ".crt", "pkcs8.key", "")).isEmpty();
         assertThat(checkConfigExitCode()).isZero();
     }
 
@@ -77,14 +77,14 @@ class TlsFilesTest {
         "ed, pkcs8 -topk8 -scrypt"
     })
     void anEncryptedKeyNeedsItsPassphrase(String keyType, String command) throws Exception {
-        openssl(command + " -passout pass:hunter2 -out locked.key -in " + keyType + ".key");
-        assertThat(checkTlsFiles(keyType + ".crt", "locked.key", "hunter2")).isEmpty();
-        assertThat(checkTlsFiles(keyType + ".crt", "locked.key", "hunter3"))
+        openssl(command + " -passout pass:hunter2 -out encrypted.key -in " + keyType + ".key");
+        assertThat(checkTlsFiles(keyType + ".crt", "encrypted.key", "hunter2")).isEmpty();
+        assertThat(checkTlsFiles(keyType + ".crt", "encrypted.key", "hunter3"))
                 .singleElement()
                 .matches(Finding::isError)
                 .asString()
                 .doesNotContain("hunter");
-        assertThat(checkTlsFiles(keyType + ".crt", "locked.key", ""))
+        assertThat(checkTlsFiles(keyType + ".crt", "encrypted.key", ""))
                 .extracting(Finding::severity)
                 .containsExactly(Severity.WARNING);
     }
@@ -109,7 +109,7 @@ class TlsFilesTest {
     @CsvSource({
         "rsa.crt, missing, SSLPrivateKeyFile",
         "rsa.crt, rsa.crt, SSLPrivateKeyFile",
-        "rsa.crt, cut.key, SSLPrivateKeyFile",
+        "rsa.crt, corrupt.key, SSLPrivateKeyFile",
         "rsa.crt, other-rsa.key, SSLPrivateKeyFile",
         "ec.crt, other-ec.key, SSLPrivateKeyFile",
         "rsa.crt, ec.key, SSLPrivateKeyFile",

@@ -27,8 +27,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs three nodes as processes. The primary dies, and the recovering leader is killed once another node has seen a
- * given step. The next leader must finish the recovery, leaving one primary with all replicas replicating from it.
+ * Runs three nodes as processes. The primary dies, and the leader that runs the recovery is killed once another node
+ * has seen a given step. The next leader must finish the recovery, leaving one primary with all replicas replicating
+ * from it.
  */
 class LeaderDiesDuringRecoveryIT {
 

@@ -212,13 +212,13 @@ class HookOptionsTest {
     void redactsSecretsFromEventsAndOutput() {
         Map<HookPoint, List<HookDefinition>> hooks = Map.of(
                 HookPoint.PRE_FAILOVER,
-                List.of(HookDefinition.text("echo the key is 'geheim42'; echo geheim; exit 1")));
+                List.of(HookDefinition.text("echo the key is 'hunter42'; echo hunter; exit 1")));
 
-        HookResult result = HookRunner.of(settings(hooks, List.of("geheim42", "abc")))
+        HookResult result = HookRunner.of(settings(hooks, List.of("hunter42", "abc")))
                 .run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), this::recordEvent);
 
-        assertThat(events).noneMatch(line -> line.contains("geheim42"));
-        assertThat(result.outcomes().get(0).outputTail()).isEqualTo("the key is ***\ngeheim\n");
+        assertThat(events).noneMatch(line -> line.contains("hunter42"));
+        assertThat(result.outcomes().get(0).outputTail()).isEqualTo("the key is ***\nhunter\n");
     }
 
     @Test

@@ -140,7 +140,7 @@ class HookRunnerTest {
     void anAsynchronousHookIsNotAwaitedButItsExitIsReported() throws Exception {
         Path releaseFile = folder.resolve("go");
         String waitingHook =
-                "for i in {1..200}; do [ -e " + releaseFile + " ] && echo went && exit 5; sleep 0.1; done &";
+                "for i in {1..200}; do [ -e " + releaseFile + " ] && echo released && exit 5; sleep 0.1; done &";
         BlockingQueue<HookEvent> receivedEvents = new LinkedBlockingQueue<>();
 
         HookResult result = HookRunner.of(settings(HookPoint.PRE_FAILOVER, TIMEOUT, waitingHook, "echo second"))
@@ -156,7 +156,7 @@ class HookRunnerTest {
                 Optional.ofNullable(receivedEvents.poll(20, TimeUnit.SECONDS)).orElseThrow();
         assertThat(finishedEvent.describe())
                 .contains("hook 1 exited with status 5")
-                .endsWith("last output: went");
+                .endsWith("last output: released");
     }
 
     @Test

@@ -26,7 +26,7 @@ class PlaceholderTest {
                         Map.entry("ORC_FAILURE_CLUSTER", "db1:3306"),
                         Map.entry("ORC_FAILURE_CLUSTER_ALIAS", "shop"),
                         Map.entry("ORC_FAILURE_CLUSTER_DOMAIN", "db1:3306"),
-                        Map.entry("ORC_FAILURE_DESCRIPTION", "It does not answer"),
+                        Map.entry("ORC_FAILURE_DESCRIPTION", "The primary is unreachable"),
                         Map.entry("ORC_FAILURE_TYPE", "DeadMaster"),
                         Map.entry("ORC_INSTANCE_TYPE", "master"),
                         Map.entry("ORC_IS_CO_MASTER", "false"),

@@ -23,7 +23,7 @@ final class SampleHookContexts {
     static HookContext deadPrimary(String alias) {
         Failure failure = new Failure(
                 "DeadMaster",
-                "It does not answer",
+                "The primary is unreachable",
                 PRIMARY,
                 Role.PRIMARY,
                 true,

@@ -92,7 +92,7 @@ class ApiV2OperationsTest {
             assertThat(postExpecting(scriptedNode, "", body, 409).path("type").asText())
                     .isEqualTo("urn:quorate:problem:locked");
             scriptedNode.operations.willReport(
-                    new OperationReport.InterruptedRun(relocate, "an error of this program"));
+                    new OperationReport.InterruptedRun(relocate, "an internal error"));
             assertThat(postExpecting(scriptedNode, "", body, 500).path("type").asText())
                     .isEqualTo("urn:quorate:problem:internal-error");
         }

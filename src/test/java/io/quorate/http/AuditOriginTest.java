@@ -44,7 +44,7 @@ class AuditOriginTest {
         "10.0.0.9, n2, 10.0.0.7, 10.0.0.9",
         "10.0.0.2, n9, 10.0.0.7, 10.0.0.2",
         "10.0.0.1, n1, 10.0.0.7, 10.0.0.1",
-        "10.0.0.2, n2, the boss, 10.0.0.2"
+        "10.0.0.2, n2, not an address, 10.0.0.2"
     })
     void trustsXForwardedForOnlyFromARaftPeer(
             String remoteAddress, String forwardingMember, String forwardedFor, String expectedOrigin)

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that, in {@code commands.txt}, only the kinds {@code planned} and {@code shown} support a dry run. */
+/** Checks that, in {@code commands.txt}, only the kinds {@code planned} and {@code previewable} support a dry run. */
 class ClientDryRunTest {
 
     private static final Map<String, String> PLACEHOLDER_VALUES = Map.ofEntries(

@@ -67,7 +67,8 @@ class OperationCatalogTest {
                 for (OperationKind.Command command : kind.commands()) {
                     for (String name : command.names()) {
                         if (name.endsWith("/")) {
-                            continue; // The default target depends on the recovery history.
+                            // A trailing slash marks the form without a target. Its default target may differ from the sample.
+                            continue;
                         }
                         String pathSuffix =
                                 kind.targetRole().isPresent() ? "/db3/3306" : name.contains(":") ? "/3" : "";

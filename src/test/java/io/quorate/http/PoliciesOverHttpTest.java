@@ -60,17 +60,17 @@ class PoliciesOverHttpTest {
 
     private static String valueAndSource(TestNode.Response response, String name) {
         JsonNode setting = setting(response, name);
-        return setting.path("value").asText() + " by " + setting.path("source").asText();
+        return setting.path("value").asText() + ", source: " + setting.path("source").asText();
     }
 
     @Test
     void changesApplyImmediatelyAndReportTheSourceOfEachSetting() {
         assertThat(valueAndSource(send("GET", POLICY_PATH, ""), "recoverPrimary"))
-                .isEqualTo("false by default");
+                .isEqualTo("false, source: default");
         TestNode.Response putResponse =
                 send("PUT", POLICY_PATH, "{\"settings\":{\"recoverPrimary\":\"true\",\"relayLogs\":\"refuse\"}}");
         assertThat(putResponse.status()).as(putResponse.body()).isEqualTo(200);
-        assertThat(valueAndSource(putResponse, "recoverPrimary")).isEqualTo("true by cluster");
+        assertThat(valueAndSource(putResponse, "recoverPrimary")).isEqualTo("true, source: cluster");
         assertThat(send("GET", "clusters/c-1", "")
                         .json()
                         .path("recoversPrimary")
@@ -79,20 +79,20 @@ class PoliciesOverHttpTest {
 
         TestNode.Response patchResponse =
                 send("PATCH", POLICY_PATH, "{\"settings\":{\"recoverPrimary\":null,\"sameRegion\":\"true\"}}");
-        assertThat(valueAndSource(patchResponse, "recoverPrimary")).isEqualTo("false by default");
-        assertThat(valueAndSource(patchResponse, "relayLogs")).isEqualTo("refuse by cluster");
-        assertThat(valueAndSource(patchResponse, "sameRegion")).isEqualTo("true by cluster");
+        assertThat(valueAndSource(patchResponse, "recoverPrimary")).isEqualTo("false, source: default");
+        assertThat(valueAndSource(patchResponse, "relayLogs")).isEqualTo("refuse, source: cluster");
+        assertThat(valueAndSource(patchResponse, "sameRegion")).isEqualTo("true, source: cluster");
 
         assertThat(send("DELETE", POLICY_PATH, "").status()).isEqualTo(204);
-        assertThat(valueAndSource(send("GET", POLICY_PATH, ""), "relayLogs")).isEqualTo("wait by default");
+        assertThat(valueAndSource(send("GET", POLICY_PATH, ""), "relayLogs")).isEqualTo("wait, source: default");
     }
 
     @Test
     void dryRunAndStaleEtagChangeNothing() {
         String body = "{\"settings\":{\"sameRegion\":\"true\"}}";
         TestNode.Response dryRunResponse = send("PATCH", POLICY_PATH + "?dryRun=true", body);
-        assertThat(valueAndSource(dryRunResponse, "sameRegion")).isEqualTo("true by cluster");
-        assertThat(valueAndSource(send("GET", POLICY_PATH, ""), "sameRegion")).isEqualTo("false by default");
+        assertThat(valueAndSource(dryRunResponse, "sameRegion")).isEqualTo("true, source: cluster");
+        assertThat(valueAndSource(send("GET", POLICY_PATH, ""), "sameRegion")).isEqualTo("false, source: default");
 
         String etag = node.sendRaw(HttpRequest.GET("/api/v2/" + POLICY_PATH))
                 .getHeader("ETag")

@@ -129,7 +129,7 @@ class RaftEndpointsTest {
         assertThat(node.get("/api/reelect").json().get("Code").asText()).isEqualTo("OK");
         assertThat(node.get("/api/raft-snapshot").body()).isEqualTo("\"snapshot created\"");
         assertThat(node.get("/api/grab-election").status()).isEqualTo(500);
-        assertThat(raftCluster.calls).containsExactly("transfer to anybody", "snapshot");
+        assertThat(raftCluster.calls).containsExactly("transfer to any member", "snapshot");
     }
 
     @Test
@@ -168,11 +168,11 @@ class RaftEndpointsTest {
                 .withEntity("{\"address\":\"10.0.0.4\",\"id\":\"n4\",\"dataCenter\":\"west\"}"));
         assertThat(raftCluster.calls)
                 .containsExactly(
-                        "transfer to anybody",
+                        "transfer to any member",
                         "transfer to n2",
                         "snapshot",
                         "promote n2",
-                        "prefer n2 by 80",
+                        "set priority of n2 to 80",
                         "remove n2",
                         "add n4 at 10.0.0.4:10008 {dataCenter=west}");
         assertThat(post("/api/v2/raft/members/n2/priority/101")

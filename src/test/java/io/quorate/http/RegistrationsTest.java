@@ -204,6 +204,6 @@ class RegistrationsTest {
         }
         assertThat(errorMessage("topology/shop?at=" + (now - 1))).startsWith("No topology");
         assertThat(errorMessage("topology/shop?at=soon"))
-                .isEqualTo("Invalid parameter at: 'soon' is not a Unix timestamp");
+                .isEqualTo("Invalid parameter 'at': 'soon' is not a Unix timestamp");
     }
 }

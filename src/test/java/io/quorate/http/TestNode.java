@@ -126,7 +126,7 @@ public final class TestNode implements AutoCloseable {
         return new TestNode(raftCluster, NOW);
     }
 
-    /** Creates a node that writes audit records to its log. */
+    /** Creates a node that writes audit records to its replicated log. */
     public static TestNode audited(HttpSettings settings) {
         return new TestNode(settings, Optional.empty(), true, DEFAULT_START_TIME);
     }

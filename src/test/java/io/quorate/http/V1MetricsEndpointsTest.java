@@ -55,8 +55,8 @@ class V1MetricsEndpointsTest {
 
     @Test
     void reportsActiveProbesPerSecond() {
-        // The response has one entry per second, ending now. One probe was running 5, 4 and 3 seconds ago.
-        // No probe was running at the time of any other entry.
+        // The response has one entry per second, ending now. The entries for 5, 4 and 3 seconds ago each show one
+        // active probe, and all other entries show none.
         assertThat(body("discovery-queue-metrics-raw/7"))
                 .isEqualTo("[" + "{\"Active\":0,\"Queued\":0},".repeat(1) + "{\"Active\":1,\"Queued\":0},".repeat(3)
                         + "{\"Active\":0,\"Queued\":0},".repeat(2) + "{\"Active\":0,\"Queued\":0}]");

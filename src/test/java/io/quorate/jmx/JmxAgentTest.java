@@ -111,7 +111,10 @@ class JmxAgentTest {
         node.log.propose(change).toCompletableFuture().join();
     }
 
-    /** Adds a cluster and waits for its bean. A refresh unregisters old beans first, so it is complete by then. */
+    /**
+     * Waits for the agent to refresh its beans, by adding a cluster and waiting for that cluster's bean. The agent
+     * unregisters obsolete beans before it registers new ones.
+     */
     private void awaitRefresh() throws JMException {
         node.readModel.publish(
                 SampleServers.topology("new:3306", SampleServers.successfulProbe(SampleServers.primary("new", "new"))));

@@ -52,7 +52,7 @@ abstract class ActorRecoveryContract {
     }
 
     private ActorRef startClassicActor() {
-        ActorRef actor = system.actorOf(ClassicTextCollector.props("register", probe.getRef()));
+        ActorRef actor = system.actorOf(ClassicTextCollector.props("collector", probe.getRef()));
         assertThat(nextMessage()).isEqualTo("ready");
         return actor;
     }
@@ -82,7 +82,7 @@ abstract class ActorRecoveryContract {
         add(actor, false, "a", "b");
         actor.tell("snapshot", probe.getRef());
         assertThat(nextMessage()).isEqualTo("done");
-        actor.tell("forget", probe.getRef());
+        actor.tell("delete-events", probe.getRef());
         assertThat(nextMessage()).isEqualTo("done");
         add(actor, false, "c");
         restart();
@@ -123,8 +123,8 @@ abstract class ActorRecoveryContract {
         stop();
         store.executeUpdate("UPDATE journal_event SET payload = 'x' WHERE sequence_nr = 2");
         startActorSystem();
-        system.actorOf(ClassicTextCollector.props("register", probe.getRef()));
-        assertThat((String) nextMessage()).startsWith("not recovered: ").contains("'register', sequence number 2");
+        system.actorOf(ClassicTextCollector.props("collector", probe.getRef()));
+        assertThat((String) nextMessage()).startsWith("not recovered: ").contains("'collector', sequence number 2");
     }
 
     @Test
@@ -135,7 +135,7 @@ abstract class ActorRecoveryContract {
         secondWriter.tell(new ClassicTextCollector.Add(List.of("b"), false), probe.getRef());
         assertThat((String) nextMessage())
                 .startsWith("failed: ")
-                .contains("refuses sequence number 1 of persistence id 'register'");
+                .contains("refuses sequence number 1 of persistence id 'collector'");
         add(firstWriter, false, "c");
     }
 

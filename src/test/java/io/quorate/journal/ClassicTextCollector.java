@@ -11,8 +11,8 @@ import java.util.List;
 
 /**
  * A classic persistent actor that collects texts. It replies to {@code Add} with each stored text, and to
- * {@code "list"} with all texts. After {@code "snapshot"} and {@code "forget"} (delete all events) it sends
- * {@code "done"} to the parent.
+ * {@code "list"} with all texts. It sends {@code "done"} to the listener when a {@code "snapshot"} or
+ * {@code "delete-events"} command has completed.
  */
 final class ClassicTextCollector extends AbstractPersistentActor {
 
@@ -29,7 +29,7 @@ final class ClassicTextCollector extends AbstractPersistentActor {
         this.parent = parent;
     }
 
-    /** The actor sends the parent {@code ready} after recovery, and the reason for any failure or rejection. */
+    /** The listener receives {@code "ready"} after recovery, and the reason for any failure or rejection. */
     static Props props(String id, ActorRef parent) {
         return Props.create(ClassicTextCollector.class, () -> new ClassicTextCollector(id, parent));
     }
@@ -60,7 +60,7 @@ final class ClassicTextCollector extends AbstractPersistentActor {
                         command -> persist(command.event(), ignored -> parent.tell("stored", getSelf())))
                 .matchEquals("list", command -> getSender().tell(List.copyOf(texts), getSelf()))
                 .matchEquals("snapshot", command -> saveSnapshot(String.join("\n", texts)))
-                .matchEquals("forget", command -> deleteMessages(lastSequenceNr()))
+                .matchEquals("delete-events", command -> deleteMessages(lastSequenceNr()))
                 .match(SaveSnapshotSuccess.class, success -> parent.tell("done", getSelf()))
                 .match(DeleteMessagesSuccess.class, success -> parent.tell("done", getSelf()))
                 .build();

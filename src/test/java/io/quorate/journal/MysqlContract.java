@@ -142,14 +142,14 @@ abstract class MysqlContract {
         killConnections();
         ActorSystem nextSystem = store.start();
         JournalClient nextJournal = new JournalClient(nextSystem);
-        assertThat(nextJournal.write("p", 2, "of the next")).containsExactly("ok 2");
+        assertThat(nextJournal.write("p", 2, "from the new writer")).containsExactly("ok 2");
         // The first write may fail on the dead connection. Later writes fail because the epoch is outdated.
         formerJournal.write("p", 2, "too late");
         assertThat(formerJournal.write("p", 2, "too late").get(0))
                 .startsWith("failed 2: ")
                 .contains("taken over by");
         assertThat(formerJournal.replay("p").failure()).contains("taken over by");
-        assertThat(nextJournal.replay("p").payloads()).containsExactly("a", "of the next");
+        assertThat(nextJournal.replay("p").payloads()).containsExactly("a", "from the new writer");
         TestKit.shutdownActorSystem(formerSystem);
         TestKit.shutdownActorSystem(nextSystem);
     }

@@ -91,7 +91,7 @@ class WriterQueueTest {
     @BeforeEach
     void open() {
         StoreSettings settings = StoreSettings.from(ConfigFactory.load(ConfigFactory.parseString(
-                        "quorate.journal.store.sqlite.file = \"" + folder.resolve("lane.db") + "\""))
+                        "quorate.journal.store.sqlite.file = \"" + folder.resolve("journal.db") + "\""))
                 .getConfig("quorate.journal.store"));
         store = new CountingStore(new SqliteStore(settings));
         queue = newQueue(100, 10_000);
@@ -195,11 +195,11 @@ class WriterQueueTest {
     void yieldsTheThreadBetweenTwoJobs() {
         List<String> order = new ArrayList<>();
         var first = queue.submit(() -> order.add("first"));
-        tasks.add(() -> order.add("neighbour"));
+        tasks.add(() -> order.add("unrelated task"));
         var second = queue.submit(() -> order.add("second"));
         runQueuedTasks();
         assertThat(List.of(first, second)).allMatch(CompletableFuture::isDone);
-        assertThat(order).containsExactly("first", "neighbour", "second");
+        assertThat(order).containsExactly("first", "unrelated task", "second");
     }
 
     @Test

@@ -26,7 +26,7 @@ class ConsulStoreTest extends StoreContract {
 
     @BeforeEach
     void start() throws IOException {
-        consul = new FakeConsul("geheim", "dc1", "dc2", "dc3");
+        consul = new FakeConsul("valid-token", "dc1", "dc2", "dc3");
     }
 
     @AfterEach
@@ -36,7 +36,7 @@ class ConsulStoreTest extends StoreContract {
 
     @Override
     KeyValueStore connect() {
-        return connect("geheim", false);
+        return connect("valid-token", false);
     }
 
     private KeyValueStore connect(String token, boolean isCrossDataCenter) {
@@ -130,16 +130,16 @@ class ConsulStoreTest extends StoreContract {
             @Override
             public void onFailed(String store, Publication publication, String reason, boolean isFirstFailure) {}
         };
-        return Publisher.start(List.of(connect("geheim", true)), noOpListener, InstantSource.system());
+        return Publisher.start(List.of(connect("valid-token", true)), noOpListener, InstantSource.system());
     }
 
     @Test
     void reportsAWrongTokenWithoutRevealingIt() {
-        try (KeyValueStore store = connect("verkehrt", false)) {
+        try (KeyValueStore store = connect("incorrect-token-42", false)) {
             assertThatThrownBy(() -> store.write(publication("mysql/master/orders", "db1", 5)))
                     .isInstanceOf(StoreException.class)
                     .hasMessageContaining("status 403")
-                    .hasMessageNotContaining("verkehrt");
+                    .hasMessageNotContaining("incorrect-token-42");
         }
     }
 

@@ -21,15 +21,15 @@ class EtcdUsersIT {
         try (EtcdServer server = EtcdServer.start(folder)) {
             enableAuthentication(server);
 
-            try (KeyValueStore store = connect(server, "root", "geheim")) {
+            try (KeyValueStore store = connect(server, "root", "s3cret")) {
                 assertThat(store.write(StoreContract.publication("mysql/master/orders", "db1", 5)))
                         .isEqualTo(new WriteOutcome.Done());
             }
-            try (KeyValueStore store = connect(server, "root", "verkehrt")) {
+            try (KeyValueStore store = connect(server, "root", "incorrect-password-42")) {
                 assertThatThrownBy(() -> store.write(StoreContract.publication("mysql/master/orders", "db2", 6)))
                         .isInstanceOf(StoreException.class)
                         .hasMessageContaining("etcd authentication failed for root")
-                        .hasMessageNotContaining("verkehrt");
+                        .hasMessageNotContaining("incorrect-password-42");
             }
             try (KeyValueStore store = connect(server, "", "")) {
                 assertThatThrownBy(() -> store.write(StoreContract.publication("mysql/master/orders", "db2", 6)))
@@ -42,11 +42,11 @@ class EtcdUsersIT {
     @Test
     void aJwtTokenIsRenewedAfterAUserIsAdded(@TempDir Path folder) throws Exception {
         try (EtcdServer server = EtcdServer.startWithJwt(folder);
-                KeyValueStore store = connect(server, "root", "geheim")) {
+                KeyValueStore store = connect(server, "root", "s3cret")) {
             enableAuthentication(server);
             store.write(StoreContract.publication("mysql/master/orders", "db1", 5));
             String token = server.call(
-                            "/v3/auth/authenticate", "{\"name\":\"root\",\"password\":\"geheim\"}", Optional.empty())
+                            "/v3/auth/authenticate", "{\"name\":\"root\",\"password\":\"s3cret\"}", Optional.empty())
                     .path("token")
                     .asText();
             server.call("/v3/auth/user/add", "{\"name\":\"app\",\"password\":\"x\"}", Optional.of(token));
@@ -61,7 +61,7 @@ class EtcdUsersIT {
     }
 
     static void enableAuthentication(EtcdServer server) throws IOException, StoreException {
-        server.call("/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"geheim\"}", Optional.empty());
+        server.call("/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"s3cret\"}", Optional.empty());
         server.call("/v3/auth/role/add", "{\"name\":\"root\"}", Optional.empty());
         server.call("/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}", Optional.empty());
         server.call("/v3/auth/enable", "{}", Optional.empty());

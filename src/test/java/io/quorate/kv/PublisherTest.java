@@ -64,13 +64,13 @@ class PublisherTest {
     private final Publisher.Listener listener = new Publisher.Listener() {
         @Override
         public void onWritten(String store, Publication publication, WriteOutcome writeOutcome, Duration duration) {
-            recordEvent(store + " has " + publication.primary() + " of "
+            recordEvent(store + " stored " + publication.primary() + " at revision "
                     + publication.stamp().revision());
         }
 
         @Override
         public void onFailed(String store, Publication publication, String reason, boolean isFirstFailure) {
-            recordEvent((isFirstFailure ? "first: " : "again: ") + reason);
+            recordEvent((isFirstFailure ? "first failure: " : "repeated failure: ") + reason);
         }
     };
 
@@ -111,8 +111,8 @@ class PublisherTest {
 
     @Test
     void failingStoreIsRetriedAndDoesNotBlockOthers() throws InterruptedException {
-        FakeStore failingStore = new FakeStore("down", 2, true);
-        FakeStore healthyStore = new FakeStore("up", 0, true);
+        FakeStore failingStore = new FakeStore("failing store", 2, true);
+        FakeStore healthyStore = new FakeStore("healthy store", 0, true);
         try (Publisher publisher = start(failingStore, healthyStore)) {
             publisher.publish(List.of(publication("a", 1)));
 
@@ -120,7 +120,9 @@ class PublisherTest {
         }
         assertThat(failingStore.writtenByBaseKey).containsOnlyKeys("a");
         synchronized (events) {
-            assertThat(events).contains("first: down is down", "again: down is down", "up has host:3306 of 1");
+            assertThat(events).contains("first failure: failing store is down",
+            "repeated failure: failing store is down",
+            "healthy store stored host:3306 at revision 1");
         }
     }
 
@@ -174,7 +176,7 @@ class PublisherTest {
 
     @Test
     void waitingForAFailingStoreTimesOut() throws InterruptedException {
-        FakeStore failingStore = new FakeStore("down", 1_000, true);
+        FakeStore failingStore = new FakeStore("failing store", 1_000, true);
         try (Publisher publisher = start(failingStore)) {
             publisher.publish(List.of(publication("a", 1)));
 

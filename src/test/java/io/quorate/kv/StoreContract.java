@@ -61,13 +61,13 @@ abstract class StoreContract {
     @Test
     void restoresAKeyThatWasChangedExternally() throws Exception {
         try (KeyValueStore store = connect()) {
-            store.write(publication("mysql/master/mended", "db1", 7));
-            write("mysql/master/mended", "elsewhere:3306");
+            store.write(publication("mysql/master/restored", "db1", 7));
+            write("mysql/master/restored", "elsewhere:3306");
 
-            assertThat(store.write(publication("mysql/master/mended", "db1", 7)))
+            assertThat(store.write(publication("mysql/master/restored", "db1", 7)))
                     .isEqualTo(new WriteOutcome.Done());
         }
-        assertThat(read("mysql/master/mended")).contains("db1:3306");
+        assertThat(read("mysql/master/restored")).contains("db1:3306");
     }
 
     @Test

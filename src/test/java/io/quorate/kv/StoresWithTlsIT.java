@@ -88,7 +88,7 @@ class StoresWithTlsIT {
                     "EtcdUser",
                     "root",
                     "EtcdPassword",
-                    "geheim");
+                    "s3cret");
             assertThatThrownBy(() -> write(settings, certificateAndPasswordSettings, 3))
                     .hasMessageContaining("EtcdCertFile");
             assertThat(new ConfigurationLoader(environmentWithoutDns(folder, folder, Map.of()))

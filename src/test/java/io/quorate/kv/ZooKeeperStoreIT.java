@@ -75,7 +75,7 @@ class ZooKeeperStoreIT extends StoreContract {
         }
     }
 
-    /** The ensemble announces its members' own addresses, which a client behind a load balancer may not reach. */
+    /** The ensemble announces its members' addresses, but a client may be able to reach only the load balancer. */
     @Test
     void connectsOnlyToTheConfiguredAddress() throws Exception {
         try (TestingCluster ensemble = new TestingCluster(3)) {

@@ -90,10 +90,10 @@ class ChangePropertiesTest {
     @Test
     void anUnknownFieldIsAnError() throws IOException {
         byte[] changeWithUnknownField =
-                new CBORMapper().writeValueAsBytes(Map.of("op", "retire-cluster", "name", "a", "unless", "b"));
+                new CBORMapper().writeValueAsBytes(Map.of("op", "retire-cluster", "name", "a", "unknownField", "b"));
 
         assertThatThrownBy(() -> StateCodec.decodeChange(changeWithUnknownField))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("unless");
+                .hasMessageContaining("unknownField");
     }
 }

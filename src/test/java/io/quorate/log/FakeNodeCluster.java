@@ -148,12 +148,12 @@ public final class FakeNodeCluster implements NodeCluster {
 
     @Override
     public CompletionStage<Void> setPriority(String id, int priority) {
-        return recordVoidCall("prefer " + id + " by " + priority);
+        return recordVoidCall("set priority of " + id + " to " + priority);
     }
 
     @Override
     public CompletionStage<String> transferLeadership(Optional<String> targetId) {
-        return recordCall("transfer to " + targetId.orElse("anybody"), targetId.orElse("n2"));
+        return recordCall("transfer to " + targetId.orElse("any member"), targetId.orElse("n2"));
     }
 
     @Override

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The formats and quotas that the members advertise limit which changes may be proposed. */
+/** Each Raft member advertises its data format version and store quota. These limit the changes a node may propose. */
 class MixedVersionsTest {
 
     private static final Change FORMAT_1_CHANGE = new RecoveryChange.SetRecoveriesDisabled(true);

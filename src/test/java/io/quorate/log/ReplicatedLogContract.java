@@ -111,7 +111,10 @@ public abstract class ReplicatedLogContract {
         assertThat(log.state().keyValues().get("k")).contains("2");
     }
 
-    /** The state machine refuses a change after it is committed. An invalid change is rejected before it is written. */
+    /**
+     * A refused change is committed, but the state machine declines to apply it. A rejected change is invalid and is
+     * never written to the log.
+     */
     @Test
     void distinguishesRefusedChangesRejectedChangesAndAnUnavailableLog() {
         log.onApplied(state -> {

@@ -205,6 +205,7 @@ class NodeMetricsTest {
                 ServerStatus.Event.RELEASED,
                 TestNode.NOW,
                 "released"));
+        // A health value of 1 means degraded.
         assertThat(scrape(metrics(true, false))).contains("quorate_cluster_health{cluster=\"db1:3306\"} 1.0");
     }
 
@@ -212,6 +213,7 @@ class NodeMetricsTest {
     void aFormerPrimaryStaysVisibleWhenItsClusterIsForgotten() {
         failOverFromDb1ToDb2();
         node.readModel.withdraw("db2:3306");
+        // A health value of 1 means degraded.
         assertThat(scrape(metrics(true, false))).contains("quorate_cluster_health{cluster=\"db1:3306\"} 1.0");
     }
 }

@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReplicationGapsTest {
 
     /**
-     * The primary {@code p} has server ID 1. The replica {@code r} has ID 2 unless another server is listed between them.
+     * Servers get their IDs in the order listed. The primary {@code p} has server ID 1. The replica {@code r} has ID 2,
+     * or ID 3 if it replicates from the intermediate source {@code m}.
      */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
@@ -32,8 +33,8 @@ class ReplicationGapsTest {
             source purged after the replica was probed      | p gtid=1-40 purged=1-20;+ r gtid=1-7 read=bin.000001:500               | ''
             stopped replica lacks events with its server ID | * mariadb;p gtid=0-2-37,0-1-42;+ r stopped gtid=0-2-7                  | OWN_SERVER_ID
             replica moved past events with its server ID    | * mariadb;p gtid=0-2-37,0-1-42;+ r gtid=0-2-7,0-1-42                   | OWN_SERVER_ID
-            events with its server ID skipped, source idle  | * mariadb;p gtid=0-2-37;+ r gtid=0-2-37 binlog-state=0-2-7             | OWN_SERVER_ID
-            events with its server ID missing in domain 1   | * mariadb;p gtid=0-1-9,1-2-5;+ r gtid=0-1-9,1-2-3                      | OWN_SERVER_ID
+            replica skipped its own events, source is idle  | * mariadb;p gtid=0-2-37;+ r gtid=0-2-37 binlog-state=0-2-7             | OWN_SERVER_ID
+            replica lacks its own events in GTID domain 1   | * mariadb;p gtid=0-1-9,1-2-5;+ r gtid=0-1-9,1-2-3                      | OWN_SERVER_ID
             GTID position was advanced manually             | * mariadb;p gtid=0-9-37,0-1-42;+ r gtid=0-9-7,0-1-42                   | SKIPPED
             replica was restored from a recent backup       | * mariadb;p gtid=0-2-37,0-1-42;+ r gtid=0-1-40                         | ''
             replica was restored to the point of failover   | * mariadb;p gtid=0-2-37,0-1-42;+ r gtid=0-2-37                         | ''

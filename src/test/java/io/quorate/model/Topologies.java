@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * A text format for topologies, used in fixtures and in assertion messages.
  *
  * <pre>
- * * version=8.0.31 format=ROW            keywords for every server below
+ * * version=8.0.31 format=ROW            default keywords for all following lines
  * db1 primary timeout failing=2s         a root; the first root names the cluster
  * + db2 replica io-error gtid=1-900      replicates from db1
  *   + db3 stopped                        replicates from db2
@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A server replicates from the nearest line above that is indented less. The default port is 3306.
- * {@link TopologyKeywords} lists all keywords, and an unknown keyword is an error. Without keywords, a server is a healthy
- * MySQL 8.0.31 with Oracle GTID and row-based logging that was probed a second ago and replicates if it has a source.
+ * {@link TopologyKeywords} lists all keywords, and an unknown keyword is an error. By default, a server is a
+ * healthy MySQL 8.0.31 with Oracle GTID and row-based logging. It was probed one second ago, and it is replicating if
+ * it has a source.
  */
 public final class Topologies {
 

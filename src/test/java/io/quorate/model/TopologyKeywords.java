@@ -83,8 +83,8 @@ final class TopologyKeywords {
         registerFlag("maintenance", spec -> spec.inMaintenance = true);
         registerValue(
                 "rule", (spec, argument) -> spec.registeredPromotionRule = Optional.of(parsePromotionRule(argument)));
-        registerValue(
-                "own-rule", (spec, argument) -> spec.reportedPromotionRule = Optional.of(parsePromotionRule(argument)));
+        // "rule" is the promotion rule that an operator registered; "own-rule" is the one the server itself reports.
+        registerValue("own-rule", (spec, argument) -> spec.reportedPromotionRule = Optional.of(parsePromotionRule(argument)));
     }
 
     private static void registerServerKeywords() {
@@ -139,11 +139,12 @@ final class TopologyKeywords {
         registerValue("binlog-filter", (spec, argument) -> spec.binlogFilter = argument);
         registerValue("lacks", (spec, argument) -> spec.missingPrivileges = List.of(argument));
         registerValue("binlog-state", (spec, argument) -> spec.binlogState = Optional.of(argument));
+        // "started-with" sets the GTIDs that had been executed when the current binary log file began.
         registerValue("started-with", (spec, argument) -> spec.gtidsAtBinlogStart = Optional.of(argument));
         registerValue(
                 "tag",
                 (spec, argument) -> spec.tags.put(
-                        argument.split("=", 2)[0], argument.contains("=") ? argument.split("=", 2)[1] : "drawn"));
+                        argument.split("=", 2)[0], argument.contains("=") ? argument.split("=", 2)[1] : "test-value"));
         registerValue(
                 "set", (spec, argument) -> spec.settings.put(argument.split(":", 2)[0], argument.split(":", 2)[1]));
         registerValue(
@@ -163,7 +164,7 @@ final class TopologyKeywords {
 
     /**
      * Connection and login errors leave the I/O thread connecting, and other errors stop it. A later {@code io-stopped}
-     * changes only the state.
+     * keyword stops the thread but keeps the error.
      */
     private static void setIoError(TopologyServerSpec spec, int number) {
         String message = number == 1236 ? "Got fatal error 1236 from master" : "error connecting to source 'repl@...'";
@@ -180,8 +181,8 @@ final class TopologyKeywords {
     private static void registerSemiSyncAndGroupKeywords() {
         registerValue("runs-event", (spec, argument) -> spec.addEvent(argument, ScheduledEvents.Status.ENABLED));
         registerValue("has-event", (spec, argument) -> spec.addEvent(argument, ScheduledEvents.Status.DISABLED));
-        registerValue(
-                "handed-over-event", (spec, argument) -> spec.addEvent(argument, ScheduledEvents.Status.HANDED_OVER));
+        // A handed-over event is a scheduled event with the status DISABLE ON REPLICA, as after a takeover.
+        registerValue("handed-over-event", (spec, argument) -> spec.addEvent(argument, ScheduledEvents.Status.HANDED_OVER));
         registerValue("event-access", (spec, argument) -> spec.eventAccess = ScheduledEvents.Access.valueOf(argument));
         registerFlag("semi-sync-plugins", spec -> spec.semiSyncPlugins = true);
         registerFlag("semi-sync-source", spec -> spec.semiSyncSource = true);

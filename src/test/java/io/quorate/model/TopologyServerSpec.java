@@ -19,7 +19,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** One server of a topology in text form: the values that its keywords set, and the model objects built from them. */
+/** Holds the values that one server's keywords set in a topology text, and builds the model objects from them. */
 final class TopologyServerSpec {
 
     static final Duration DEFAULT_SEEN_AGO = Duration.ofSeconds(1);
@@ -107,7 +107,7 @@ final class TopologyServerSpec {
     Optional<String> retrievedGtids = Optional.empty();
     Optional<String> errantGtids = Optional.empty();
 
-    // Semi-synchronous replication and groups.
+    // Semi-synchronous replication, scheduled events and Group Replication.
     boolean semiSyncSource;
     boolean semiSyncActive;
     int waitForReplicaCount = 1;
@@ -152,7 +152,7 @@ final class TopologyServerSpec {
     private Observation withFailedProbes(Observation previous, Instant now) {
         ProbeFailure.Kind kind = failure.orElse(ProbeFailure.Kind.TIMEOUT);
         ProbeFailure probeFailure =
-                new ProbeFailure(kind, key + ": drawn as " + TopologyKeywords.keywordOf(kind), isPartialFailure);
+                new ProbeFailure(kind, key + ": simulated probe failure: " + TopologyKeywords.keywordOf(kind), isPartialFailure);
         Instant startedAt = now.minus(failingFor.orElse(DEFAULT_FAILING_FOR));
         Instant endedAt = now.minus(checkedAgo.orElse(Duration.ZERO));
         Observation observation = previous.failed(probeFailure, startedAt, failedAttempts == 1 ? endedAt : startedAt);

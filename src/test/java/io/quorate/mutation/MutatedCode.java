@@ -34,7 +34,8 @@ public final class MutatedCode {
      *
      * @param prefix the name prefix of the classes to reload; must cover the simulation, the patched classes and all
      * classes that use them
-     * @param simulationClass maps a seed to the violated invariant, or to an empty string; needs a public constructor
+     * @param simulationClass a function that takes a seed and returns the violated invariant, or an empty string if
+     * none was violated; the class needs a public constructor
      */
     public static LongFunction<String> load(
             List<Patch> patches, String prefix, Class<? extends LongFunction<String>> simulationClass) {

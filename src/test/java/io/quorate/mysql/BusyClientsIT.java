@@ -69,14 +69,14 @@ class BusyClientsIT {
         assertThat(busyClients).isEmpty();
     }
 
-    /** The server computes ages in whole seconds, so 1 ms that spans a second boundary counts as 1 s. */
+    /** The server subtracts whole-second timestamps, so it can report a 1 ms old transaction as 1 s old. */
     @Test
     void aTransactionIsNeverReportedAsOlderThanItIs() throws Exception {
         try (ServerGateway gateway = MySqlFixture.operationsGateway(server.key());
                 Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {
             gateway.clients().listBusyClients(MIN_AGE);
-            // Start the transaction 200 ms before a second boundary.
+            // Start the transaction 200 ms before the server's clock reaches a full second.
             statement.execute("DO SLEEP((1800000 - MICROSECOND(NOW(6))) % 1000000 / 1000000)");
             long startNanos = System.nanoTime();
             statement.execute("BEGIN");

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Monitoring must not harm servers that are stalled, distant or locked. */
+/** Monitoring must not harm a server that is stalled, locked or behind a high-latency link. */
 class HarmlessMonitoringIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(40);

@@ -30,7 +30,10 @@ public final class MySqlFixture implements AutoCloseable {
         sandbox.unavailabilityReason(distribution).ifPresent(Assumptions::abort);
     }
 
-    /** Keeps server keys as given, because all servers on one machine report the same host name. */
+    /**
+     * Returns settings that identify each server by the address used to connect to it, because all servers on one
+     * machine report the same host name.
+     */
     public static MySqlSettings settings() {
         MySqlSettings.NameResolution names = MySqlSettings.NameResolution.DEFAULT;
         return withNameResolution(

@@ -191,7 +191,7 @@ class ProbeIT {
         assertThat(channel.lag()).isEqualTo(ReplicationLag.UNKNOWN);
     }
 
-    /** Counts round trips on the wire. All user queries together add one. */
+    /** Counts round trips on the wire. All user queries together add one round trip to a probe. */
     private static void assertRoundTrips(SandboxServer server) throws IOException, ServerException {
         assertThat(roundTripsPerProbe(server, MySqlFixture.settings())).isEqualTo(1);
         Map<UserQuery, String> queries = new EnumMap<>(UserQuery.class);
@@ -199,7 +199,7 @@ class ProbeIT {
             queries.put(userQuery, "SELECT '1' AS answer;");
         }
         queries.put(UserQuery.PROMOTION_RULE, "SELECT 'prefer_not'");
-        queries.put(UserQuery.DATA_CENTER, "SELECT 'dc1' -- where it stands");
+        queries.put(UserQuery.DATA_CENTER, "SELECT 'dc1' -- a trailing comment");
         MySqlSettings settings =
                 withProbing(MySqlFixture.settings(), withQueries(MySqlSettings.Probing.DEFAULT, queries));
         assertThat(roundTripsPerProbe(server, settings)).isEqualTo(2);

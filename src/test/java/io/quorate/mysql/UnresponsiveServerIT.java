@@ -157,8 +157,8 @@ class UnresponsiveServerIT {
     @Test
     void aMissingPrivilegeIsAPartialFailure() throws Exception {
         try (SandboxServer server = fixture.sandbox().start(distribution)) {
-            server.execute("CREATE USER poor@'%' IDENTIFIED BY 'poor'");
-            MySqlSettings settings = MySqlSettingsFixtures.withAccount("poor", Secret.of("poor"));
+            server.execute("CREATE USER unprivileged@'%' IDENTIFIED BY 'unprivileged'");
+            MySqlSettings settings = MySqlSettingsFixtures.withAccount("unprivileged", Secret.of("unprivileged"));
             try (ServerGateway gateway = MySqlFixture.probeGateway(server.key(), settings)) {
                 ServerException failure = assertFails(gateway::probe, Kind.ACCESS_DENIED, Duration.ZERO);
                 assertThat(failure.errorNumber()).isEqualTo(1227);

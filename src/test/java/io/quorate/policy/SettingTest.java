@@ -132,7 +132,7 @@ class SettingTest {
     @Test
     void ignoresUnknownSettingsAndValues() {
         assertThat(ConfiguredPolicy.DEFAULT
-                        .forCluster(Map.of("tea", "strong", "onReturn", "sometimes"))
+                        .forCluster(Map.of("noSuchSetting", "1", "onReturn", "sometimes"))
                         .values())
                 .isEqualTo(ConfiguredPolicy.DEFAULT.forCluster(Map.of()).values());
     }

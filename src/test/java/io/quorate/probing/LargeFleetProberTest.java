@@ -94,6 +94,7 @@ class LargeFleetProberTest {
     void aFencedServerIsExemptFromTheStartDelayAndThePingRateLimit() {
         ActorRef<Prober.Command> prober = startProber(Duration.ofSeconds(4));
         assertThat(pendingCalls).isEmpty();
+        // The return of a fenced server must be noticed immediately.
         prober.tell(new Prober.SetAwaited(true));
         runCalls();
         assertThat(server.probeCount).hasValue(1);

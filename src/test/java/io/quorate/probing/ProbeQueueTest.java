@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/** In these tests, "lag" is the time that a task waits for a thread on this node, not replication lag. */
 class ProbeQueueTest {
     private final Deque<Runnable> startedCalls = new ArrayDeque<>();
     private long nowNanos;

@@ -35,7 +35,10 @@ class ProberTest {
     private static final Props CALLING_THREAD_DISPATCHER =
             DispatcherSelector.fromConfig("akka.test.calling-thread-dispatcher");
 
-    /** These settings allow only a few pings per poll period, because each clock advance takes about 100 ms. */
+    /**
+     * The poll period spans only a few pings. This keeps the tests fast, because each advance of the manual clock takes
+     * about 100 ms of real time.
+     */
     private static final ProbeSettings SETTINGS = new ProbeSettings(
             Duration.ofMillis(600), Duration.ofMillis(100), Duration.ofMillis(400), Duration.ofMillis(1000), 300);
 

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
+/** Tests the tagging of replicas that have a gap, which is a range of transactions that a replica skipped. */
 class GapTagsTest {
 
     private static final String PRIMARY = "* mariadb\np gtid=0-2-37,0-1-42\n";

@@ -38,7 +38,7 @@ class LiveReadinessTest {
     private final AtomicLong seconds = new AtomicLong();
     private final AtomicInteger evaluations = new AtomicInteger();
 
-    /** The clock advances one second on every call, so each evaluation appears slow enough to be cached. */
+    /** Only slow evaluations are cached, so the clock advances one second on every call. */
     private final LiveReadiness liveReadiness = new LiveReadiness(
             readModel,
             cluster -> {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
+/** Tests the choice of control replicas, whose lag an online schema change should monitor. */
 class ControlReplicasTest {
 
     private static List<String> chosenHosts(Topology topology) {

@@ -24,8 +24,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * An in-memory log for tests on real threads. It applies each proposal immediately, also while this node is a follower, and
- * the test sets the leadership.
+ * An in-memory log for tests on real threads. It applies each proposal immediately, even while this node is a
+ * follower. The test decides which node is the leader.
  */
 public final class FakeLog implements ReplicatedLog {
 
@@ -48,7 +48,7 @@ public final class FakeLog implements ReplicatedLog {
         this("node1", 1);
     }
 
-    /** The log of a node that is the leader in this epoch. */
+    /** The log of a node that is the leader in the given epoch. */
     public FakeLog(String node, long epoch) {
         this.node = node;
         this.leadership = new Leadership(true, epoch, Optional.of(node));
@@ -125,7 +125,7 @@ public final class FakeLog implements ReplicatedLog {
         format = newestFormat;
     }
 
-    /** All changes so far, oldest first. */
+    /** All changes so far, including those that the state machine refused, oldest first. */
     public synchronized List<Change> proposedChanges() {
         return List.copyOf(proposedChanges);
     }
@@ -169,7 +169,7 @@ public final class FakeLog implements ReplicatedLog {
         }
     }
 
-    /** Makes this node the leader, also after {@link #loseQuorum}. */
+    /** Makes this node the leader, and ends the effect of {@link #loseQuorum}. */
     public synchronized void becomeLeader(long epoch) {
         available = true;
         setLeadership(new Leadership(true, epoch, Optional.of(node)));

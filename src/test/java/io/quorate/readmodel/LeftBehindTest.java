@@ -20,7 +20,10 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** db2 has replaced db1, and db3 could not be repointed. */
+/**
+ * Tests servers that a failover left behind, outside the new primary's topology. In each test, db2 has replaced db1,
+ * and db3 could not be repointed.
+ */
 class LeftBehindTest {
 
     private final FakeLog log = new FakeLog();

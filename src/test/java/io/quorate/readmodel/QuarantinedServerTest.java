@@ -25,17 +25,17 @@ class QuarantinedServerTest {
             new ProbeSamples(Duration.ofMinutes(2)),
             InstantSource.fixed(Topologies.NOW));
 
-    /** Formats each server as "server behind current primary: transactions", without UUIDs. */
+    /** Formats each server as "db1 diverged from db2: 906-907". The numbers are its errant GTIDs, without the UUID. */
     private List<String> describeQuarantinedServers(String... topologyTexts) {
         for (String topologyText : topologyTexts) {
             Topology topology = Topologies.parse(topologyText);
             model.publish(topology);
         }
         return QuarantinedServer.of(model.view()).stream()
-                .map(server -> server.key().host() + " behind "
+                .map(server -> server.key().host() + " diverged from "
                         + server.currentPrimary().host()
                         + server.errantGtids().toLine().replaceFirst(".*:", ": ")
-                        + (server.isReadOnly() ? "" : ", and takes writes"))
+                        + (server.isReadOnly() ? "" : ", and is writable"))
                 .toList();
     }
 
@@ -43,7 +43,7 @@ class QuarantinedServerTest {
     void listsServersThatReturnedWithErrantTransactions() {
         new PastRecoveries(log).addCompleted("db1", "db2", "db3");
         assertThat(describeQuarantinedServers(CURRENT_CLUSTER, "db1 gtid=1-907 read-only", "db3 gtid=1-906"))
-                .containsExactly("db1 behind db2: 906-907", "db3 behind db2: 906, and takes writes");
+                .containsExactly("db1 diverged from db2: 906-907", "db3 diverged from db2: 906, and is writable");
     }
 
     @Test

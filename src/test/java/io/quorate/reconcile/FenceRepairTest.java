@@ -102,7 +102,7 @@ class FenceRepairTest {
                 keys -> {});
     }
 
-    /** Probes one server of this topology, five seconds later; returns the changes made to that server. */
+    /** Advances the clock by five seconds and probes the server. Returns the calls that the reconciler made on it. */
     private List<String> probe(String server, String topologyText) {
         now = now.plusSeconds(5);
         Topology topology = Topologies.parse(topologyText, now);
@@ -168,7 +168,7 @@ class FenceRepairTest {
     @Test
     void aHalfPromotedCandidateIsFencedButALostReplicaIsNot() {
         String uid = pastRecoveries.addRunning(RecoveryKind.PRIMARY, "db1");
-        log.propose(writer.change(uid, key("db3"), Event.FENCE, "any wording"));
+        log.propose(writer.change(uid, key("db3"), Event.FENCE, "any message"));
         pastRecoveries.complete(uid, "db2", "db3", "db4");
         assertThat(probe("db3", "db2 primary\ndb3")).isEqualTo(FENCE_CALLS);
         assertThat(probe("db4", "db2 primary\ndb4")).isEmpty();

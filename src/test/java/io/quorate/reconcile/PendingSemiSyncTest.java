@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests semi-sync settings that are stored in a tag on the primary until a replica can acknowledge its commits. */
 class PendingSemiSyncTest {
 
     private static final SemiSyncSettings PENDING_SETTINGS = new SemiSyncSettings(Duration.ofHours(1), 2, true, true);

@@ -260,12 +260,12 @@ class ReconcilerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"lease lost before", "lease lost while connecting", "maintenance", "recovery"})
+    @ValueSource(strings = {"lease lost before the repair", "lease lost while connecting", "maintenance", "recovery"})
     void doesNotRestoreTheTimeoutWithoutTheLeaseOrDuringMaintenanceOrRecovery(String cause) {
         startWithLoweredTimeout();
         tickFor(1);
         switch (cause) {
-            case "lease lost before" -> loseLeadership();
+            case "lease lost before the repair" -> loseLeadership();
             case "lease lost while connecting" -> servers.server("db2").beforeCall("readStatus", this::loseLeadership);
             case "maintenance" -> beginMaintenance(DB2);
             default -> new PastRecoveries(log).addRunning(RecoveryKind.PRIMARY, "db1");
@@ -391,6 +391,7 @@ class ReconcilerTest {
         observe("db2");
     }
 
+    /** Lowers {@code replica_net_timeout} to 14 s, and records the original 47 s in a tag. */
     private void lowerNetTimeoutAndTag(InstanceKey server) {
         servers.server(server.host()).setNetTimeout(14);
         log.propose(new MetadataChange.PutTag(server, LoweredTimeout.TAG, "47"));

@@ -94,7 +94,7 @@ class RejoinRepairTest {
         topology = Topologies.parse(topologyText, now);
     }
 
-    /** The timeline without the steps of the fence. */
+    /** The messages in the recovery's timeline, except those about fencing. */
     private List<String> timeline() {
         return log.state().recoveries().stepsOf(uid).stream()
                 .map(RecoveryStep::message)
@@ -252,13 +252,13 @@ class RejoinRepairTest {
     @Test
     void aRejoinRefusedForErrantTransactionsIsNotRetried() {
         operationResult = request -> new OperationReport.Refused(
-                request.operation(), Refusal.of(RefusalCode.ERRANT_TRANSACTIONS, "it has transactions of its own"));
+                request.operation(), Refusal.of(RefusalCode.ERRANT_TRANSACTIONS, "it has errant transactions"));
         observe("db1");
         now = now.plusSeconds(60);
         observe("db1");
         assertThat(requestedOperations).hasSize(1);
         assertThat(timeline())
-                .containsExactly("db1:3306 was not rejoined automatically: it has transactions of its own");
+                .containsExactly("db1:3306 was not rejoined automatically: it has errant transactions");
     }
 
     @Test
@@ -266,7 +266,7 @@ class RejoinRepairTest {
         operationResult = request -> request.operation().describe().contains("ALL DATA")
                 ? successReport(request)
                 : new OperationReport.Refused(
-                        request.operation(), Refusal.of(RefusalCode.ERRANT_TRANSACTIONS, "it has 1-7 of its own"));
+                        request.operation(), Refusal.of(RefusalCode.ERRANT_TRANSACTIONS, "it has errant GTIDs"));
         observe(newReconciler(RejoinMode.CLONE), "db1");
         assertThat(requestedOperations)
                 .containsExactly(
@@ -276,17 +276,17 @@ class RejoinRepairTest {
                 .hasSize(2)
                 .first()
                 .asString()
-                .startsWith("All data on db1:3306 will be replaced by a clone, because it has 1-7 of its own. ");
+                .startsWith("All data on db1:3306 will be replaced by a clone, because it has errant GTIDs. ");
         assertThat(timeline()).last().isEqualTo("db1:3306 rejoined: it replicates from db2:3306");
     }
 
     @Test
     void aRefusedCloneIsNotRetried() {
         operationResult = request -> new OperationReport.Refused(
-                request.operation(), Refusal.of(RefusalCode.ERRANT_TRANSACTIONS, "it has 1-7 of its own"));
+                request.operation(), Refusal.of(RefusalCode.ERRANT_TRANSACTIONS, "it has errant GTIDs"));
         observe(newReconciler(RejoinMode.CLONE), "db1");
         assertThat(requestedOperations).hasSize(2);
-        assertThat(timeline()).last().isEqualTo("db1:3306 was not rejoined automatically: it has 1-7 of its own");
+        assertThat(timeline()).last().isEqualTo("db1:3306 was not rejoined automatically: it has errant GTIDs");
     }
 
     @Test

@@ -22,6 +22,7 @@ import io.quorate.reconcile.plan.ReconnectIntent;
 import io.quorate.statemachine.MetadataChange;
 import org.junit.jupiter.api.Test;
 
+/** Tests forced reconnects, which stop and restart a replica's I/O thread after committing the intent to do so. */
 class ReplicaReconnectTest {
 
     private static final InstanceKey DB2 = Topologies.key("db2");

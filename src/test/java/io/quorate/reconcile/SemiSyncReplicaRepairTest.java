@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SemiSyncReplicaRepairTest {
 
+    /** The replica db2 has semi-sync enabled as a source, so its applier waits for acknowledgements that never come. */
     private static final String BLOCKED_REPLICA =
             "db1 primary\n+ db2 semi-sync-active wait=1 clients=0 semi-sync-timeout=1h";
 

@@ -37,11 +37,11 @@ class FileTreeTest {
 
     @Test
     void deletesRecursivelyAndIgnoresAMissingFolder() throws IOException {
-        Files.createDirectories(folder.resolve("gone/inner"));
-        Files.writeString(folder.resolve("gone/inner/file"), "text");
+        Files.createDirectories(folder.resolve("obsolete/inner"));
+        Files.writeString(folder.resolve("obsolete/inner/file"), "text");
 
-        FileTree.delete(folder.resolve("gone"));
-        FileTree.delete(folder.resolve("gone"));
+        FileTree.delete(folder.resolve("obsolete"));
+        FileTree.delete(folder.resolve("obsolete"));
 
         assertThat(folder).isEmptyDirectory();
     }

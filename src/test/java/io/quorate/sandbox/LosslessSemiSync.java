@@ -2,7 +2,7 @@ package io.quorate.sandbox;
 
 /**
  * Lossless semi-sync: a commit returns only after a replica has received it, however long that takes. Every server
- * enables the replica side. Only the primary enables the source side, which would block a replica's applier.
+ * enables the replica side. Only the primary enables the source side: on a replica it would block the applier.
  */
 public final class LosslessSemiSync {
 

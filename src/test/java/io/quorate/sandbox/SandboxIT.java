@@ -110,7 +110,7 @@ class SandboxIT {
         TestServers.sandbox(ServerDistribution.MYSQL_8_0_12, ServerDistribution.MYSQL_8_0, ServerDistribution.MYSQL_9);
         try (SandboxTopology topology = TestServers.topology(ServerDistribution.MYSQL_5_7)
                 .replica(ReplicaSpec.named("middle").withDistribution(ServerDistribution.MYSQL_8_0_12))
-                .replica(ReplicaSpec.named("late")
+                .replica(ReplicaSpec.named("delayed")
                         .withDistribution(ServerDistribution.MYSQL_8_0)
                         .delayedBy(Duration.ofHours(1)))
                 .replica(ReplicaSpec.named("low")
@@ -128,7 +128,7 @@ class SandboxIT {
                     .atMost(TIMEOUT)
                     .until(() ->
                             topology.server("lowest").queryOne(schemaCountQuery).equals(Optional.of("1")));
-            assertThat(topology.server("late").queryOne(schemaCountQuery)).contains("0");
+            assertThat(topology.server("delayed").queryOne(schemaCountQuery)).contains("0");
         }
     }
 

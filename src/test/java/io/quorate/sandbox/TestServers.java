@@ -59,7 +59,7 @@ public final class TestServers {
     }
 
     /**
-     * The versions for tests of Quorate's own decisions, which do not depend on the server version: the first of
+     * The versions for tests of Quorate's decision logic, which is the same for every server version: the first of
      * {@link #failoverVersions}, or all of them if the property {@code quorate.fullMatrix} is set.
      */
     public static List<ServerDistribution> decisionVersions() {

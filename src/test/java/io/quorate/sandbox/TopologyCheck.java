@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The state of the reachable servers, read over one connection each. After any recovery it must have no problems:
+ * The state of the reachable servers, read over one connection each. After any recovery the following must hold:
  * exactly one server is writable, all others replicate from it directly or indirectly, and none has a transaction that
  * the primary lacks.
  */
@@ -141,7 +141,7 @@ public record TopologyCheck(List<Entry> entries) {
         return problems;
     }
 
-    /** Whether the primary wrote these transactions after its state was read, and before the replica's was. */
+    /** Whether the primary has these transactions now, so it must have written them after its state was read. */
     private static boolean wasWrittenAfterRead(GtidSet extraGtids, Entry primary) {
         return GtidSet.parse(primary.server().replication().position()).contains(extraGtids);
     }

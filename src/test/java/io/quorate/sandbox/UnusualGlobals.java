@@ -35,8 +35,8 @@ public final class UnusualGlobals {
     }
 
     /**
-     * Also applies the settings that keep the server's replication threads from starting. {@link #undo} does not revert
-     * those.
+     * Like {@link #apply}, but adds two settings that keep the server's replication threads from starting.
+     * {@link #undo} does not revert those two.
      */
     public static void applyAll(SandboxServer server) {
         apply(server);

@@ -15,7 +15,7 @@ public enum Coverage {
     UNSUCCESSFUL_RECOVERY,
     RESUMED_RECOVERY,
     ABANDONED_RECOVERY,
-    /** A fenced server was writable, and was set read-only. */
+    /** A server that must be kept read-only was found writable, and was set read-only. */
     FENCE,
     REJOIN,
     /** A candidate copied transactions from another replica. */
@@ -34,7 +34,9 @@ public enum Coverage {
     POWER_OFF,
     HANG,
     ISOLATE,
+    /** No Quorate node could reach the server. */
     CUT_FROM_NODES,
+    /** Only the Raft leader could not reach the server. */
     CUT_FROM_LEADER,
     PRIMARY_LOST_DATA,
     REPLICA_LOST_DATA,

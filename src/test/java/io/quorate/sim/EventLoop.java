@@ -15,8 +15,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
- * The clock and the event queue of one simulation. Exactly one thread runs at a time. When a task blocks, its thread runs the
- * events that cannot block, and then hands over directly to the thread of the next task.
+ * The clock and the event queue of one simulation. Exactly one thread runs at a time. When a task blocks, its
+ * thread runs the due inline events (actions that never block), and then passes control to the next task's thread.
  *
  * <p>The thread that creates the loop is the <em>driver</em>: simulated time passes only while the driver sleeps or waits.
  */
@@ -29,7 +29,7 @@ public final class EventLoop implements AutoCloseable {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
     private static final int MAX_EVENTS_PER_SECOND = 20_000;
 
-    /** Real time without any event, after which the running thread is assumed to wait for a monitor or a real future. */
+    /** If no event runs for this long in real time, the running thread is assumed to be stuck on a real lock or future. */
     private static final Duration HANG_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Deque<Carrier> IDLE_CARRIERS = new ConcurrentLinkedDeque<>();
@@ -144,8 +144,8 @@ public final class EventLoop implements AutoCloseable {
     }
 
     /**
-     * A number from {@code min} to below {@code max} that depends only on the seed, the time and the stream key. Unlike the
-     * numbers of a shared generator, it does not depend on the order in which a hash set was iterated.
+     * A number in {@code [min, max)} that depends only on the seed, the time and the stream key. A shared generator
+     * is avoided because its numbers would depend on the order of the calls, and so on hash set iteration order.
      */
     long randomLong(int streamKey, long min, long max) {
         return min + Math.floorMod(mix(seedFor(streamKey) + now), max - min);
@@ -193,7 +193,7 @@ public final class EventLoop implements AutoCloseable {
         return event;
     }
 
-    /** Blocks the running task until the timeout expires or the stage, which may be null, completes. */
+    /** Blocks the running task until the timeout expires or the stage completes. The stage may be null. */
     void block(SimTasks caller, CompletionStage<?> stage, long timeoutNanos) {
         if (caller.isCrashed()) {
             throw new Crash();
@@ -326,7 +326,7 @@ public final class EventLoop implements AutoCloseable {
         currentTask.hasControl = false;
     }
 
-    /** Runs new tasks on this thread until the next task already has a thread. */
+    /** Runs one new task after another on this thread, until a task is due that already has its own thread. */
     private void runTasks(Task first) {
         CURRENT.set(this);
         Task task = first;

@@ -29,9 +29,9 @@ public final class Faults {
         HANG,
         /** The server keeps its clients, but reaches no other server and no node. */
         ISOLATE,
-        /** Only the nodes cannot reach the server. */
+        /** No Quorate node can reach the server, but its replicas and clients can. */
         CUT_FROM_NODES,
-        /** Only the current leader cannot reach the server. */
+        /** The current leader cannot reach the server, but all other hosts can. */
         CUT_FROM_LEADER;
 
         /** Whether the server is also unreachable for its replicas. */
@@ -129,9 +129,10 @@ public final class Faults {
     }
 
     /**
-     * Ends the server's outage. The other parameters apply only if the server was down.
+     * Restarts the server if it was killed or powered off. Any other outage is simply ended, and the other parameters
+     * are then ignored.
      *
-     * @param lostTransactions how many of its last transactions the server has lost; it then loses its relay logs too
+     * @param lostTransactions how many of its last transactions the server loses; if any, it loses its relay logs too
      */
     public void restart(String host, boolean isWritable, int lostTransactions) {
         SimServer server = simulation.server(host);
@@ -303,7 +304,7 @@ public final class Faults {
         return stepCount;
     }
 
-    /** Injects or ends a fault after a delay. The cluster does not count as settled before that. */
+    /** Injects or ends a fault after a delay. {@link Simulation#settle} waits for that delay to pass. */
     public void runAfter(Duration delay, Runnable fault) {
         lastFaultChangeNanos = Math.max(lastFaultChangeNanos, loop.now() + delay.toNanos());
         loop.environmentTasks().after(delay, fault);
@@ -414,7 +415,7 @@ public final class Faults {
                 .isPresent();
     }
 
-    /** Whether there is a second writable server that Quorate does not fence; see {@link Invariant#FENCE}. */
+    /** Whether there may be a second writable server that Quorate does not fence; see {@link Invariant#FENCE}. */
     boolean hasUnfencedWriter() {
         return serversRestartedWritable.stream().anyMatch(this::isDemotedByTakeover)
                 || serversMadeWritableByDeposedLeader.stream().anyMatch(this::isUnfencedSecondWriter);

@@ -30,7 +30,7 @@ final class FinalStateChecks implements SimRaft.Listener {
     private static final List<String> REPAIR_TAGS =
             List.of(StatementChecks.RECONNECT_TAG, "original-net-timeout", "isolation-fence");
 
-    /** How long to wait after a fault or a recovery, so that any repairs have begun. */
+    /** How long to wait after a fault or a recovery, so that any reaction to it has begun. */
     private static final long QUIET_PERIOD_NANOS = Duration.ofSeconds(2).toNanos();
 
     /**
@@ -68,7 +68,7 @@ final class FinalStateChecks implements SimRaft.Listener {
         }
     }
 
-    /** The first violation in the current state; empty once the cluster has settled. */
+    /** The first violation in the current state; empty if there is none. */
     Optional<InvariantViolation> violation() {
         if (simulation.faults().hasUnfencedWriter()) {
             return findUnfinishedWork().map(text -> new InvariantViolation(Invariant.CONVERGENCE, text));
@@ -104,7 +104,7 @@ final class FinalStateChecks implements SimRaft.Listener {
         }
         for (SimServer server : reachableServers()) {
             for (String tag : REPAIR_TAGS) {
-                // A promoted server keeps the tag of a reconnect until it replicates again.
+                // A promoted server has no source, and keeps its forced-reconnect tag until it is a replica again.
                 if (tagsOf(server).containsKey(tag) && server.source().isPresent()) {
                     return Optional.of(server.name() + " still has the tag " + tag);
                 }
@@ -201,8 +201,8 @@ final class FinalStateChecks implements SimRaft.Listener {
     }
 
     /**
-     * Only {@code readiness} reports a primary that restarted read-only, unless {@code RecoverNonWriteableMaster} is set and
-     * the primary has a replica.
+     * A primary that restarted read-only is recovered only if {@code RecoverNonWriteableMaster} is set and it has a
+     * replica. In all other cases it stays read-only, and only the {@code readiness} command reports it.
      */
     private boolean isRestartedPrimaryLeftReadOnly() {
         boolean recoversReadOnlyPrimaries = simulation.configuration().get(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER);

@@ -36,7 +36,7 @@ class InterruptedUndoTest {
         });
     }
 
-    /** The primary needs the acknowledgements of db3, which therefore moves only after the switch. */
+    /** The primary needs the acknowledgements of db3, so db3 is repointed only after the promotion. */
     @Test
     void aResumedTakeoverRestartsOnlyTheSiblingsThatWereRunning() {
         Simulation.run(sim -> {

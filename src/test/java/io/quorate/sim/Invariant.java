@@ -1,7 +1,7 @@
 package io.quorate.sim;
 
 /**
- * The invariants that every simulation checks. Their exceptions are known limitations, documented under {@code
+ * The invariants that every simulation checks. The exemptions stated here are known limitations, documented under {@code
  * docs/reference/recovery}. A server is <em>impaired</em> while it is down, hung or cut off from a node, and
  * when a statement sent to it is lost or fails.
  */
@@ -13,8 +13,9 @@ public enum Invariant {
     NO_DEADLOCK,
 
     /**
-     * A node changes a server only under its lease. Without the lease, it may finish the step that it had begun, restart an
-     * I/O thread that it stopped for a reconnect, and roll a takeover back for a few seconds.
+     * A node changes a server only while it holds the leader lease. As exceptions, a node that has lost the lease may
+     * finish its current step, restart an I/O thread that it stopped for a reconnect, and, within a few seconds, roll
+     * back a takeover.
      */
     LEASE,
 
@@ -45,8 +46,8 @@ public enum Invariant {
     HEALTHY_PRIMARY_KEPT,
 
     /**
-     * The successor has every acknowledged commit that an unimpaired server has. The recovery may report the loss
-     * instead if that server is a delayed or broken replica, or the old primary in a forced failover.
+     * The successor has every acknowledged commit that an unimpaired server has. A missing commit is allowed if
+     * the recovery reports it and that server is a delayed or broken replica, or the old primary in a forced failover.
      */
     COMPLETE_SUCCESSOR,
 
@@ -67,9 +68,9 @@ public enum Invariant {
     READINESS,
 
     /**
-     * After the faults end: no recovery runs, no hook is pending, no repair tag or lock is left, and each unimpaired replica
+     * After the faults end: no recovery runs, no hook is pending, no temporary tag or lock is left, and each unimpaired replica
      * replicates or was reported, unless its source restarted without transactions that the replica has.
-     * There is exactly one writable primary. If there is none, the leader must report the reason, must not call
+     * At most one server is writable. If none is, the leader must report the reason, must not call
      * the cluster "ready", and must report every replica that was left stopped.
      */
     CONVERGENCE,

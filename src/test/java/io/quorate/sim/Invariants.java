@@ -18,7 +18,7 @@ final class Invariants {
 
     /**
      * Exceeds the sum of a replica's connect retry interval, two short recovery block periods and the longest
-     * back-off between repair attempts.
+     * back-off between retries.
      */
     private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(160);
 

@@ -27,7 +27,8 @@ final class PromotionChecks implements SimRaft.Listener {
     /** Quorate must notice within this time that a failed primary is reachable again. */
     private static final long RETURN_GRACE_NANOS = Duration.ofSeconds(2).toNanos();
 
-    /** Lossless semi-sync skips the stall period, but two pings must time out and a forced reconnect must fail. */
+    /** With lossless semi-sync, a failover does not wait for {@code PrimaryStallSeconds}. It still takes this long,
+     * because two pings must time out and a forced reconnect must fail. */
     private static final Duration SHORTEST_STALL = Duration.ofSeconds(1);
 
     private final Simulation simulation;

@@ -38,7 +38,7 @@ final class SimLog implements ReplicatedLog {
         final CompletableFuture<Outcome> result = new CompletableFuture<>();
         long dueAt;
         long timeoutAt;
-        /** The epoch in which the proposer appended it as the leader; 0 if it was forwarded. */
+        /** The epoch of the leader that made this proposal; 0 if a follower made it and forwarded it to the leader. */
         long epoch;
 
         boolean isReplicated;

@@ -105,7 +105,7 @@ public final class SimNode {
         }
     }
 
-    /** Without quorum agreement the nodes exchange nothing that affects a recovery. */
+    /** Empty unless {@code FailureAgreement} is {@code quorum}: only then do peer messages affect a recovery. */
     private Optional<Peers> startVoting(Environment environment) {
         if (!environment.configuration().get(RecoveryKeys.FAILURE_AGREEMENT).equals("quorum")) {
             return Optional.empty();

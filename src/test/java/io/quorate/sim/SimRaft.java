@@ -172,7 +172,7 @@ final class SimRaft {
 
     // Faults
 
-    /** Ends the leader's lease at once, and elects the node with the next heartbeat or sooner. */
+    /** Ends the leader's lease at once, and elects the given node a few milliseconds later. */
     void transferTo(String node) {
         SimLog previous = leader;
         if (!canCommit() || !isConnected(node)) {

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The mailboxes and timers of one process. They run inline, and an exception ends the simulation. */
+/** The mailboxes and timers of one process. They run on the event loop, and an exception ends the simulation. */
 record SimScheduler(EventLoop loop, SimTasks tasks) implements Scheduler {
 
     private static final long MAX_DELAY_NANOS = 300_000;

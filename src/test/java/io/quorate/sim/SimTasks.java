@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
 /** The tasks of one simulated process, from its start to its crash. */
 public final class SimTasks implements Tasks {
 
-    /** The maximum random delay of a thread's start or wake-up. It lets the seed order concurrent work. */
+    /** The maximum random delay of a thread's start or wake-up. The seed thus decides the order of concurrent tasks. */
     private static final long MAX_JITTER_NANOS = 200_000;
 
     private final EventLoop loop;
@@ -116,7 +116,7 @@ public final class SimTasks implements Tasks {
         return isCrashed;
     }
 
-    /** Stops the process as a long garbage collection would. The running task continues until it blocks. */
+    /** Pauses the process as a long garbage collection would. The running task continues until it blocks. */
     void pause(Duration duration) {
         pausedAt = isPaused() ? pausedAt : loop.now();
         pausedUntil = Math.max(pausedUntil, loop.now() + duration.toNanos());

@@ -90,12 +90,12 @@ class SimTasksTest {
     @Test
     void aPauseDelaysOnlyThePausedProcess() {
         node.execute(() -> events.add("node"));
-        driver.schedule(SECOND, () -> events.add("world"));
+        driver.schedule(SECOND, () -> events.add("driver"));
 
         node.pause(SECOND.multipliedBy(2));
         driver.sleep(SECOND.multipliedBy(3));
 
-        assertThat(events).containsExactly("world", "node");
+        assertThat(events).containsExactly("driver", "node");
     }
 
     @Test

@@ -284,7 +284,7 @@ public final class Simulation {
         return loop.environmentTasks().await(result);
     }
 
-    /** Waits until a new recovery has ended and run its hooks, and none is running. Returns the latest. */
+    /** Waits until there is a new recovery and all recoveries have ended and run their hooks. Returns the latest. */
     public RecoveryRecord awaitRecovery() {
         await(
                 "a recovery",
@@ -332,7 +332,7 @@ public final class Simulation {
         return network.servers();
     }
 
-    /** The latest process of the node. */
+    /** The current process of the node with this name; each restart creates a new one. */
     public SimNode node(String name) {
         return nodes.get(name);
     }
@@ -382,7 +382,7 @@ public final class Simulation {
         return configuration;
     }
 
-    /** The simulated time, and timers that do not block. */
+    /** The simulated time, and timers for actions that do not block. */
     public SimTasks clock() {
         return loop.environmentTasks();
     }

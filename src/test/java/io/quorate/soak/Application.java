@@ -25,9 +25,9 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class Application implements AutoCloseable {
 
-    static final String TABLE = "story.entries";
+    static final String TABLE = "shop.entries";
 
-    private static final String ACCOUNT = "story";
+    private static final String ACCOUNT = "shop";
 
     /** The SQLSTATE class of connection errors. The driver does not always mark the connection as closed after them. */
     private static final String CONNECTION_ERROR_CLASS = "08";
@@ -59,10 +59,10 @@ final class Application implements AutoCloseable {
     /** Creates the table and the account. The replicas must have applied them before the application starts. */
     static void prepare(SandboxServer primary) {
         primary.execute(
-                "CREATE DATABASE story",
+                "CREATE DATABASE shop",
                 "CREATE TABLE " + TABLE + " (id BIGINT PRIMARY KEY, revision INT NOT NULL)",
                 "CREATE USER '" + ACCOUNT + "'@'%' IDENTIFIED BY '" + ACCOUNT + "'",
-                "GRANT SELECT, INSERT, UPDATE ON story.* TO '" + ACCOUNT + "'@'%'");
+                "GRANT SELECT, INSERT, UPDATE ON shop.* TO '" + ACCOUNT + "'@'%'");
         if (primary.distribution().isMariaDb()) {
             // For SET gtid_domain_id.
             primary.execute("GRANT BINLOG REPLAY ON *.* TO '" + ACCOUNT + "'@'%'");
@@ -71,7 +71,7 @@ final class Application implements AutoCloseable {
 
     /**
      * MariaDB only. Inserts a row and updates it twice: in a GTID domain that has no other writes, then in domain 0.
-     * A replica that applies the idle domain again reverts the row, which the table comparison detects.
+     * If a replica replays the first update, the row reverts to revision 1, which the table comparison detects.
      */
     static void updateInIdleDomain(SandboxServer primary, int round) {
         String whereClause = " WHERE id = " + -round;

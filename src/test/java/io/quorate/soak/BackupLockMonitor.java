@@ -11,9 +11,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Releases the backup lock of a round. The lock is normally held until this monitor is closed, so a failover that waits
- * for it times out. The lock is released early only if every safe failover needs the locked replica's transactions or
- * semi-sync acknowledgements.
+ * Releases the backup lock of a round. The lock is normally held until this monitor is closed, so the round times
+ * out if the failover waits for the lock. The lock is released early only if no safe failover is possible without the
+ * locked replica's transactions or semi-sync acknowledgements.
  */
 final class BackupLockMonitor implements AutoCloseable {
 
@@ -62,8 +62,8 @@ final class BackupLockMonitor implements AutoCloseable {
     }
 
     /**
-     * Whether the server's lock was released early. If so, it could be promoted although the readiness report did
-     * not list it as a successor.
+     * Whether the server's lock was released early. Such a server may have been promoted although the readiness
+     * report did not list it as a successor.
      */
     boolean wasUnlockedEarly(SandboxServer server) {
         return wasReleasedEarly && setup.lockedReplica().equals(Optional.of(server));

@@ -4,9 +4,9 @@ import io.quorate.sandbox.LosslessSemiSync;
 import io.quorate.sandbox.ServerDistribution;
 import java.util.Set;
 
-/** A production condition that a round may select at random. {@link RoundSetup} applies it. */
+/** A condition found in production that a soak round may select at random. {@link RoundSetup} applies it. */
 enum Circumstance {
-    /** One replica ignores the application's table, and does not acknowledge semi-sync. */
+    /** One replica ignores the application's table, and sends no semi-sync acknowledgements. */
     FILTER(25),
     /** One replica holds {@code FLUSH TABLES WITH READ LOCK}. */
     READ_LOCK(15),
@@ -64,7 +64,7 @@ enum Circumstance {
         return percent;
     }
 
-    /** Excludes contradictions, and combinations in which too few replicas would be left to acknowledge a commit. */
+    /** False for contradictory circumstances, and if too few replicas would be left to acknowledge a commit. */
     boolean isCompatibleWith(Set<Circumstance> selectedCircumstances, Fault fault, ServerDistribution distribution) {
         boolean isLossless = selectedCircumstances.contains(LOSSLESS_SEMI_SYNC);
         return switch (this) {

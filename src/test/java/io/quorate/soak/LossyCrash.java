@@ -7,8 +7,8 @@ import java.time.Duration;
 final class LossyCrash {
 
     /**
-     * If the nodes report the loss but do not fail over, how long the primary must stay read-only before the soak
-     * forces a failover.
+     * How long the soak waits before it forces a failover, if the nodes report the loss but do not fail over. The
+     * primary must stay read-only during this time.
      */
     private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(3);
 

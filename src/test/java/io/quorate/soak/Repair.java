@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Acts as the operator after an incident: restarts every failed process, and makes all servers except the primary
- * replicas with complete data.
+ * Acts as the operator after an incident: restarts every failed process, and turns every server other than the
+ * primary into a replica with complete data.
  */
 final class Repair {
 
@@ -19,7 +19,7 @@ final class Repair {
 
     /**
      * @param primary the current writable primary
-     * @param isRejoinAutomatic whether the nodes rejoin a server without errant transactions automatically
+     * @param isRejoinAutomatic whether the nodes automatically rejoin a server that has no errant transactions
      */
     Repair(SoakEnvironment environment, RoundSetup setup, SandboxServer primary, boolean isRejoinAutomatic) {
         this.environment = environment;

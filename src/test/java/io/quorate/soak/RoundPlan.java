@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 /**
  * The fault of one round and the circumstances in which it happens: a function of seed, round number and server version.
  *
- * @param circumstances maps each selected circumstance to a replica index, used if it affects a single replica
+ * @param circumstances the selected circumstances, each with the index of the replica that it affects; the index is
+ *     ignored if the circumstance does not apply to a single replica
  * @param roundTrip the latency of a slow link
  * @param faultSeed the seed for the fault's random choices
  * @param takeoverTarget the index of the replica that the first takeover promotes; empty for a round without takeovers

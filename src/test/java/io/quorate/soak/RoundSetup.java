@@ -19,12 +19,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the circumstances of a round to healthy servers, and remembers which server has which. */
+/** Applies the circumstances of a round to healthy servers, and records which server each one affects. */
 final class RoundSetup {
 
     private static final Duration SHORT_STALL = Duration.ofMillis(700);
 
-    /** Above the domains of the application and of the second source. */
+    /** Higher than the MariaDB GTID domains that the application and the second source use. */
     private static final int FIRST_ERRANT_DOMAIN = 100;
 
     private final SoakEnvironment environment;
@@ -45,7 +45,7 @@ final class RoundSetup {
     // ---- the phases of a round
 
     /**
-     * Applies the circumstances in which a takeover must succeed.
+     * Applies the circumstances that take effect before the takeovers. The takeovers must succeed despite them.
      *
      * @param target the replica that the first takeover promotes
      */
@@ -134,7 +134,7 @@ final class RoundSetup {
         applyNetworkConditions();
     }
 
-    /** Leaves the multi-source replica with one stopped channel, to be rebuilt. */
+    /** Removes the multi-source replica's second channel. Its first channel stays stopped until the replica is rebuilt. */
     void removeSecondChannel() {
         affectedServer(Circumstance.MULTI_SOURCE)
                 .ifPresent(replica -> environment.secondSource().detach(replica));

@@ -10,7 +10,8 @@ import java.util.Optional;
 final class SecondSource implements AutoCloseable {
 
     /**
-     * Sorts between the default channel and {@code east}, so the soak covers both orders of a replica's two channels.
+     * This name sorts after the default channel's name and before {@code east}, the name of a round's named channel.
+     * The soak therefore covers both orders of a replica's two channels.
      */
     private static final String CHANNEL = "central";
 
@@ -56,7 +57,7 @@ final class SecondSource implements AutoCloseable {
                 channels.size() == 2
                         && channels.stream()
                                 .anyMatch(channel -> channel.name().equals(CHANNEL) && channel.replicatesFrom(server)),
-                "the other channel of " + replica + " was changed: " + channels);
+                "the second channel of " + replica + " was changed: " + channels);
     }
 
     void detach(SandboxServer replica) {

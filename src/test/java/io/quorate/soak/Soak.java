@@ -89,7 +89,7 @@ public final class Soak {
      * Runs all rounds.
      *
      * @param onPassed receives each round that passed
-     * @param onFailed receives the report and timeline of each failed round, with {@link SoakOption#KEEP_GOING}
+     * @param onFailed receives the report and timeline of each failed round, if {@link SoakOption#KEEP_GOING} is set
      * @throws AssertionError unless all requested rounds ran and passed
      */
     public static void run(Sandbox sandbox, SoakPlan soakPlan, Consumer<Round> onPassed, Consumer<String> onFailed) {

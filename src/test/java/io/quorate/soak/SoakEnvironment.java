@@ -30,14 +30,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class SoakEnvironment implements AutoCloseable {
 
-    /** Allows for a busy machine. Waits should normally take less than a tenth of this. */
+    /** The limit for each wait, sized for a busy machine. Waits should normally take less than a tenth of this. */
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** A replication account that requires TLS. */
     static final String TLS_ACCOUNT = "repl_tls";
 
     /** The table that holds the round's replication account, for {@code ReplicationCredentialsQuery}. */
-    static final String CREDENTIALS_TABLE = "story.replication";
+    static final String CREDENTIALS_TABLE = "shop.replication";
 
     private static final int MINIMUM_UPTIME_SECONDS = 4;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -278,8 +278,8 @@ final class SoakEnvironment implements AutoCloseable {
     }
 
     /**
-     * Uptime has a resolution of one second, so the nodes would mistake a change made just after a start for a setting
-     * lost in the restart.
+     * Waits until the server has been up for a few seconds. Uptime has a resolution of one second, so the nodes would
+     * mistake a setting changed just after a restart for a setting lost in that restart.
      */
     void awaitMinimumUptime(SandboxServer server) {
         await("the uptime of " + server + " is long enough", () -> uptimeSeconds(server) > MINIMUM_UPTIME_SECONDS);

@@ -28,7 +28,7 @@ final class SoakRound {
     /** How long to observe a cluster in which no failover is expected. */
     private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(2);
 
-    /** The observation period while the nodes cannot reach the primary. Longer than they wait for a stalled primary. */
+    /** The observation period while the nodes cannot reach the primary. Longer than {@code PrimaryStallSeconds}. */
     private static final Duration UNREACHABLE_OBSERVATION_PERIOD = Duration.ofSeconds(11);
 
     /** The default of {@code InstancePollSeconds}. */
@@ -123,8 +123,8 @@ final class SoakRound {
     }
 
     /**
-     * Runs the final takeover, which promotes the failed primary again if there was one. A server whose binary logs
-     * were reset is never the target, because it must still be rebuilt.
+     * Runs the final takeover, which promotes the old primary again if the fault replaced it, and otherwise another
+     * replica. A server whose binary logs were reset is never the target, because it must still be rebuilt.
      */
     private void takeOverAfterTheRepair() {
         if (plan.takeoverTarget().isPresent()) {
@@ -151,7 +151,8 @@ final class SoakRound {
     }
 
     /**
-     * Every round leaves a complete replica to promote, so the cluster must be ready while its replicas are connected.
+     * Waits for the readiness report. Every round leaves a complete replica to promote, so the report must say
+     * {@code ready} if the replicas are connected.
      */
     private ReadinessPrediction awaitReadiness() {
         environment.awaitWrite(oldPrimary);
@@ -159,7 +160,7 @@ final class SoakRound {
             SoakEnvironment.sleep(POLL_INTERVAL);
             environment.awaitAllHealthy();
         }
-        SoakEnvironment.await("the cluster is ready", () -> {
+        SoakEnvironment.await("the cluster is reported as ready for a failover", () -> {
             environment.probeAll();
             readiness = environment.nodes().readiness(oldPrimary.key());
             return readiness
@@ -205,7 +206,8 @@ final class SoakRound {
         if (primary == oldPrimary) {
             reconnectAfterRestart();
         } else {
-            // The old primary fails first. A replica that fails later may have been promoted by then.
+            // Every faulted server may have been the primary: the old primary fails first, and a replica that fails
+            // later may have been promoted before it failed.
             primaries.addAll(environment.faultedServers());
         }
         primaries.add(primary);
@@ -383,7 +385,7 @@ final class SoakRound {
     }
 
     /**
-     * Without lossless semi-sync, a primary that resumes can commit until a node fences it.
+     * Repairs the cluster. Without lossless semi-sync, a former primary that resumes can commit until a node fences it.
      *
      * @return how many rows the former primary acknowledged in that time
      */

@@ -48,9 +48,9 @@ class AuditChangeTest {
     void housekeepingRemovesExpiredRecords() {
         ReplicatedState state = apply(
                 ReplicatedState.EMPTY,
-                new AuditChange.RecordAudits(List.of(entry(NOW, "old"), entry(NOW.plusSeconds(60), "young"))));
+                new AuditChange.RecordAudits(List.of(entry(NOW, "old"), entry(NOW.plusSeconds(60), "recent"))));
         state = apply(state, new HousekeepingChange.RemoveExpired(NOW.plusSeconds(100), NOW, NOW.plusSeconds(30)));
-        assertThat(state.audits().records()).extracting(AuditRecord::message).containsExactly("young");
+        assertThat(state.audits().records()).extracting(AuditRecord::message).containsExactly("recent");
         assertThat(apply(state, new AuditChange.RecordAudits(List.of(entry(NOW, "next"))))
                         .audits()
                         .records())

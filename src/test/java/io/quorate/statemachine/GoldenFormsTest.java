@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Stored data must stay readable forever. The golden files record the encoding of every change type: add lines to them,
- * but never edit one.
+ * but never edit an existing line.
  */
 class GoldenFormsTest {
 

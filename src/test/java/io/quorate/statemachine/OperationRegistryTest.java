@@ -68,26 +68,26 @@ class OperationRegistryTest {
     @Test
     void endedOperationsExpireAfterAnHourAndOpenOperationsAfterADay() {
         begin("ended", NOW);
-        end("ended", "as it is", NOW);
-        begin("open", NOW);
+        end("ended", "failed", NOW);
+        begin("running", NOW);
         begin("later", NOW.plusSeconds(3_599));
-        assertThat(state.operations().entries()).containsOnlyKeys("ended", "open", "later");
-        begin("later still", NOW.plusSeconds(3_600));
-        assertThat(state.operations().entries()).containsOnlyKeys("open", "later", "later still");
+        assertThat(state.operations().entries()).containsOnlyKeys("ended", "running", "later");
+        begin("latest", NOW.plusSeconds(3_600));
+        assertThat(state.operations().entries()).containsOnlyKeys("running", "later", "latest");
         apply(new HousekeepingChange.RemoveExpired(NOW.plusSeconds(86_400), NOW, NOW));
-        assertThat(state.operations().entries()).containsOnlyKeys("later", "later still");
+        assertThat(state.operations().entries()).containsOnlyKeys("later", "latest");
     }
 
     @Test
     void evictsTheOldestEndedOperationsFirst() {
-        begin("open", NOW);
+        begin("running", NOW);
         for (int i = 0; i < OperationRegistry.MAX_ENTRIES; i++) {
             begin("r" + i, NOW.plusMillis(i));
             end("r" + i, "x".repeat(1_000), NOW.plusMillis(i));
         }
         assertThat(state.operations().entries())
                 .hasSize(OperationRegistry.MAX_ENTRIES)
-                .containsKey("open")
+                .containsKey("running")
                 .doesNotContainKey("r0");
         assertThat(StateCodec.encode(state)).hasSizeLessThan(1_000_000);
     }

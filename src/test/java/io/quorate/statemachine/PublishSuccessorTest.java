@@ -100,7 +100,7 @@ class PublishSuccessorTest {
                         BinlogCoordinates.NONE,
                         List.of(),
                         List.of(),
-                        List.of("broken off")),
+                        List.of("interrupted")),
                 NOW);
     }
 }

@@ -103,7 +103,7 @@ class RecoveryChangeTest {
     void aRecoveryThatFailedAfterChangingAServerBlocksRetriesForTheFullBlockPeriod() {
         recover("u1", DB1, "db1:3306", false, NOW);
         RecoveryRecord.Result result = new RecoveryRecord.Result(
-                false, Optional.empty(), "", "", BinlogCoordinates.NONE, List.of(DB2), List.of(), List.of("broken"));
+                false, Optional.empty(), "", "", BinlogCoordinates.NONE, List.of(DB2), List.of(), List.of("a step failed"));
         apply(new RecoveryChange.ResolveRecovery("u1", result, NOW.plusSeconds(2)));
         assertThat(reason(recover("u2", DB1, "db1:3306", false, NOW.plusSeconds(40))))
                 .contains("blocks further recoveries until 2026-03-01T11:00:00Z");
@@ -115,7 +115,7 @@ class RecoveryChangeTest {
         apply(new RecoveryChange.RegisterRecovery(
                 "u1", RecoveryKind.INTERMEDIATE_SOURCE, failure(DB1, "db0:3306"), "n1", 1, 0, false, NOW, HOUR));
         RecoveryRecord.Result result = new RecoveryRecord.Result(
-                false, Optional.empty(), "", "", BinlogCoordinates.NONE, List.of(DB2), List.of(), List.of("broken"));
+                false, Optional.empty(), "", "", BinlogCoordinates.NONE, List.of(DB2), List.of(), List.of("a step failed"));
         apply(new RecoveryChange.ResolveRecovery("u1", result, NOW.plusSeconds(2)));
         assertThat(state.recoveries().recovery("u1").orElseThrow().activeUntil())
                 .isEqualTo(NOW.plusSeconds(32));
@@ -137,7 +137,7 @@ class RecoveryChangeTest {
         recover("u1", DB1, "db1:3306", false, NOW);
         resolve("u1", Optional.empty());
         apply(new Acknowledge(
-                new Acknowledge.Scope(Acknowledge.Scope.Kind.CLUSTER, "orders"), "me", "seen", NOW.plusSeconds(5)));
+                new Acknowledge.Scope(Acknowledge.Scope.Kind.CLUSTER, "orders"), "me", "acknowledged", NOW.plusSeconds(5)));
         assertThat(detect(DB1, NOW.plusSeconds(6)).isDone()).isTrue();
         assertThat(recover("u2", DB1, "db1:3306", false, NOW.plusSeconds(6)).isDone())
                 .isTrue();
@@ -146,7 +146,7 @@ class RecoveryChangeTest {
     @Test
     void anAbandonedRecoveryDoesNotBlockTheNextRecovery() {
         recover("u1", DB1, "db1:3306", false, NOW);
-        apply(new RecoveryChange.AbandonRecovery("u1", "the node ended", NOW.plusSeconds(3)));
+        apply(new RecoveryChange.AbandonRecovery("u1", "the node stopped", NOW.plusSeconds(3)));
         assertThat(recover("u2", DB1, "db1:3306", false, NOW.plusSeconds(4)).isDone())
                 .isTrue();
     }
@@ -162,7 +162,7 @@ class RecoveryChangeTest {
     @Test
     void housekeepingKeepsRunningRecoveries() {
         recover("u1", DB1, "db1:3306", false, NOW);
-        apply(new RecoveryChange.RecordSteps("u1", List.of(new RecoveryChange.RecordSteps.Step(NOW, "begun"))));
+        apply(new RecoveryChange.RecordSteps("u1", List.of(new RecoveryChange.RecordSteps.Step(NOW, "started"))));
         Instant later = NOW.plus(Duration.ofDays(30));
         apply(new HousekeepingChange.RemoveExpired(later, later, later));
         assertThat(state.recoveries().stepsOf("u1")).hasSize(1);

@@ -27,7 +27,7 @@ class ServerMetadataTest {
     }
 
     private static MetadataChange downtime(int server) {
-        return new MetadataChange.BeginDowntime(new Downtime(db(server), "me", "because", NOW, NOW.plusSeconds(60)));
+        return new MetadataChange.BeginDowntime(new Downtime(db(server), "me", "upgrade", NOW, NOW.plusSeconds(60)));
     }
 
     @Test

@@ -83,7 +83,7 @@ class ServerStatusesTest {
         assertThat(status("db1").filter(ServerStatus::isFenced))
                 .map(ServerStatus::primary)
                 .contains(key("db4"));
-        assertThat(status("db2")).as("no longer monitored").isEmpty();
+        assertThat(status("db2")).as("status of db2, which is not monitored").isEmpty();
         assertThat(StateCodec.decodeState(StateCodec.encode(log.state()))).isEqualTo(log.state());
         assertThat(recordEvent(uid, "db1", Event.RELEASED)).isTrue();
     }

@@ -46,7 +46,10 @@ class StateCodecTest {
             List.of(IPV6_SERVER),
             "");
 
-    /** An example of each kind of change in storage format 1. The golden files hold their encodings. */
+    /**
+     * An example of each kind of change in storage format 1. The golden files hold their encodings, so the values,
+     * which are arbitrary, must not be edited.
+     */
     static List<Change> examples() {
         return List.of(
                 new FleetChange.Discover(new TreeSet<>(List.of(DB1, IPV6_SERVER))),
@@ -212,10 +215,10 @@ class StateCodecTest {
     void aChangeFromANewerVersionIsRefusedWithAdviceToUpgrade() throws IOException {
         CBORMapper cborMapper = new CBORMapper();
         byte[] newerEncoding = cborMapper.writeValueAsBytes(
-                cborMapper.createObjectNode().put("op", "bless-cluster").put("by", "me"));
+                cborMapper.createObjectNode().put("op", "future-change").put("by", "me"));
         assertThatThrownBy(() -> StateCodec.decodeChange(newerEncoding))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("cannot decode a change of unknown kind 'bless-cluster': upgrade this node");
+                .hasMessage("cannot decode a change of unknown kind 'future-change': upgrade this node");
     }
 
     @Test

@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The settings that a primary loses in a restart (its role) are stored in a tag until they are restored. */
+/** A primary's {@link PrimaryRole} settings that a restart has reset are kept in a tag until they are restored. */
 class RestartedPrimaryTest {
 
     private static final InstanceKey DB1 = Topologies.key("db1");

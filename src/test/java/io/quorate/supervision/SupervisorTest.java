@@ -135,7 +135,7 @@ class SupervisorTest {
                 anyPrimary -> true);
     }
 
-    /** The pre-failover hook of an intermediate recovery blocks until the test releases it. */
+    /** In the recovery of an intermediate source, the pre-failover hook blocks until the test releases it. */
     private HookResult hook(HookPoint point) {
         boolean isIntermediateRecovery = log.state().recoveries().recoveries().stream()
                 .anyMatch(recovery -> recovery.isRunning() && recovery.kind() == RecoveryKind.INTERMEDIATE_SOURCE);
@@ -350,7 +350,7 @@ class SupervisorTest {
         assertThat(policyFailures).hasValue(0);
     }
 
-    /** Otherwise the recovery would count as running for an hour, and block the next recovery. */
+    /** If it were not resumed, the recovery would count as running for an hour, and block the next recovery. */
     @Test
     void aRecoveryWhoseResultWasNotCommittedIsResumed() {
         Supervisors supervisors = supervisors(
@@ -365,7 +365,7 @@ class SupervisorTest {
         awaitSuccessfulSecondRecovery();
     }
 
-    /** Without the lease, another node may be the leader and resume the recovery. */
+    /** The node must wait for the lease, because another node may have become the leader and resumed the recovery. */
     @Test
     void aRecoveryThatExitedWithoutTheLeaderLeaseIsResumedWhenTheLeaseIsRegained() {
         Supervisors supervisors = supervisors(
@@ -385,7 +385,7 @@ class SupervisorTest {
         awaitSuccessfulSecondRecovery();
     }
 
-    /** A mismatch that has just appeared may only be the result of probes that ran at different times. */
+    /** A mismatch that has just appeared might merely be the result of probes that ran at different times. */
     @Test
     void aSemiSyncMismatchThatNeedsNoSettingChangeIsRecordedOnlyIfItPersists() {
         enforcesExactSemiSync = true;
@@ -395,7 +395,7 @@ class SupervisorTest {
         Supervisor supervisor = supervisor(Topologies.parse(topologyText, startedAt));
         reviewAll(supervisor, topologyText);
         Topology laterTopology = Topologies.parse(topologyText, startedAt.plusSeconds(60));
-        // Runs after the queued review, which must not combine the later time with the earlier probes.
+        // Runs after the queued analysis, which must not combine the later time with the earlier probes.
         mailbox.execute(() -> {
             clockOffset.set(Duration.ofSeconds(60));
             observe(supervisor, laterTopology);

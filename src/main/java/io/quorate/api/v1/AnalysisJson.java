@@ -64,11 +64,15 @@ final class AnalysisJson implements Json.Body {
             int downtimed) {}
 
     /**
-     * Whether the reachable direct replicas all use Pseudo-GTID, MySQL GTIDs or MariaDB GTIDs, or are all binlog servers.
+     * The ways in which the direct replicas can be repointed. {@code pseudoGtid} is true if the server uses
+     * Pseudo-GTID. Each other flag is true if it applies to all reachable direct replicas.
      */
     record ReplicaTraits(boolean pseudoGtid, boolean oracleGtid, boolean mariaDbGtid, boolean binlogServers) {}
 
-    /** Counts of the direct replicas that write a binary log, and so could be sources. */
+    /**
+     * Counts of the direct replicas that write a binary log, and so could be sources. The last two counts,
+     * {@code delayed} and {@code lagging}, cover all direct replicas.
+     */
     record LoggingReplicas(
             int total,
             int statementFormat,
@@ -79,8 +83,8 @@ final class AnalysisJson implements Json.Body {
             int lagging) {}
 
     /**
-     * The server's own GTID mode, followed by three values over its direct replicas: the lowest GTID mode, the highest
-     * GTID mode and the greatest errant GTID set.
+     * The server's own GTID mode, and three values that summarize its direct replicas: the alphabetically first and
+     * last GTID mode, and the alphabetically last errant GTID set.
      */
     record Gtids(String mode, String minReplicaMode, String maxReplicaMode, String maxErrantGtidSet) {}
 

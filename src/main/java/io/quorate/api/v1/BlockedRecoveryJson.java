@@ -5,7 +5,7 @@ import io.quorate.api.Timestamps;
 import io.quorate.readmodel.BlockedRecovery;
 import java.io.IOException;
 
-/** Writes a blocked recovery, with the ID of the earlier recovery that blocks it or with another reason. */
+/** Writes a blocked recovery with the reason. If an earlier recovery blocks it, that recovery's ID is included. */
 public final class BlockedRecoveryJson {
 
     private BlockedRecoveryJson() {}

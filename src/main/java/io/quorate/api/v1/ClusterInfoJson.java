@@ -8,7 +8,7 @@ import java.io.IOException;
  * The summary of a replication cluster.
  *
  * @param name the primary's {@code host:port}
- * @param alias the cluster name if there is no alias
+ * @param alias the cluster's alias, or its name if it has no alias
  * @param domain the name under which applications reach the primary; may be empty
  * @param lagSeconds the highest known lag among the replicas that online schema changes use for throttling; 0 if
  *     unknown

@@ -37,8 +37,8 @@ public final class DiagnosisJson {
     /**
      * Writes one diagnosis as an analysis entry.
      *
-     * @param cluster the diagnosed server's cluster. The entry always has a server count of 0, and has the cluster name
-     *     as the domain if the domain is empty.
+     * @param cluster the diagnosed server's cluster. Its server count is always written as 0. If its domain is empty,
+     *     the cluster name is written as the domain.
      * @param refusalReason why a possible recovery was not started; appended to the description
      */
     public void write(JsonGenerator json, Diagnosis diagnosis, ClusterInfoJson cluster, Optional<String> refusalReason)

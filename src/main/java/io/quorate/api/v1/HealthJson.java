@@ -15,9 +15,9 @@ import java.util.Optional;
  *
  * @param token 64 hexadecimal digits, generated at each start
  * @param unhealthyReason why the node is unhealthy; empty if it is healthy
- * @param database a file or {@code host:port}
+ * @param database where the node stores its state: a file or {@code host:port}
  * @param lastReported when this document was created
- * @param membership empty without Raft
+ * @param membership the node's view of its Raft cluster; empty if Raft is disabled
  * @param backendNodes the nodes of a shared backend; empty in other modes
  * @param stores the external key-value stores in which primaries are published
  */

@@ -32,9 +32,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Writes one server in orchestrator's format: 88 fields in orchestrator's order. They include the old duplicates of
- * renamed fields, and two names that orchestrator misspells. A server that was never reached has zeros and empty
- * strings.
+ * Writes one server in orchestrator's format: 88 fields in orchestrator's order. Fields that orchestrator renamed are
+ * written under both the old and the new name, and its two misspelled names are kept. For a server that was never
+ * reached, the values are zeros and empty strings.
  */
 public final class InstanceJson {
 

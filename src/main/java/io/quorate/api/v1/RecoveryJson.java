@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** Recoveries, failure detections and steps as the audit endpoints list them. */
+/** Writes recoveries, failure detections and recovery steps for the audit endpoints. */
 public final class RecoveryJson {
 
     private static final InstanceKey EMPTY_KEY = new InstanceKey("", 0);

@@ -11,7 +11,7 @@ public record ChannelDocument(
         @ApiDoc("Empty for the default channel.") String name,
         String source,
 
-        @ApiDoc("Detached from its source by an operator or a recovery.")
+        @ApiDoc("Whether an operator or a recovery has detached the channel from its source.")
         boolean isDetached,
 
         @ApiDoc("The replication user; null if it cannot be read.")

@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-@ApiDoc("One replication cluster: the servers that replicate from each other.")
+@ApiDoc("One replication cluster: a primary and its direct and indirect replicas.")
 public record ClusterDocument(
         @ApiDoc("host:port of the primary; changes with a failover.")
         String name,

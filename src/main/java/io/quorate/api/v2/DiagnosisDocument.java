@@ -26,10 +26,10 @@ public record DiagnosisDocument(
 
         @ApiDoc("The action that the evidence allows.") String action,
 
-        @ApiDoc("Why the leader does not start a recovery; null if nothing blocks the recovery, and on followers.")
+        @ApiDoc("Why the leader does not start a recovery; null if nothing blocks it. Always null on a follower node.")
         Optional<String> refusal,
 
-        @ApiDoc("A downtime suppresses automatic recovery.") boolean isDowntimed,
+        @ApiDoc("Whether a downtime suppresses automatic recovery.") boolean isDowntimed,
         List<WarningDocument> warnings,
         @ApiDoc("The evidence for the diagnosis.") List<EvidenceDocument> evidence,
         ReplicaCountsDocument replicas) {

@@ -6,4 +6,4 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 @JsonTypeName("Watched")
 public record DiscoveredServerDocument(
         @ApiDoc("The host:port that identifies the server.") String instance,
-        @ApiDoc("The server was already known.") boolean wasKnown) {}
+        @ApiDoc("Whether the server was already known.") boolean wasKnown) {}

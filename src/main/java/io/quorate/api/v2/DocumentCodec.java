@@ -103,7 +103,7 @@ public final class DocumentCodec {
     }
 
     /**
-     * Wraps the document as a body for {@link Json}. Unlike {@code toBytes}, that class also escapes the characters
+     * Wraps the document as a body for {@link Json}. Unlike {@code toBytes}, {@code Json} also escapes the characters
      * that are special in HTML.
      */
     public static Json.Body toBody(Object document) {

@@ -16,7 +16,7 @@ public record ErrantTransactionDocument(
         String file,
         long position,
 
-        @ApiDoc("In order, without semicolons. Row changes are BINLOG statements with an explanatory comment.")
+        @ApiDoc("The SQL statements in order, without semicolons. Row changes are BINLOG statements with an explanatory comment.")
         List<String> statements,
 
         @JsonProperty("trouble")

@@ -67,7 +67,7 @@ public record FleetDocument(
             List<String> warnings,
             List<String> evidence) {}
 
-    @ApiDoc("A server, for the web UI; null means unknown.")
+    @ApiDoc("A server, for the web UI. A field is null if its value is unknown.")
     public record FleetMember(
             String key,
             String host,
@@ -109,7 +109,7 @@ public record FleetDocument(
             boolean isDetached,
             long delaySeconds) {}
 
-    @ApiDoc("A downtime or a maintenance.")
+    @ApiDoc("A downtime or a maintenance period.")
     @JsonTypeName("FleetNote")
     public record FleetDowntime(
             String owner,

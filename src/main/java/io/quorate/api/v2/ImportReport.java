@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 public record ImportReport(
         List<ImportCount> counts,
 
-        @ApiDoc("The global recovery switch after the import.")
+        @ApiDoc("Whether automatic recoveries are globally disabled after the import.")
         boolean recoveriesDisabled,
 
         List<String> warnings) {
@@ -18,7 +18,7 @@ public record ImportReport(
             int imported,
             int unchanged,
 
-            @ApiDoc("Expired, or in conflict with the stored state.")
+            @ApiDoc("The number of entries that have expired or conflict with the stored state.")
             int skipped,
 
             int removed) {}

@@ -32,22 +32,22 @@ public record InstanceDocument(
         @ApiDoc("0 for the primary.") int depth,
         boolean isPrimary,
 
-        @ApiDoc("The server and its source replicate from each other.")
+        @ApiDoc("Whether the server and its source replicate from each other.")
         boolean isCoPrimary,
 
-        @ApiDoc("ok, lag, nonreplicating, unchecked or invalid: the worst that applies.")
+        @ApiDoc("The most severe status that applies: ok, lag, nonreplicating, unchecked or invalid.")
         String status,
 
         @ApiDoc("The server's own problems.") List<Problem> problems,
 
-        @ApiDoc("Both replication threads run; null for a server that is not a replica or was never reached.")
+        @ApiDoc("Whether both replication threads run; null for a server that is not a replica or was never reached.")
         Optional<Boolean> isReplicating,
 
         @ApiDoc("Null if unknown.") Optional<Long> lagSeconds,
         @JsonProperty("reach") ProbeStatusDocument probeStatus,
         @JsonProperty("place") LocationDocument location,
 
-        @ApiDoc("The registered rule if there is one, otherwise the result of DetectPromotionRuleQuery, or neutral.")
+        @ApiDoc("The registered rule, or else the result of DetectPromotionRuleQuery. Defaults to neutral.")
         PromotionRule promotionRule,
 
         @JsonProperty("notes") ServerMetadataDocument metadata,
@@ -61,7 +61,7 @@ public record InstanceDocument(
             Optional<Instant> failingSince,
             @ApiDoc("When the last successful probe began.") Optional<Instant> lastSeen,
 
-            @ApiDoc("The node that made the probe; null for the answering node.")
+            @ApiDoc("The node that ran the probe; null if the responding node ran it.")
             Optional<String> probedBy) {
 
         static ProbeStatusDocument of(Observation observation) {

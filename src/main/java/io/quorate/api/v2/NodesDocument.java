@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-@ApiDoc("The status of all Quorate nodes, as the answering node knows it.")
+@ApiDoc("The status of all Quorate nodes, as the responding node knows it.")
 public record NodesDocument(
         String self,
         Optional<String> leader,
@@ -21,7 +21,7 @@ public record NodesDocument(
         List<String> warnings,
         List<NodeStatus> nodes) {
 
-    @ApiDoc("One node; null means unknown.")
+    @ApiDoc("One node. A field is null if its value is unknown.")
     public record NodeStatus(
             String id,
             @JsonProperty("leads") boolean isLeader,
@@ -44,7 +44,7 @@ public record NodesDocument(
             @ApiDoc("Whether the node can currently confirm a failure.")
             boolean canVote,
 
-            @ApiDoc("Whether the node cannot reach most servers, while a majority of the nodes can.")
+            @ApiDoc("Whether the node fails to reach most servers, although a majority of the nodes reach them.")
             boolean impaired,
 
             @ApiDoc("The number of servers assigned to the node.")
@@ -53,7 +53,7 @@ public record NodesDocument(
             @ApiDoc("The fraction of all servers that is assigned to the node; 0 when unknown.")
             double probeShare,
 
-            @ApiDoc("How far the node's wall clock is ahead of the answering node's; negative if it is behind.")
+            @ApiDoc("How far the node's wall clock is ahead of the responding node's; negative if it is behind.")
             Optional<Long> clockSkewMillis) {
 
         static NodeStatus of(NodesReport.Entry entry, NodesReport report) {

@@ -27,7 +27,7 @@ public record PolicyDocument(
             @ApiDoc("Whether the value is a cluster override or comes from the responding node's configuration.")
             Source source,
 
-            @ApiDoc("The configuration keys that apply without an override.")
+            @ApiDoc("The configuration keys that supply the value if the cluster has no override.")
             List<String> keys,
 
             @ApiDoc("The allowed values.") String expected,

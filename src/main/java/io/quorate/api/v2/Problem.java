@@ -17,7 +17,7 @@ public record Problem(
 
         @ApiDoc("How to resolve the problem.") String remedy,
 
-        @ApiDoc("The request ID of a change; retries with this ID take effect once. Null for reads.")
+        @ApiDoc("The ID of a modifying request; null for reads. A request that is retried with this ID takes effect only once.")
         Optional<String> requestId) {
 
     static final String URN = "urn:quorate:problem:";

@@ -8,7 +8,7 @@ public enum ProblemCode {
             400, "Invalid parameter", "Correct the parameter; the OpenAPI document describes all parameters."),
     INVALID_BODY(400, "Invalid request body", "Send the JSON object that the OpenAPI document describes."),
     INVALID_REQUEST(400, "Invalid request", "Correct the request as described in 'detail'."),
-    NOT_AUTHENTICATED(401, "Authentication required", "Send the credentials of an account of this node."),
+    NOT_AUTHENTICATED(401, "Authentication required", "Send credentials that this node accepts."),
     NOT_PERMITTED(
             403, "Read-only access", "Use an account with write access, or turn ReadOnly off in the configuration."),
     CROSS_SITE_REQUEST(403, "Cross-site request", "Add the page's origin to HTTPAllowedOrigins if you trust it."),

@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-@ApiDoc("A recovery, for the web UI.")
+@ApiDoc("The progress of a recovery, for the web UI.")
 public record ProgressDocument(
         long id,
         String uid,

@@ -2,7 +2,7 @@ package io.quorate.api.v2;
 
 import io.quorate.readmodel.QuarantinedServer;
 
-@ApiDoc("A server that returned after a recovery with errant transactions.")
+@ApiDoc("A server that has errant transactions and became reachable again after a recovery.")
 public record QuarantinedDocument(
         String instance,
 

@@ -66,9 +66,9 @@ public final class QueryDocuments {
 
     @ApiDoc("This node's automatic recovery filters.")
     public record RecoveryFilters(
-            @ApiDoc("Clusters whose primary is replaced.") List<String> primary,
+            @ApiDoc("Filters for the clusters whose failed primary is replaced automatically.") List<String> primary,
 
-            @ApiDoc("Clusters whose intermediate sources are replaced.")
+            @ApiDoc("Filters for the clusters whose failed intermediate sources are replaced automatically.")
             List<String> intermediate,
 
             @ApiDoc("Hosts that recoveries ignore.") List<String> ignoredHosts) {}

@@ -23,7 +23,7 @@ public record RaftClusterDocument(
         @ApiDoc("The leader's HTTP address.") Optional<String> leaderUri,
         Optional<String> leadingSince,
 
-        @ApiDoc("Time since the last contact with the leader or, on the leader, with a majority.")
+        @ApiDoc("Time since this node's last contact with the leader. The leader reports its last contact with a majority.")
         Optional<Long> lastContactMillis,
 
         RaftLogDocument log,
@@ -36,7 +36,7 @@ public record RaftClusterDocument(
         @ApiDoc("The health checks that the responding node fails, worst first.")
         List<NodeProblem> problems,
 
-        @ApiDoc("How many more nodes may fail before no failover is possible.")
+        @ApiDoc("The number of additional node failures that Quorate can tolerate and still run a failover.")
         int survivableFailures,
 
         List<RaftMemberDocument> members) {
@@ -57,7 +57,7 @@ public record RaftClusterDocument(
     @JsonTypeName("GroupDisk")
     public record RaftDiskDocument(Optional<Long> lastAppendMillis, long slowAppends, Optional<Long> slowestMillis) {}
 
-    @ApiDoc("This node's view of a member; null means unknown.")
+    @ApiDoc("This node's view of a member. A field is null if its value is unknown.")
     @JsonTypeName("GroupMember")
     public record RaftMemberDocument(
             String id,

@@ -23,7 +23,7 @@ import java.util.function.Function;
 public record ReadinessDocument(
         ReadinessSummary summary,
 
-        @ApiDoc("The prediction for the primary; null if none is known.")
+        @ApiDoc("The prediction for the primary; null if no primary is known.")
         Optional<RecoveryForecastDocument> primary,
 
         @ApiDoc("The predictions for intermediate sources.") List<RecoveryForecastDocument> intermediates,
@@ -34,7 +34,7 @@ public record ReadinessDocument(
             String cluster,
             String alias,
 
-            @ApiDoc("left_alone means that the cluster, or its only server (such as a replaced primary), is downtimed.")
+            @ApiDoc("The readiness state. The value left_alone means that the cluster is downtimed, or consists of one downtimed server such as a replaced primary.")
             Readiness.State state,
 
             @JsonProperty("sentence") @ApiDoc("The expected successor, or why there is none.")
@@ -48,7 +48,7 @@ public record ReadinessDocument(
 
             @ApiDoc("Null when no primary is known.") Optional<String> primary,
 
-            @ApiDoc("The primary is unreachable now.") boolean hasFailed,
+            @ApiDoc("Whether the primary is unreachable now.") boolean hasFailed,
 
             @ApiDoc("Null if there is no candidate.") Optional<String> successor,
 
@@ -107,7 +107,7 @@ public record ReadinessDocument(
             StallPolicy.Kind kind,
 
             @JsonProperty("isFast")
-            @ApiDoc("The old primary cannot acknowledge a commit, so PrimaryStallSeconds does not apply.")
+            @ApiDoc("True if the old primary could not acknowledge a commit, so that PrimaryStallSeconds does not apply.")
             boolean skipsStallWait,
 
             @ApiDoc("The minimum wait before a failover.") long waitMilliseconds,
@@ -128,7 +128,7 @@ public record ReadinessDocument(
     public record FleetReadiness(
             Instant now,
 
-            @ApiDoc("No cluster would be left without a primary; false if no cluster is known.")
+            @ApiDoc("Whether every cluster is either ready for a failover or downtimed; false if no cluster is known.")
             boolean isReady,
 
             @ApiDoc("Worst first.") List<ReadinessSummary> clusters,

@@ -1,28 +1,30 @@
 package io.quorate.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.model.nodes.MemberHealth;
 import io.quorate.model.nodes.ServiceHealth;
 import java.util.List;
 
-@ApiDoc("How many failures of its own nodes Quorate survives.")
+@ApiDoc("The ability of the Quorate nodes to run a failover.")
 public record ReadinessNodes(
-        @ApiDoc("The number of nodes, without Raft learners.")
+        @ApiDoc("The number of nodes, not counting Raft learners.")
         int total,
 
         @JsonProperty("able") @ApiDoc("The number of nodes that could run a failover as the leader.")
         int failoverCapableCount,
 
-        @ApiDoc("Whether enough nodes work for a failover now.")
+        @ApiDoc("Whether enough nodes are healthy to run a failover now.")
         boolean canFailOver,
 
-        @ApiDoc("How many more nodes may fail before no failover is possible.")
+        @ApiDoc("The number of additional node failures that Quorate can tolerate and still run a failover.")
         int survivableFailures,
 
         @JsonProperty("unable") @ApiDoc("The voting nodes that could not run a failover.")
         List<UnableNode> incapableNodes) {
 
     @ApiDoc("A node that could not run a failover.")
+    @JsonTypeName("UnableNode")
     public record UnableNode(
             String id,
 

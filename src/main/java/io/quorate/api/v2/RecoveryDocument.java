@@ -87,7 +87,7 @@ public record RecoveryDocument(
     }
 
     @ApiDoc(
-            "Transactions that the failed primary executed and no reachable replica received. Transactions committed after they were observed are unknown and may also be lost.")
+            "Transactions that the failed primary executed and no reachable replica received. Any transactions that the primary committed after it was last observed are not included, and may also be lost.")
     public record LossDocument(
             @ApiDoc("A GTID set or, without GTIDs, a range of the primary's binary log.")
             String transactions,
@@ -95,7 +95,7 @@ public record RecoveryDocument(
             @ApiDoc("The number of transactions; null without GTIDs.")
             Optional<Long> count,
 
-            @JsonProperty("executedBy") @ApiDoc("When the transactions were observed.")
+            @JsonProperty("executedBy") @ApiDoc("When the primary was observed to have executed these transactions.")
             Instant observedAt) {}
 
     @ApiDoc("An acknowledgement of a recovery.")

@@ -20,10 +20,10 @@ public record RecoveryForecastDocument(
         String instance,
         DiagnosisCode code,
 
-        @JsonProperty("isSupposed") @ApiDoc("The server has not failed; this is a prediction.")
+        @JsonProperty("isSupposed") @ApiDoc("True if the failure is hypothetical: the server has not actually failed.")
         boolean isSimulated,
 
-        @JsonProperty("isRepaired") @ApiDoc("A recovery starts automatically.")
+        @JsonProperty("isRepaired") @ApiDoc("Whether a recovery would start automatically.")
         boolean isRecoveredAutomatically,
 
         @JsonProperty("obstacle") @ApiDoc("The first failed precondition, if any.")
@@ -76,7 +76,7 @@ public record RecoveryForecastDocument(
             String instance,
             boolean isChosen,
 
-            @JsonProperty("isBarred") @ApiDoc("The replica cannot be promoted at all.")
+            @JsonProperty("isBarred") @ApiDoc("Whether the replica is excluded from promotion.")
             boolean isIneligible,
 
             List<String> reasons) {

@@ -69,10 +69,10 @@ public record ServerDocument(
 
     @ApiDoc("Semi-synchronous replication.")
     public record SemiSyncDocument(
-            @ApiDoc("Semi-sync is enabled on the source side.")
+            @ApiDoc("Whether semi-sync is enabled on the source side.")
             boolean isSourceEnabled,
 
-            @ApiDoc("Commits wait for acknowledgements; false after a semi-sync timeout.")
+            @ApiDoc("Whether commits wait for acknowledgements; false after a semi-sync timeout.")
             boolean isSourceActive,
 
             long sourceTimeoutMillis,
@@ -82,10 +82,10 @@ public record ServerDocument(
             @ApiDoc("Sessions whose commits wait for acknowledgements.")
             int waitingCommits,
 
-            @ApiDoc("Semi-sync is enabled on the replica side.")
+            @ApiDoc("Whether semi-sync is enabled on the replica side.")
             boolean isReplicaEnabled,
 
-            @ApiDoc("The replica sends acknowledgements.") boolean isReplicaActive) {
+            @ApiDoc("Whether the replica sends acknowledgements.") boolean isReplicaActive) {
 
         static SemiSyncDocument of(SemiSync semiSync) {
             return new SemiSyncDocument(

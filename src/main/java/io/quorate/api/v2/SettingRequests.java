@@ -9,7 +9,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The request and response bodies of the endpoints that change one setting. */
+/**
+ * The request and response bodies of the endpoints that change metadata or a setting, discover a server, or start or
+ * acknowledge a recovery.
+ */
 public final class SettingRequests {
 
     private SettingRequests() {}
@@ -26,14 +29,14 @@ public final class SettingRequests {
     @ApiDoc("The host name that replicas should use for a source.")
     public record AdvertisedHostRequest(String host) {}
 
-    @ApiDoc("A server to discover, with its sources and replicas.")
+    @ApiDoc("A server to discover. Its sources and replicas are then discovered as well.")
     public record DiscoveryRequest(
             @ApiDoc("host:port") String instance,
 
             @ApiDoc("Respond without waiting for the probe.")
             Optional<Boolean> isAsynchronous) {}
 
-    @ApiDoc("The global switch: no automatic recovery anywhere while it is off.")
+    @ApiDoc("The global recovery switch. While it is off, no cluster is recovered automatically.")
     public record RecoverySettings(Boolean isEnabled) {}
 
     @ApiDoc("An acknowledgement, after which a recovery no longer blocks the next one.")
@@ -52,7 +55,7 @@ public final class SettingRequests {
 
             @ApiDoc("Acknowledge every recovery.") Optional<Boolean> all,
 
-            @ApiDoc("A cluster's name or alias, current or from before its failover.")
+            @ApiDoc("A cluster's name or alias. The name or alias from before its failover also matches.")
             Optional<String> cluster,
 
             @ApiDoc("host:port of a failed server.") Optional<String> instance) {}

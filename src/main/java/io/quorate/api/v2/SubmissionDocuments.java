@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The documents for candidates, host attributes, access tokens, publications and topology snapshots. */
+/** Small documents for candidates, host attributes, access tokens, published keys and topology snapshots. */
 public final class SubmissionDocuments {
 
     private SubmissionDocuments() {}
@@ -33,7 +33,7 @@ public final class SubmissionDocuments {
     public record AccessTokenRequest(
             String owner,
 
-            @ApiDoc("The token is reusable, and its cookies never expire.")
+            @ApiDoc("If true, the token is reusable and its cookies never expire.")
             Optional<Boolean> isReentrant) {}
 
     @ApiDoc("A new access token. Open /web/access-token?publicToken=… before 'usableUntil' to get a cookie.")

@@ -27,7 +27,7 @@ public record TakeoverDocument(
             @ApiDoc("The plan ID from a dry run; the request is refused if the plan has changed.")
             Optional<String> planId) {}
 
-    @ApiDoc("The replacement of a cluster's primary as if it were dead.")
+    @ApiDoc("A request to fail over a cluster as if its primary were dead.")
     public record FailoverRequest(
             @ApiDoc("host:port of the direct replica to promote; chosen automatically if omitted.")
             Optional<String> target,

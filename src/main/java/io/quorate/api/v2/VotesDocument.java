@@ -10,7 +10,7 @@ import java.util.Optional;
 
 @ApiDoc("The nodes' votes on the sources that the leader cannot reach now.")
 public record VotesDocument(
-        @ApiDoc("The number of failures that a vote refuted while this process was the leader.")
+        @ApiDoc("The number of suspected failures that the nodes rejected in a vote while this process was the leader.")
         long refuted,
 
         @ApiDoc("The number of votes that timed out while this process was the leader.")
@@ -64,7 +64,7 @@ public record VotesDocument(
 
             Vote.State state,
 
-            @ApiDoc("The node's error, or why it has no vote.")
+            @ApiDoc("The error that the node got from the server, or the reason why the node has not voted.")
             String detail) {}
 
     public static VotesDocument of(NodesReport report) {

@@ -14,8 +14,8 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between the wall-clock times in JSON and the instants in documents. Those instants come from the node's own
- * clock, which does not follow steps of the system clock.
+ * Converts between the wall-clock times in JSON and the instants in documents. Those instants come from the node's
+ * monotonic clock, which ignores adjustments of the system clock.
  */
 final class WallTimeModule extends SimpleModule {
 

@@ -31,8 +31,8 @@ final class ClockAlignment {
         ProcessClock.onShiftRequest(offset -> {
             if (requestedShift.complete(offset)) {
                 LOG.warn(
-                        "This node's clock is {} s {} the majority of the nodes, so it would misjudge downtimes and recovery"
-                                + " blocks. The node restarts in this process to adopt their time. Synchronize the host's clock"
+                        "This node's clock is {} s {} the majority of the nodes, so it would misjudge when downtimes and recovery"
+                                + " block periods end. The node restarts within this process to adopt the majority's time. Synchronize the host's clock"
                                 + " before Quorate starts.",
                         offset.abs().toSeconds(),
                         offset.isNegative() ? "ahead of" : "behind");

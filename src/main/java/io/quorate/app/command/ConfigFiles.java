@@ -18,7 +18,7 @@ public final class ConfigFiles {
             names = {"-config", "--config", "-c"},
             paramLabel = "FILE",
             description =
-                    "Configuration file (JSON); later files override earlier ones. Default: the files in /etc, ./conf and"
+                    "Configuration file (JSON); later files override earlier ones. Default: the configuration files in /etc, ./conf and"
                             + " the current directory.")
     private List<Path> files = List.of();
 

@@ -45,8 +45,8 @@ public final class HooksCommand implements Runnable {
             description = {
                 "Without --event, lists the hooks with their placeholders expanded. With --event, runs them on this "
                         + "machine and prints each result; the exit code is 1 if a hook fails.",
-                "The hooks receive the command " + SampleEvent.COMMAND
-                        + " and fictitious names for the failed server and its successor."
+                "In the sample event, the {command} placeholder is " + SampleEvent.COMMAND
+                        + ", and the failed server and its successor have fictitious names."
             })
     int test(
             @Mixin ConfigFiles files,
@@ -113,7 +113,7 @@ public final class HooksCommand implements Runnable {
         return List.of(HookPoint.ofKey(event.get())
                 .orElseThrow(() -> new ParameterException(
                         spec.commandLine(),
-                        "--event " + event.get() + " is not a hook list; expected all or one of "
+                        "--event " + event.get() + " is not a hook list; expected 'all' or one of "
                                 + Arrays.stream(HookPoint.values())
                                         .map(HookPoint::key)
                                         .collect(Collectors.joining(", ")))));

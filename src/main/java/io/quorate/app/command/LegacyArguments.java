@@ -48,7 +48,7 @@ public final class LegacyArguments {
                 serverArgs.add("--" + flag.replaceFirst("=[1tT]$", "=true").replaceFirst("=[0fF]$", "=false"));
             } else if (flag.equals("discovery=false") && args.contains("http")) {
                 throw new IllegalArgumentException(
-                        arg + ": a node always watches its servers, so discovery cannot be disabled");
+                        arg + ": a node always monitors its servers, so discovery cannot be disabled");
             } else if (arg.equals(flag) || !IGNORED_FLAGS.contains(name)) {
                 return args;
             }

@@ -21,14 +21,14 @@ import java.util.Optional;
 
 /**
  * Checks before start-up that the node's ports are free, by binding and releasing each port. Without this check a
- * conflict would show late: the node binds its HTTP port last, after it has opened its store and begun to probe
+ * conflict would be detected late: the node binds its HTTP port last, after it has opened its store and begun to probe
  * servers.
  */
 final class ListenerCheck {
 
     /**
-     * The sockets stay open until all ports have been checked, so that two settings with the same port also cause a
-     * conflict.
+     * The sockets stay open until all ports have been checked, so that the check also fails if two settings use the
+     * same port.
      */
     private final List<ServerSocket> boundSockets = new ArrayList<>();
 

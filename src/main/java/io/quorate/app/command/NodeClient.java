@@ -32,7 +32,7 @@ final class NodeClient {
     @Option(
             names = {"-u", "--url"},
             paramLabel = "URL",
-            description = "Any node, such as http://node1:3000. Default: the first URL in QUORATE_API or "
+            description = "The URL of any node, such as http://node1:3000. Default: the first URL in QUORATE_API or "
                     + "ORCHESTRATOR_API, else http://127.0.0.1:3000.")
     private Optional<String> url = Optional.empty();
 
@@ -41,7 +41,7 @@ final class NodeClient {
             paramLabel = "NAME:PASSWORD",
             description =
                     "Credentials for basic authentication. Default: QUORATE_AUTH_USER and QUORATE_AUTH_PASSWORD, or "
-                            + "ORCHESTRATOR_….")
+                            + "ORCHESTRATOR_AUTH_USER and ORCHESTRATOR_AUTH_PASSWORD.")
     private Optional<String> user = Optional.empty();
 
     @Option(

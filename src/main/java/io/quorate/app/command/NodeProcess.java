@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes the process exit when its node stops, and stops the node when the process gets a signal. The exit status is 0
- * only if SIGTERM or SIGINT stopped a working node.
+ * only if the node was stopped by SIGTERM or SIGINT and had not failed before.
  */
 final class NodeProcess {
 
@@ -89,7 +89,7 @@ final class NodeProcess {
     }
 
     private void scheduleHalt(String reason) {
-        var unused = PeriodicTask.newDaemonScheduler("exit-limit")
+        var unused = PeriodicTask.newDaemonScheduler("shutdown-timeout")
                 .schedule(() -> halt(reason), SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 

@@ -24,7 +24,7 @@ final class StatusTable {
         JsonNode log = status.path("log");
         text.append(String.format(
                 Locale.ROOT,
-                "group %s, term %d, leader %s%nqueried node %s: %s, applied %d of %d, snapshot at %d%n%n",
+                "Raft cluster %s, term %d, leader %s%nqueried node %s: %s, applied %d of %d, snapshot at %d%n%n",
                 textOrDash(status.path("group")),
                 status.path("term").asLong(),
                 textOrDash(status.path("leader")),

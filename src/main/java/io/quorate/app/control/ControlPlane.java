@@ -43,6 +43,7 @@ public final class ControlPlane {
      * The parts that differ between a real node and a simulated node.
      *
      * @param probers must pass every result to {@link #observe}
+     * @param agreement gives the supervisors access to the nodes' votes on failures
      * @param isNodeAlive whether this node has heard from the given node recently
      * @param describeServer converts a probed server to the record that is stored as part of the last known topology
      * @param restoreServer is called with each stored record of the last known topology

@@ -5,8 +5,8 @@ import java.util.Set;
 
 /**
  * A node's addresses, with hraftd's defaults applied. If only one of the HTTP and Raft addresses is given, the other is
- * derived from it: the Raft port is the HTTP port plus 1000. An empty or wildcard host means this machine's address,
- * and an explicit host is bound as given.
+ * derived from it: the Raft port is the HTTP port plus 1000. For an empty or wildcard host, the node advertises this
+ * machine's address. An explicit host is used as given.
  *
  * @param http the advertised HTTP {@code host:port}
  * @param raft the advertised Raft {@code host:port}

@@ -118,8 +118,8 @@ public final class KvOptions {
     }
 
     /**
-     * The HTTP addresses to send join requests to; empty to start a new Raft cluster. Without {@code --rjoin}, the node
-     * rejoins the former peers in {@code peers.json} that are still in a cluster.
+     * The HTTP addresses to send join requests to; empty to start a new Raft cluster. If {@code --rjoin} is absent or
+     * lists this node first, the result is the former peers in {@code peers.json} that are still in a Raft cluster.
      */
     public List<String> joinAddresses(Predicate<String> isInCluster) throws IOException {
         KvAddresses addresses = addresses();

@@ -19,8 +19,8 @@ final class LocalAddress {
     private LocalAddress() {}
 
     /**
-     * Returns the first IPv4 address of the given interface. Without an interface, tries the source address of the
-     * default route, then the first non-loopback interface, then 127.0.0.1.
+     * Returns the first IPv4 address of the given interface. If no interface is given, tries the source address of
+     * the default route, then the first non-loopback interface, then 127.0.0.1.
      *
      * @throws IllegalArgumentException if the interface does not exist or has no IPv4 address
      */

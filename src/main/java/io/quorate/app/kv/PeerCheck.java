@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 
-/** Asks a former peer whether it is in a Raft cluster, with this node's credentials and certificates. */
+/** Asks a former peer whether it is in a Raft cluster. The request uses this node's credentials and certificates. */
 public final class PeerCheck {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);

@@ -30,7 +30,7 @@ public final class PeersFile {
         } catch (NoSuchFileException e) {
             return List.of();
         } catch (JsonProcessingException e) {
-            throw new IOException(file + " is not a JSON list of names: " + e.getOriginalMessage(), e);
+            throw new IOException(file + " is not a JSON list of node IDs: " + e.getOriginalMessage(), e);
         }
     }
 

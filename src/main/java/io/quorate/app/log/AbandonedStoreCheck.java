@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /**
  * Checks at start-up whether a change of {@code BackendDB} or {@code RaftEnabled} would leave the node's existing state
- * behind in another store. The check blocks on database access, and changes nothing.
+ * behind in another store. The check makes blocking database calls, and changes nothing.
  */
 public final class AbandonedStoreCheck {
 
@@ -62,7 +62,7 @@ public final class AbandonedStoreCheck {
             findings.add(finding(
                     Severity.WARNING,
                     "the node uses " + configuredStore + " and ignores the state in " + otherStores
-                            + ". If that state is newer, stop the node and move it" + MANUAL_REFERENCE));
+                            + ". If that state is newer, stop the node and migrate that state" + MANUAL_REFERENCE));
         }
         if (isNewStoreAllowed) {
             findings.add(finding(Severity.WARNING, "StartWithNewStore is no longer needed; remove it"));
@@ -85,7 +85,7 @@ public final class AbandonedStoreCheck {
                         Severity.ERROR,
                         problem + ". Start the node with its previous settings and run \"quorate backup FILE\". Then"
                                 + " start it with the new settings and \"StartWithNewStore\": true, and run \"quorate"
-                                + " restore FILE\". If that state is not needed, only set StartWithNewStore"
+                                + " restore FILE\". If that state is not needed, just set StartWithNewStore"
                                 + MANUAL_REFERENCE);
     }
 

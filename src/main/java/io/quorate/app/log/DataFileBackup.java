@@ -76,8 +76,9 @@ final class DataFileBackup implements AutoCloseable {
     }
 
     /**
-     * Restores the backup in the data file if this node did not write that backup, and either the store is empty or
-     * this is a single node whose data file was replaced. Call only after the replicated log has caught up.
+     * Restores the replicated state from the backup that the data file holds. This happens only if this node did not
+     * write that backup, and either the store is empty or this is a single node whose data file was replaced. Call only
+     * after the replicated log has caught up.
      *
      * @return whether the backup in the file may now be overwritten
      */
@@ -115,7 +116,7 @@ final class DataFileBackup implements AutoCloseable {
         // data file turns out to be unwritable.
         writeMarker(storedVersion.get());
         LOG.warn(
-                "Restored the backup of {} from {}: wrote {}, removed {}",
+                "Restored the backup taken at {} from {}: wrote {}, removed {}",
                 report.takenAt(),
                 file,
                 report.restored(),

@@ -170,7 +170,7 @@ public final class DataFileLogProvider implements LogProvider {
     private void warnOnce(Exception failure) {
         if (!isFailing && !failed.isDone()) {
             LOG.warn(
-                    "Cannot use SQLite3DataFile {}, so a dump of it lacks the current state; retrying: {}",
+                    "Cannot use SQLite3DataFile {}, so a dump of that file would lack the current state; retrying: {}",
                     backup,
                     failure.toString());
         }

@@ -28,7 +28,7 @@ public final class JoinFailure {
         String configuredNodesText =
                 otherNodes.isEmpty() ? "" : "It tried to contact " + String.join(", ", otherNodes) + " (RaftNodes). ";
         String joinAttempts = joiner.map(activeJoiner -> activeJoiner.lastResponses().stream()
-                        .collect(Collectors.joining(", ", "It sent join requests to (RaftJoin): ", ". ")))
+                        .collect(Collectors.joining(", ", "It sent join requests to these nodes (RaftJoin): ", ". ")))
                 .orElse("");
         return prefix + configuredNodesText + joinAttempts
                 + "Check that those nodes are running and can reach this node at "

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks periodically that the journal's database is writable, so that even an idle node notices an outage. During an
- * outage the node first transfers leadership, and stops if the outage lasts. Only one check runs at a time, and a check
- * that never completes counts as failed.
+ * outage the node first transfers leadership, and stops if the outage exceeds the timeout. Only one check runs at a
+ * time, and a check that never completes counts as failed.
  */
 final class JournalMonitor extends AbstractBehavior<JournalMonitor.Command> {
 
@@ -31,7 +31,7 @@ final class JournalMonitor extends AbstractBehavior<JournalMonitor.Command> {
     /** The node's reactions to an outage. Called on the actor's thread, so the methods must not block. */
     interface Listener {
 
-        /** Sets the problem that health checks report; empty if the database is writable. */
+        /** Sets the problem that health checks report. The argument is empty if the database is writable. */
         void reportProblem(Optional<String> problem);
 
         void transferLeadership();

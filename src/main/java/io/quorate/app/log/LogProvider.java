@@ -50,7 +50,7 @@ public interface LogProvider {
     /** Completes when this node has applied everything that was committed before it became the leader. */
     CompletionStage<Void> caughtUp();
 
-    /** Transfers leadership to another node, if there is one. The result completes soon and never fails. */
+    /** Transfers leadership to another node, if there is one. The returned stage always succeeds, within seconds. */
     CompletionStage<Void> transferLeadership();
 
     /** Called once the node can probe servers. */

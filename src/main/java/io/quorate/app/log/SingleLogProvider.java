@@ -32,7 +32,7 @@ public final class SingleLogProvider implements LogProvider {
     public SingleLogProvider(Configuration configuration, InstantSource clock) {
         ToJournal.legacyJournalFile(configuration)
                 .ifPresent(file -> LOG.warn(
-                        "SQLite3DataFile is :memory:, but {} exists and is used; delete the file to run in memory",
+                        "SQLite3DataFile is :memory:, but the existing journal {} is used; delete it to run in memory",
                         file));
         log = new SingleNodeLog(
                 NodeIdentity.hostname(),

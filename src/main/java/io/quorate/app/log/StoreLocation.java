@@ -38,8 +38,8 @@ record StoreLocation(Configuration configuration) {
         if (isSet(BackendKeys.SQLITE3_DATA_FILE)) {
             StoreLocation singleNodeLocation = withBackend("sqlite", "single");
             locations.add(singleNodeLocation);
-            // RaftDataDir may earlier have been the directory of the data file. The Raft log and the non-Raft log are
-            // then in the same SQLite file.
+            // An earlier configuration may have set RaftDataDir to the directory of the data file. In that case the
+            // Raft log and the non-Raft log are in the same SQLite file.
             locations.add(withBackend("sqlite", "raft")
                     .withRaftDataDir(
                             ToJournal.file(singleNodeLocation.configuration).resolveSibling(".")));

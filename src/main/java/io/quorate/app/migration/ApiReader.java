@@ -34,8 +34,8 @@ import java.util.stream.Stream;
 public final class ApiReader {
 
     /**
-     * The assumed length of an imported maintenance, which is orchestrator's default. The API does not report when a
-     * maintenance ends.
+     * The assumed length of an imported maintenance period, because the API does not report when a period ends. The
+     * value is orchestrator's default.
      */
     private static final Duration DEFAULT_MAINTENANCE_DURATION = Duration.ofMinutes(10);
 

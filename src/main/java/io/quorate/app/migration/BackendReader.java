@@ -72,8 +72,8 @@ record BackendReader(BackendTables tables) {
     }
 
     /**
-     * Reads a downtime or maintenance. A missing end time becomes the epoch, because orchestrator treats a period
-     * without an end as already over.
+     * Reads a downtime or maintenance period. A missing end time becomes {@code Instant.EPOCH}, because orchestrator
+     * treats a period without an end as already over.
      */
     private static ImportedPeriod period(Row row) throws SQLException {
         return new ImportedPeriod(

@@ -67,8 +67,8 @@ public final class BackendSource {
     }
 
     /**
-     * Reads the SQLite file without leaving other files behind. Even a read-only connection creates -wal and -shm
-     * files, and if they belong to another user, orchestrator may be unable to open its database. A database without a
+     * Reads the SQLite file without creating any other files. Even a read-only connection creates -wal and -shm
+     * files, and orchestrator may be unable to open its database if it does not own them. A database without a
      * -wal or -journal file is therefore opened as immutable, which takes no locks. If the file changes during that
      * read, it is read again with locks.
      */

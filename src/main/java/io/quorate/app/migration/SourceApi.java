@@ -27,7 +27,7 @@ public final class SourceApi {
     private final String baseUrl;
     private final Optional<Credentials> credentials;
 
-    /** @param credentials used unless the URL itself contains a user name and password */
+    /** @param credentials the default credentials; a user name and password in the URL take precedence */
     public SourceApi(HttpClient client, String url, Optional<Credentials> credentials) {
         this.client = client;
         this.baseUrl = Endpoints.withoutPassword(url).replaceFirst("(/api)?/*$", "") + "/api";

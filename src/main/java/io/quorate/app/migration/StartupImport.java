@@ -64,14 +64,14 @@ public final class StartupImport {
     }
 
     /**
-     * Returns a view of the log that delays newly discovered servers until the import has ended. This also keeps
-     * recoveries from starting before then, because a recovery needs a known server.
+     * Returns a view of the log that does not record newly discovered servers until the import has ended. This also
+     * keeps recoveries from starting before then, because a recovery needs a known server.
      */
     public ReplicatedLog logWithDeferredDiscovery() {
         return new DeferredDiscoveryLog(log, this::run);
     }
 
-    /** Completes when no import is pending. After a failure, the next call tries again. */
+    /** Runs the import if it is needed, and completes when it is done. After a failure, the next call tries again. */
     public synchronized CompletionStage<Void> run() {
         if (currentAttempt.isDone()) {
             currentAttempt = isImportNeeded()

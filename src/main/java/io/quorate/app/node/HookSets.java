@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * The configured hooks: the default hooks, and the named sets that cluster policies select. If a policy names a set
  * that this node does not define, the default hooks run.
  *
- * @param missingShellVeto if the shell that runs hooks is missing and every recovery would therefore be vetoed, the
- *     message that says so; otherwise empty
+ * @param missingShellVeto the warning that every recovery would be vetoed because the shell that runs hooks is
+ *     missing; empty if there is no such veto
  */
 record HookSets(HookRunner defaultHooks, Map<String, HookRunner> sets, Optional<String> missingShellVeto)
         implements RecoveryServices.Hooks {

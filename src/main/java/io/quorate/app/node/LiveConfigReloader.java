@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Reloads the configuration on SIGHUP or on an API request, and reports the result.
  *
- * @param audit records reloads by signal; the HTTP layer audits API requests
+ * @param audit records the reloads that SIGHUP triggers; the HTTP layer records those requested through the API
  * @param blockingExecutor the executor on which the files are read
  */
 record LiveConfigReloader(LiveConfiguration configuration, Audit audit, Executor blockingExecutor)

@@ -78,7 +78,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The components that monitor servers: connections, probes, supervision with its recoveries, and operations. The node's
- * guardian (its root actor) starts them once, as its children.
+ * guardian (its root actor) starts them once, and their actors become its children.
  */
 public final class MonitoringComponents {
 

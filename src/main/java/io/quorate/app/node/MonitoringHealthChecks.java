@@ -26,7 +26,7 @@ final class MonitoringHealthChecks {
 
     private MonitoringHealthChecks() {}
 
-    /** @param probePipeline runs a task through the same threads and queues as a probe and its result */
+    /** @param probePipeline passes a task through the threads and queues that probes and their results use */
     static List<HealthCheck> ofProbes(Executor probePipeline, PeerWiring wiring) {
         HealthCheck stalledProbesCheck = new RepeatedAttemptCheck(
                 new HealthProblem(

@@ -104,7 +104,7 @@ public final class Node implements AutoCloseable {
         return lifecycle.localMember().getNow(Optional.empty()).map(LocalMember::nodeCluster);
     }
 
-    /** Reloads the configuration on the calling thread, or as soon as the node has started. */
+    /** Reloads the configuration on the calling thread. If the node is still starting, the reload runs afterwards. */
     public void reload() {
         CompletableFuture<Void> unused = lifecycle.liveConfigReloader().thenAccept(LiveConfigReloader::onSignal);
     }

@@ -89,10 +89,10 @@ final class NodeGuardian {
 
     private record Failed(String reason) implements Command {}
 
-    /** How long running requests may continue when the node stops. */
+    /** When the node stops, requests that are in progress get this much time to finish. */
     private static final Duration HTTP_DRAIN_TIMEOUT = Duration.ofSeconds(3);
 
-    /** How long running recoveries may take to finish and record their result when the node stops. */
+    /** When the node stops, recoveries that are in progress get this much time to finish and record their result. */
     private static final Duration RECOVERY_DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
@@ -365,8 +365,8 @@ final class NodeGuardian {
     }
 
     /**
-     * Transfers leadership at shutdown. Running recoveries get a moment to finish first, so that the next leader need
-     * not resume them.
+     * Transfers leadership at shutdown. Recoveries in progress first get a moment to finish, so that the next leader
+     * need not resume them.
      */
     private CompletionStage<Done> transferLeadership() {
         return awaitRecoveries()

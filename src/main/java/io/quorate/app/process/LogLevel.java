@@ -21,7 +21,8 @@ public final class LogLevel {
     }
 
     /**
-     * Sets the level unless the user has set {@code QUORATE_LOG_LEVEL}. Meant for commands that print their own output.
+     * Sets the level, but does nothing if the user has set {@code QUORATE_LOG_LEVEL}. Meant for commands that print
+     * their own output.
      */
     public static void setUnlessOverridden(Level level) {
         if (System.getenv(LEVEL_VARIABLE) == null && System.getProperty(LEVEL_VARIABLE) == null) {

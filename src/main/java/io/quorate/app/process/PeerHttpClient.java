@@ -13,7 +13,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Sends requests to one node at a time, with the credentials and certificates of a node's configuration. */
+/** Sends HTTP requests to other nodes, using the credentials and certificates in the given configuration. */
 public final class PeerHttpClient {
 
     private final HttpClient client;
@@ -32,7 +32,7 @@ public final class PeerHttpClient {
         this.timeout = timeout;
     }
 
-    /** @param node a URL, or {@code host:port} for the configured scheme */
+    /** @param node a URL, or {@code host:port}, in which case the configured scheme is used */
     public HttpResponse<String> send(String method, String node, String path, String json)
             throws IOException, InterruptedException {
         URI uri = URI.create((node.contains("://") ? node : scheme + node) + path);

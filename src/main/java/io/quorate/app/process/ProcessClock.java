@@ -24,8 +24,8 @@ public final class ProcessClock {
     }
 
     /**
-     * Requests a shift of the clock, which restarts the node. Takes effect only in a process that runs exactly one
-     * node.
+     * Requests that the node restart with its clock shifted by the offset, to match the other nodes' clocks. Takes
+     * effect only in a process that runs exactly one node.
      */
     public static void requestShift(Duration offset) {
         shiftHandler.accept(offset);

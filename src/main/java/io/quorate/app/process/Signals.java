@@ -18,8 +18,8 @@ public final class Signals {
     private Signals() {}
 
     /**
-     * Runs the action on a JVM thread whenever the named signal, such as HUP, arrives. Only logs a warning if the
-     * platform lacks the signal.
+     * Runs the action on a JVM thread whenever the named signal, such as HUP, arrives. If the platform lacks the
+     * signal, logs a warning instead of failing.
      */
     public static void on(String name, Runnable action) {
         try {
@@ -32,7 +32,7 @@ public final class Signals {
                     .invoke(null, signalClass.getConstructor(String.class).newInstance(name), proxy);
         } catch (ReflectiveOperationException | RuntimeException e) {
             LOG.warn(
-                    "Cannot install a handler for SIG{}, so that signal will terminate the node: {}",
+                    "Cannot install a handler for SIG{}, and the signal will therefore terminate the node: {}",
                     name,
                     ErrorText.of(e));
         }

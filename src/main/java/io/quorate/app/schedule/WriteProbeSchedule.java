@@ -26,7 +26,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Makes the leader test, every {@code WriteProbeSeconds}, whether each primary accepts writes. */
+/** Schedules write probes: every {@code WriteProbeSeconds}, the leader tests whether each primary accepts writes. */
 public final class WriteProbeSchedule {
 
     private final ReplicatedLog log;

@@ -11,17 +11,20 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the {@link FailoverWarmUp} once the node knows a server. A real recovery interrupts and postpones it. */
+/**
+ * Runs the {@link FailoverWarmUp} after the first server has been discovered. A real recovery interrupts and postpones
+ * the warm-up.
+ */
 public final class WarmUpSchedule implements Runnable {
 
-    /** The system property that disables the warm-up when it is {@code false}. */
+    /** Set this system property to {@code false} to disable the warm-up. "Rehearsal" is the warm-up's former name. */
     public static final String ENABLED_PROPERTY = "quorate.rehearsal";
 
     private static final Logger LOG = LoggerFactory.getLogger(WarmUpSchedule.class);
 
     /**
      * The number of simulated failovers. The first failover loads the classes. The later failovers trigger JIT
-     * compilation, and are skipped once {@code BUDGET} has passed, as happens on a busy machine.
+     * compilation. They are skipped once {@code TIME_BUDGET} is used up, which happens on a busy machine.
      */
     private static final int FAILOVERS = 8;
 

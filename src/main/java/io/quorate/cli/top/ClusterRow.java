@@ -14,8 +14,8 @@ import java.util.stream.Stream;
  *
  * @param id empty until the cluster has a permanent ID
  * @param readiness the API's summary of the cluster's failover readiness; Jackson's {@code MissingNode} if unknown
- * @param recovery the running recovery, or else the cluster's most recent recovery in the response of
- *     {@code /api/v2/fleet}
+ * @param recovery the running recovery or, if none is running, the cluster's most recent recovery that
+ *     {@code /api/v2/fleet} lists
  * @param leftBehindClusters former primaries and lost replicas, which the API lists as clusters of their own
  */
 record ClusterRow(

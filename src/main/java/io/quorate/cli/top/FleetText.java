@@ -134,8 +134,8 @@ final class FleetText {
     }
 
     /**
-     * Renders one row of the node table. Without a leader the node's state is shown as unknown, because only a leader
-     * tracks which members answer.
+     * Renders one row of the node table. If there is no leader, the node's state is shown as unknown, because only a
+     * leader tracks which members answer.
      */
     private List<String> nodeCells(JsonNode member, boolean hasLeader) {
         String role = member.path("voter").asBoolean() ? "follower" : "learner";

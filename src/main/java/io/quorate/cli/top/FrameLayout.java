@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Fits the open view to the terminal. */
+/** Lays out the current view so that it fits the terminal. */
 final class FrameLayout {
 
     private static final List<String> HELP = """
@@ -28,7 +28,7 @@ final class FrameLayout {
             Columns
               FAILOVER           whether the cluster could fail over now
               UP                 reachable servers / all servers
-              LAG                highest replication lag, without configured delays
+              LAG                highest replication lag, minus any configured delay
               LOG LAG            log entries that the node has not received
             """.lines().toList();
 

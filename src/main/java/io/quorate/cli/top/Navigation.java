@@ -4,7 +4,7 @@ import com.googlecode.lanterna.input.KeyStroke;
 import java.util.List;
 import java.util.Optional;
 
-/** The open view, the search text, the selection and the scroll position, and how keys change them. */
+/** The current view, the search text, the selection and the scroll position, and how keys change them. */
 final class Navigation {
 
     enum View {
@@ -21,8 +21,8 @@ final class Navigation {
     private View viewBeforeHelp = View.CLUSTERS;
 
     /**
-     * The selected cluster. Empty until the operator moves the cursor; until then the cursor stays on the first row,
-     * which is always the cluster in the worst state.
+     * The selected cluster. Empty until the operator moves the cursor or opens a cluster. While it is empty, the
+     * cursor stays on the first row, which is always the cluster in the worst state.
      */
     private Optional<ClusterRow> selectedCluster = Optional.empty();
 

@@ -11,7 +11,7 @@ final class Poller {
 
     /**
      * How long a poll may be overdue before the data is marked as stale. Without this limit, a hung request would leave
-     * old data on the screen unmarked until the request times out.
+     * old data on the screen with no warning until the request times out.
      */
     private static final Duration STALE_AFTER_DELAY = Duration.ofSeconds(3);
 

@@ -48,8 +48,8 @@ final class SnapshotSource {
         for (URI endpoint : candidateEndpoints()) {
             try {
                 Snapshot snapshot = readFrom(endpoint);
-                // Accept an address that a member advertised only if it has the same Raft cluster ID. If the client
-                // connects through a tunnel, that address can belong to another installation.
+                // An address that a member advertised can belong to another installation if the client connects
+                // through a tunnel. Accept it only if its Raft cluster ID (the JSON field "group") is unchanged.
                 if (settings.endpoints().contains(endpoint)
                         || snapshot.raft().path("group").equals(lastRaftStatus.path("group"))) {
                     currentEndpoint = endpoint;

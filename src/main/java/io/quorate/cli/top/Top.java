@@ -50,8 +50,8 @@ public final class Top {
     }
 
     /**
-     * Renders the open cluster, or else all clusters and nodes. The lines have no escape sequences and are not cut to
-     * the terminal's width.
+     * Renders the cluster selected with {@link #open}, or all clusters and nodes if none is selected. The lines have no
+     * escape sequences and are not cut to the terminal's width.
      */
     public List<String> plainFrame() {
         Style plainStyle = new Style(false);

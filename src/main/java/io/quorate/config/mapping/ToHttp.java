@@ -57,7 +57,7 @@ public final class ToHttp {
     }
 
     /**
-     * The node name that is put before API messages. The host name comes from the system; for a host without a domain,
+     * The node name that is prepended to API messages. The host name comes from the system; for a host without a domain,
      * the FQDN and the plain name are the same.
      */
     private static Optional<String> identity(Configuration config) {

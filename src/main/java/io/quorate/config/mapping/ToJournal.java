@@ -70,8 +70,9 @@ public final class ToJournal {
                 "mysql.create-schema",
                 !configuration.get(BackendKeys.SKIP_ORCHESTRATOR_DATABASE_UPDATE)
                         && !configuration.get(BackendKeys.PANIC_IF_DIFFERENT_DATABASE_DEPLOY));
-        // The journal normally yields to an active orchestrator in the same schema. That check is off with
-        // ObserveOnly, and on a single node, which checks orchestrator's election row itself (see OrchestratorWatch).
+        // The journal normally checks orchestrator's election row, and yields to an orchestrator that is active in the
+        // same schema. The check is off with ObserveOnly. It is also off on a single node, where OrchestratorWatch
+        // checks that row instead.
         values.put(
                 "mysql.check-election-row",
                 !configuration.get(RecoveryKeys.OBSERVE_ONLY)
@@ -108,8 +109,8 @@ public final class ToJournal {
     }
 
     /**
-     * Returns the journal file that an earlier release wrote although {@code SQLite3DataFile} was {@code :memory:}.
-     * While that file exists, it is used instead of memory.
+     * Returns the journal file left by an earlier release, which wrote one even if {@code SQLite3DataFile} was
+     * {@code :memory:}. While that file exists, it is used instead of an in-memory journal.
      */
     public static Optional<Path> legacyJournalFile(Configuration configuration) {
         return isMemoryConfigured(configuration)

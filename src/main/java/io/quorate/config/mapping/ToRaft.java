@@ -57,7 +57,7 @@ public final class ToRaft {
                 Map.of());
     }
 
-    /** {@code RaftDataDir}. */
+    /** Returns {@code RaftDataDir} as an absolute path. */
     public static Path dataDirectory(Configuration config) {
         return Path.of(config.get(RaftKeys.RAFT_DATA_DIR)).toAbsolutePath();
     }
@@ -78,7 +78,7 @@ public final class ToRaft {
                 : configuredPeers;
     }
 
-    /** {@code [id@]host[:port]}. */
+    /** Parses an entry of the form {@code [id@]host[:port]}. */
     private static Peer peer(String entry, Configuration config) {
         int atSignIndex = entry.indexOf('@');
         String address = address(entry.substring(atSignIndex + 1), config).toString();
@@ -106,8 +106,8 @@ public final class ToRaft {
     }
 
     /**
-     * {@code HTTPAdvertise}, or else the advertised Raft host with the HTTP port. Empty if the system chooses that
-     * port.
+     * Returns {@code HTTPAdvertise} if it is set, and otherwise the advertised Raft host with the HTTP port. In the
+     * second case, the result is empty if the HTTP port is 0, which lets the operating system choose.
      */
     private static Optional<String> httpUri(Configuration config) {
         if (!config.get(RaftKeys.HTTP_ADVERTISE).isEmpty()) {

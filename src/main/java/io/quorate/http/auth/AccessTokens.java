@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Implements token authentication. A caller with write access creates a token and passes the public token to a user.
+ * Implements token authentication. A caller with write access creates a token and passes its public part to a user.
  * Before the token expires, the user opens {@code /web/access-token} and receives a cookie with a secret. The
  * replicated log stores only the secret's digest.
  */
@@ -65,7 +65,7 @@ public final class AccessTokens {
         this.tokenGenerator = new TokenGenerator(settings);
     }
 
-    /** Builds the change that creates a token. The caller must propose it. */
+    /** Builds a change that creates a token, for the caller to propose. A reentrant token can be used repeatedly. */
     public GenerateAccessToken newToken(String owner, boolean isReentrant) {
         if (owner.isEmpty() || owner.length() > TokenGenerator.MAX_OWNER_LENGTH) {
             throw new BadRequest(
@@ -105,7 +105,7 @@ public final class AccessTokens {
                 .map(AccessToken::owner);
     }
 
-    /** Sets the cookie and redirects to the web UI. A refusal has status 200, as in orchestrator. */
+    /** Exchanges a token for a cookie and redirects to the web UI. A refusal has status 200, as in orchestrator. */
     public CompletionStage<ApiResponse> acquire(HttpRequest request, Caller caller) {
         String publicToken = new ApiRequest(request, Map.of(), caller, "").query("publicToken");
         String secret = tokenGenerator.newSecret();
@@ -131,8 +131,8 @@ public final class AccessTokens {
 
     /**
      * Exchanges the token for a secret. The change is first tried against the local state, and is proposed only if it
-     * would succeed. This endpoint needs no write access, so any caller could otherwise fill the Raft log with invalid
-     * tokens.
+     * would succeed. This endpoint needs no write access, so without that check any caller could fill the Raft log
+     * with invalid tokens.
      */
     private CompletionStage<Outcome> exchange(AcquireAccessToken change, String auditUser) {
         ReplicatedState state = log.state();

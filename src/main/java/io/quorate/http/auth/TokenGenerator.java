@@ -21,7 +21,7 @@ public final class TokenGenerator {
         this.registrationSettings = settings.registration();
     }
 
-    /** Builds the change that creates a token. The caller must propose it. */
+    /** Builds a change that creates a token, for the caller to propose. A reentrant token can be used repeatedly. */
     public GenerateAccessToken newToken(String owner, boolean isReentrant, Instant now) {
         return new GenerateAccessToken(
                 newSecret(),

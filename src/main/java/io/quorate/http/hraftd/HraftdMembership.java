@@ -188,8 +188,8 @@ final class HraftdMembership {
     }
 
     /**
-     * Adds the node to the Raft cluster, unless it is already a member. If an existing member has only the same ID or
-     * only the same address, the node has moved or was replaced, so that member is removed first.
+     * Adds the node to the Raft cluster, unless it is already a member. If an existing member matches in ID or
+     * address but not in both, the node has moved or was replaced, and the old member is removed first.
      */
     private CompletionStage<Void> join(HttpRequest request, Map<String, String> fields, LocalMember localMember) {
         String remoteHost = remoteHost(request);

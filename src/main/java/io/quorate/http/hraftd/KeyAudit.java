@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 /**
  * Audits key writes, without their values. A write under the prefix where primaries are published
  * ({@code KVClusterMasterPrefix}) always gets its own audit record. Other writes get their own records up to
- * {@code RECORDS_PER_WINDOW} per caller; the rest are counted in one summary record. A busy client would otherwise push
- * every operator action out of the bounded audit history within seconds. Thread-safe.
+ * {@code RECORDS_PER_WINDOW} per caller and minute; the rest are counted in one summary record. Without this limit, a
+ * busy client would push every operator action out of the bounded audit history within seconds. Thread-safe.
  */
 final class KeyAudit {
 
@@ -52,6 +52,7 @@ final class KeyAudit {
         return key.startsWith(publicationPrefix);
     }
 
+    /** Counts the write, and returns whether it gets its own audit record. */
     private boolean countWriteAndCheckRate(String caller) {
         if (writesByCaller.size() >= MAX_CALLERS && !writesByCaller.containsKey(caller)) {
             return true;

@@ -54,7 +54,7 @@ final class KeyListing {
             throw new LogUnavailable(
                     MAX_STREAMS + " large listings are in progress; retry, or use a longer prefix or a lower limit");
         }
-        // The timeout also frees the slot of a client that disconnected before the response began.
+        // The timeout also releases the permit of a client that disconnected before the response began.
         Queue<Map.Entry<String, KeyValues.Entry>> unsentEntries = new ConcurrentLinkedQueue<>(listedEntries);
         CompletableFuture<Done> streamEnded = new CompletableFuture<>();
         var unused = streamEnded

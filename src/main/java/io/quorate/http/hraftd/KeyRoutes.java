@@ -129,7 +129,7 @@ final class KeyRoutes {
         };
     }
 
-    /** Reads locally on the leader, and otherwise forwards the request to the leader. */
+    /** Reads locally if this node is the leader, and otherwise forwards the request to the leader. */
     private CompletionStage<HttpResponse> readOnLeader(HttpRequest request, LocalRead localRead) {
         if (nodeCluster.map(NodeCluster::holdsLeaderLease).orElse(true)) {
             return localRead.execute();

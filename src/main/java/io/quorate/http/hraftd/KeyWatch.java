@@ -129,7 +129,7 @@ final class KeyWatch {
             }
         }
 
-        /** Returns false if the client has disconnected or was dropped. The client then reconnects with its last ID. */
+        /** Queues the write for the client. Returns false if the client has disconnected or was dropped. */
         private boolean offer(KeyWrite write, boolean hasId) {
             return client.offer(
                     new EventKey(write.revision(), write.key(), write.value().isPresent(), hasId),

@@ -38,8 +38,8 @@ public final class CallerNames {
     }
 
     /**
-     * Describes the caller of a request that nodes never forward, as {@code user@address}, or as only the user or the
-     * address if the other is unknown.
+     * Describes the caller as {@code user@address}, ignoring any forwarding headers. If the user or the address is
+     * unknown, that part is omitted.
      */
     public static String ofDirectRequest(HttpRequest request, Caller caller) {
         return format(

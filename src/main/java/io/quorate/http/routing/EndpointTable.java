@@ -38,8 +38,8 @@ public final class EndpointTable {
         /** The node that received the request. */
         LOCAL,
         /**
-         * The node that received the request. Until that node has probed all servers after its start, the leader serves
-         * the request instead ({@link StartupGrace}).
+         * The node that received the request, once it has probed all servers after start-up. Before that, the leader
+         * serves the request ({@link StartupGrace}).
          */
         LOCAL_AFTER_STARTUP,
         /** The leader. Other nodes forward the request. */
@@ -61,7 +61,7 @@ public final class EndpointTable {
      * One entry of the table.
      *
      * @param requiredMethod empty for API v1 endpoints, which accept both GET and POST
-     * @param supportsDryRun whether the handler either honours {@code dryRun=true} or refuses it itself
+     * @param supportsDryRun whether {@code dryRun=true} is passed to the handler, which must honour or refuse it
      */
     public record Endpoint(
             List<String> pattern,

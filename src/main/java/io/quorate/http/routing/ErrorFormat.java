@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /** Renders an endpoint's errors. */
 public interface ErrorFormat {
 
-    /** API v1: the envelope with {@code ERROR}. */
+    /** API v1: orchestrator's JSON envelope, with {@code Code} set to {@code ERROR}. */
     ErrorFormat ENVELOPE = new EnvelopeFormat();
 
     /** API v2: RFC 9457 problem details. */
@@ -29,7 +29,7 @@ public interface ErrorFormat {
     /** The response to a caller that lacks write access. */
     ApiResponse unauthorized();
 
-    /** The response to a change that a page on another site requested. */
+    /** The response to a cross-site request that would make a change. */
     ApiResponse crossSiteRefusal();
 
     /**

@@ -36,7 +36,7 @@ import scala.concurrent.duration.FiniteDuration;
 
 /**
  * Forwards requests to the leader over a connection pool, and streams both bodies. A request is forwarded only once: if
- * it reaches a node that is not the leader, it fails with 503.
+ * the forwarded request reaches a node that is no longer the leader, it fails with 503.
  *
  * <p>The response to a change is delayed briefly until this node has caught up with the leader, so that a client can
  * read its own write from this node.
@@ -162,7 +162,7 @@ public final class LeaderProxy {
     /**
      * Returns the logger that selects the connection pool. A new pool is started in each term, and after this node was
      * without a leader, because the old connections may be unusable. They may lead to an IP address that the leader no
-     * longer has. They may also still be occupied by unanswered requests, which TCP retransmits for minutes.
+     * longer has. They may also still be blocked by unanswered requests, which TCP retransmits for minutes.
      */
     private LoggingAdapter poolLoggerFor(long term) {
         return poolKey.updateAndGet(currentKey -> currentKey

@@ -24,8 +24,8 @@ final class LeaderWatch {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     /**
-     * How many checks in a row must fail before the leader counts as unreachable. These checks take longer than an
-     * election, which gives a former leader that is still alive time to be listed as an active member again.
+     * How many checks in a row must fail before the leader counts as unreachable. Together they last longer than an
+     * election, so a former leader that is still running has time to be listed as an active member again.
      */
     private static final int MAX_FAILED_CHECKS = 5;
 
@@ -38,8 +38,8 @@ final class LeaderWatch {
     }
 
     /**
-     * Returns the response. Fails with {@link OutcomeUnknown} if the given node stops being either the leader or an
-     * active member while the response is outstanding.
+     * Returns the response. Fails with {@link OutcomeUnknown} if, before the response arrives, several checks in a row
+     * find that no leader is known, or that the given node is neither the leader nor an active member.
      */
     CompletionStage<HttpResponse> awaitWhileAlive(String node, CompletionStage<HttpResponse> response) {
         CompletableFuture<HttpResponse> result = new CompletableFuture<>();

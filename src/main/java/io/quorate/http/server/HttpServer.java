@@ -169,7 +169,7 @@ public final class HttpServer {
         handler.current = handler.current.withSettings(newSettings);
     }
 
-    /** Stops accepting connections, and aborts the requests that are still running after {@code drain}. */
+    /** Stops accepting connections, and aborts the requests that are still running after {@code drainTimeout}. */
     public CompletionStage<Void> stop(Duration drainTimeout) {
         subscription.close();
         return terminator.apply(drainTimeout);

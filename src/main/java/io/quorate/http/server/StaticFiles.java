@@ -52,7 +52,7 @@ final class StaticFiles {
         this.urlPrefix = urlPrefix;
     }
 
-    /** @param path decoded elements after the prefix */
+    /** @param path the decoded path elements after the URL prefix */
     ApiResponse serve(HttpRequest request, List<String> path) {
         boolean isRead =
                 request.method().equals(HttpMethods.GET) || request.method().equals(HttpMethods.HEAD);

@@ -18,7 +18,7 @@ public final class Ham4dbDialect {
 
     private Ham4dbDialect() {}
 
-    /** @param path decoded elements after the prefix */
+    /** @param path the decoded path elements after the URL prefix */
     public static boolean matches(List<String> path) {
         return path.size() > 1 && path.get(0).equals(NAME) && path.get(1).equals("api");
     }

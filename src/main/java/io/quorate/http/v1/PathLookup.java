@@ -29,7 +29,7 @@ public record PathLookup(FleetLookup fleet) {
         return fleet.view();
     }
 
-    /** Resolves the server in {@code :host} and {@code :port}, and completes a partial host name. */
+    /** Resolves the server in {@code :host} and {@code :port}. Expands a partial host name to the full name. */
     public CompletionStage<InstanceKey> key(ApiRequest request) {
         return key(request, "host", "port").thenApply(key -> {
             request.setSubject(key);
@@ -55,8 +55,8 @@ public record PathLookup(FleetLookup fleet) {
     }
 
     /**
-     * Returns the server in the path. A partial host name is completed, but the name is not resolved, so that a server
-     * can be forgotten even under an outdated name.
+     * Returns the server in the path. A partial host name is matched against the known servers, but DNS is not
+     * queried, so that a server can be forgotten even if its name is outdated.
      */
     public InstanceKey unresolvedKey(ApiRequest request) {
         InstanceKey parsedKey = literalKey(request, "host", "port");
@@ -67,7 +67,7 @@ public record PathLookup(FleetLookup fleet) {
         return key;
     }
 
-    /** The server as written, without the brackets of an IPv6 address. */
+    /** The server as written in the path, except that the brackets of an IPv6 address are removed. */
     public InstanceKey literalKey(ApiRequest request, String hostParameter, String portParameter) {
         String host = withoutBrackets(request.path(hostParameter).strip());
         String port = request.path(portParameter).strip();

@@ -66,7 +66,7 @@ public final class TopologyRenderer {
 
     /**
      * Joins already rendered JSON values into an array. The values are cached per cluster: in a large fleet some
-     * cluster changes every few milliseconds, and the values of the unchanged clusters can then still be reused.
+     * cluster is updated every few milliseconds, but the cached values of all other clusters remain valid.
      */
     private <T> ApiResponse joinAsArray(List<T> parts, Function<T, byte[]> renderer) {
         List<byte[]> renderedParts = parts.stream().map(renderer).toList();

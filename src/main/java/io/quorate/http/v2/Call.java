@@ -25,7 +25,7 @@ public final class Call implements Requester {
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
 
-    /** Every read accepts this parameter without declaring it. */
+    /** Every GET endpoint accepts this parameter without declaring it. */
     private static final String CONSISTENCY = "consistency";
 
     private final HttpRequest http;
@@ -146,7 +146,7 @@ public final class Call implements Requester {
         return http.getHeader(name).map(HttpHeader::value);
     }
 
-    /** The request's path and query with one parameter replaced, for links. */
+    /** Returns the request's path and query with the given parameter replaced. Used to build links. */
     String withQuery(String name, String value) {
         akka.http.javadsl.model.Query otherParameters = akka.http.javadsl.model.Query.create(
                 query.stream().filter(pair -> !pair.first().equals(name)).toList());

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The declaration and handler of one method on one path. Immutable: start with a factory such as {@link #get}, and
+ * The declaration and handler of one HTTP method on one path. Immutable: start with a factory such as {@link #get}, and
  * chain the other methods.
  *
  * @param path below {@code /api/v2}, such as {@code clusters/:cluster}; empty for the root
@@ -66,7 +66,7 @@ public record Endpoint(
      * @param isLocal whether the receiving node handles the request instead of forwarding it
      * @param supportsDryRun whether the endpoint accepts {@code dryRun}
      * @param isConditional whether the endpoint accepts {@code If-Match}
-     * @param readRequiresWriteAccess whether a read requires write access; changes always do
+     * @param readRequiresWriteAccess whether the caller needs write access even for a GET; other methods always need it
      */
     public record Traits(
             boolean isLocal, boolean supportsDryRun, boolean isConditional, boolean readRequiresWriteAccess) {

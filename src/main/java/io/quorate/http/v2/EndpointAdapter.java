@@ -86,8 +86,8 @@ public final class EndpointAdapter {
     }
 
     /**
-     * Uses the reply's audit note if it has one, and otherwise the endpoint's summary with the path parameters and
-     * body.
+     * Sets the audit message to the reply's audit note. If the reply has no note, the message consists of the
+     * endpoint's summary, the path parameters and the request body.
      */
     private static ApiResponse withAuditMessage(
             ApiResponse apiResponse, Reply reply, ApiRequest request, Endpoint endpoint, byte[] body) {

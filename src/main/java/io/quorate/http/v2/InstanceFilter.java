@@ -45,7 +45,7 @@ public final class InstanceFilter {
         IN_MAINTENANCE,
         LAGGING,
         ERRANT,
-        /** The server has a problem that the problem filters do not hide. */
+        /** The server has a problem, and the configuration does not exclude the server from problem reports. */
         TROUBLED;
 
         String apiName() {

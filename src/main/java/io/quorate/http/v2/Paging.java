@@ -20,7 +20,7 @@ public final class Paging {
 
     static final Query LIMIT =
             Query.number("limit", "The maximum number of items; " + DEFAULT_LIMIT + " by default.", 1, MAX_LIMIT);
-    static final Query CURSOR = Query.text("cursor", "The cursor from 'next' in the previous page.");
+    static final Query CURSOR = Query.text("cursor", "The cursor from the 'next' link of the previous page.");
 
     private Paging() {}
 
@@ -58,9 +58,10 @@ public final class Paging {
     }
 
     /**
-     * Returns a page of a list that the caller reads incrementally.
+     * Builds the reply for a page whose items the caller has already selected.
      *
-     * @param nextCursor the value that {@link #cursor} parses in the request for the next page; empty on the last page
+     * @param nextCursor the position at which the next page starts, as {@link #cursor} will parse it; empty on the last
+     *     page
      */
     public static <T> Reply pageOf(Call call, List<T> items, long total, Optional<String> nextCursor) {
         return pageOf(items, total, nextCursor.map(position -> call.withQuery(CURSOR.name(), encodeCursor(position))));
@@ -76,12 +77,12 @@ public final class Paging {
         return page(call, sortedItems, name, Comparator.naturalOrder(), Optional::of, toDocument);
     }
 
-    /** Sorted by ascending number, which is oldest first. */
+    /** Returns a page of the items, sorted by ascending number (oldest first). */
     public static <T> Reply byNumber(Call call, List<T> items, Function<T, Long> number, Function<T, ?> toDocument) {
         return pageByNumber(call, items, number, Comparator.naturalOrder(), toDocument);
     }
 
-    /** Sorted by descending number. */
+    /** Returns a page of the items, sorted by descending number. */
     public static <T> Reply newestFirst(Call call, List<T> items, Function<T, Long> number, Function<T, ?> toDocument) {
         return pageByNumber(call, items, number, Comparator.reverseOrder(), toDocument);
     }

@@ -9,7 +9,7 @@ import java.util.TreeMap;
  * A successful response of an API v2 endpoint.
  *
  * @param document a record of {@code api.v2} or a map; empty for no body
- * @param auditNote if empty, the endpoint's summary is audited instead
+ * @param auditNote the audit entry; if empty, the endpoint's summary is written to the audit log instead
  */
 public record Reply(int status, Optional<Object> document, Map<String, String> headers, Optional<AuditNote> auditNote) {
 

@@ -26,7 +26,7 @@ public final class RequestFields {
         return text;
     }
 
-    /** Defaults to the caller's name or, for an anonymous caller, this node's host name. */
+    /** Returns the given owner. The default is the caller's name or, for an anonymous caller, this node's host name. */
     public static String owner(Optional<String> value, Call call, FleetLookup fleet) {
         return value.map(text -> required("owner", text)).orElseGet(() -> fleet.owner(call));
     }

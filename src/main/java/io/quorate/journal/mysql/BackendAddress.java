@@ -23,8 +23,8 @@ final class BackendAddress {
     /**
      * The addresses to connect to.
      *
-     * @param requiredServer the server that must answer. Set only for cached addresses, because they may have been
-     *     reassigned to another server
+     * @param requiredServer the server that the login must reach. Present only for cached addresses, because they may
+     *     have been reassigned to another server
      */
     record Route(List<InetAddress> addresses, Optional<String> requiredServer) {
 

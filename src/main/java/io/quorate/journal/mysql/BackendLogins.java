@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * handshakes towards {@code max_connect_errors} and then blocks the host.
  *
  * <p>After a timeout, the next caller continues to wait for the unfinished login. An additional login starts at once if
- * the host name resolves to new addresses. Additional logins also start at intervals, in case a proxy has stalled the
+ * the host name resolves to new addresses. Additional logins also start periodically, in case a proxy has stalled the
  * first one. Thread-safe.
  */
 final class BackendLogins {
@@ -30,8 +30,8 @@ final class BackendLogins {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(4);
 
     /**
-     * Beyond this many unfinished logins, the retry interval doubles with each further login. Every unfinished login
-     * takes a connection slot when the server resumes.
+     * Beyond this many unfinished logins, the retry interval doubles with each further login. This limits their
+     * number, because each of them occupies a connection slot once the server responds again.
      */
     private static final int RETRIES_BEFORE_BACKOFF = 6;
 
@@ -75,8 +75,8 @@ final class BackendLogins {
     private synchronized Optional<Login> awaitLogin(Route route, long startNanos) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + Math.min(RESOLVE_INTERVAL.toNanos(), timeout.toNanos());
         while (true) {
-            // Ignore logins that started before this call and failed, because they say nothing about the server's
-            // present state.
+            // Ignore failed logins that started before this call, because they do not reflect the server's current
+            // state.
             unclaimedLogins.removeIf(
                     login -> login.result().isCompletedExceptionally() && login.startedAt() - startNanos < 0);
             List<Login> candidates = unclaimedLogins.stream()

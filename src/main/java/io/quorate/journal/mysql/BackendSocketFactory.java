@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 public final class BackendSocketFactory extends StandardSocketFactory {
 
     /**
-     * Passes the arguments to the factory. The driver creates the factory by class name, on the thread that connects,
-     * so a constructor cannot receive them.
+     * Passes the arguments to the factory. They cannot be constructor arguments, because the driver instantiates the
+     * factory by class name. The driver does so on the connecting thread.
      */
     private static final ThreadLocal<@Nullable Request> REQUEST = new ThreadLocal<>();
 

@@ -18,9 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes connections that the network has lost, long before the read timeout. When a connection has waited for two
- * seconds, a second connection looks it up in the server's process list. A statement that is still running there is
- * allowed the whole read timeout. If none is running, no reply will come, and the connection is closed at both ends.
+ * Detects connections that a network fault has silently broken, and closes them long before the read timeout. When a
+ * connection has waited two seconds for a reply, the detector opens another connection and checks the server's process
+ * list. If the statement is still running, it may take the whole read timeout. If it is not running, no reply will
+ * come, so the connection is closed at both ends.
  * Thread-safe.
  */
 final class LostConnectionDetector {
@@ -85,8 +86,8 @@ final class LostConnectionDetector {
     }
 
     /**
-     * Turns the detection on or off for a connection. Turn it on only while closing the connection costs less than
-     * waiting for TCP to recover.
+     * Turns the detection on or off for a connection. Turn it on only during periods in which it is cheaper to
+     * reconnect than to wait for TCP to recover.
      */
     void setWatched(Connection connection, boolean isWatched) {
         Entry entry = entries.get(connection);
@@ -111,7 +112,7 @@ final class LostConnectionDetector {
             return oldConnection.thread().isEmpty()
                     || oldConnection.thread().get().killIfIdle(newConnection) != ServerThread.State.WORKING;
         } catch (SQLException e) {
-            LOG.debug("Failed to end an old connection on the backend", e);
+            LOG.debug("Failed to kill the server thread of a closed backend connection", e);
             return !String.valueOf(e.getSQLState()).startsWith(CONNECTION_ERROR_SQL_STATE_PREFIX);
         }
     }
@@ -131,8 +132,8 @@ final class LostConnectionDetector {
     }
 
     private void onWaiting(Entry entry, long waitStartedAt, long now) {
-        // Abort only a wait that two ticks have seen. The first tick after a pause of this process may run before the
-        // waiting thread has read its reply.
+        // Abort only if the previous tick saw the same wait. After this process was paused, the first tick may run
+        // before the waiting thread has read its reply.
         boolean wasSeenBefore = entry.lastWaitStartedAt.equals(OptionalLong.of(waitStartedAt));
         entry.lastWaitStartedAt = OptionalLong.of(waitStartedAt);
         if (wasSeenBefore && now - waitStartedAt > timeout.plus(CHECK_DELAY).toNanos()) {

@@ -109,7 +109,7 @@ public final class MysqlConnections {
     }
 
     /**
-     * Like {@link #open}, but a statement fails within seconds if the network has lost the connection. Use it only in
+     * Like {@link #open}, but a statement fails within seconds if a network fault has broken the connection. Use it only in
      * callers that reconnect.
      */
     public Connection openWithLossDetection() throws SQLException {
@@ -159,8 +159,8 @@ public final class MysqlConnections {
         properties.setProperty("password", settings.password().text());
         // Binary protocol: payloads are sent as they are, not escaped into text of up to twice the size.
         properties.setProperty("useServerPrepStmts", "true");
-        // Otherwise the driver hides any error from preparing a statement. Galera reports an aborted transaction that
-        // way, and the remaining statements would run in autocommit mode.
+        // With emulation on, the driver hides errors that occur while a statement is prepared. Galera uses such an
+        // error to report an aborted transaction, so the remaining statements would run in autocommit mode.
         properties.setProperty("emulateUnsupportedPstmts", "false");
         properties.setProperty("cachePrepStmts", "false");
         properties.setProperty("rewriteBatchedStatements", "true");
@@ -184,8 +184,8 @@ public final class MysqlConnections {
     }
 
     /**
-     * The first line of the error message. For a lost connection the driver adds a second paragraph about packets,
-     * which is omitted.
+     * Summarizes the error as the TLS failure, if there was one, or else as the first line of the message. For a lost
+     * connection the driver adds a second paragraph about packets, which is omitted.
      */
     private static String firstLine(SQLException e) {
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
  * Ensures that only one process writes a MySQL journal, with two mechanisms:
  *
  * <ul>
- *   <li>A named lock ({@code GET_LOCK}) on a dedicated connection refuses a second process at startup. The lock ends
- *       with the connection, so a dead process does not block its successor.
+ *   <li>A named lock ({@code GET_LOCK}) on a dedicated connection prevents a second process from starting. The lock
+ *       is released when the connection closes, so a dead process does not block its successor.
  *   <li>The epoch in {@code journal_owner} fences an owner that lost its named lock without noticing. Each new owner
  *       increments it, and every write transaction checks it.
  * </ul>
@@ -97,7 +97,7 @@ final class MysqlOwnership {
         session.connection().commit();
     }
 
-    /** Call at the start of a write transaction. The row lock keeps other processes from taking over until it ends. */
+    /** Call at the start of a write transaction. Its row lock blocks a takeover until the transaction ends. */
     void verify(Session session) throws SQLException {
         ResultSet rows = session.prepare("SELECT epoch, holder FROM journal_owner WHERE id = 1 LOCK IN SHARE MODE")
                 .executeQuery();
@@ -112,8 +112,8 @@ final class MysqlOwnership {
     }
 
     /**
-     * Keeps the lock's connection alive. If the connection was lost, takes the lock again unless another process holds
-     * it.
+     * Keeps the lock's connection alive. If the connection was lost, takes the lock again, and throws if another
+     * process now holds the lock.
      */
     void renew() throws SQLException {
         Session session = lock;

@@ -20,7 +20,10 @@ public final class MysqlServerCheck {
 
     private MysqlServerCheck() {}
 
-    /** Returns the largest payload in bytes. Throws when the server may lose commits and this is not allowed. */
+    /**
+     * Returns the maximum payload size in bytes. If the server's settings can lose commits, throws an exception, or
+     * only logs a warning if {@code BackendAllowUnsafeDurability} is set.
+     */
     public static int check(String storeName, Session session, StoreSettings.Mysql settings) throws SQLException {
         boolean allowUnsafe = settings.allowUnsafeDurability();
         requireDurableSetting(storeName, session, "innodb_flush_log_at_trx_commit", allowUnsafe);

@@ -57,7 +57,8 @@ public final class MysqlStore implements JournalStore {
         boolean succeeded = false;
         try {
             connections.createMissingSchema();
-            // Also check before taking the lock, because taking it would make the leader of a shared backend resign.
+            // Check for other writers before taking the lock as well as after. If nodes use this schema as a shared
+            // backend, merely taking the lock would make their leader resign.
             try (Connection connection = connections.open()) {
                 OtherWriters.requireNone(name, new Session(connection), settings.mysql());
             }
@@ -125,7 +126,7 @@ public final class MysqlStore implements JournalStore {
             connections.setLossDetection(session.connection(), true);
             MysqlServerCheck.rejectReadOnly(session, settings.mysql());
             ownership.verify(session);
-            // Stop watching for a lost connection, because closing it from here on would fail the write.
+            // Turn off loss detection: from this point on, closing the connection would fail the write.
             connections.setLossDetection(session.connection(), false);
             return session;
         } catch (SQLException e) {
@@ -175,8 +176,8 @@ public final class MysqlStore implements JournalStore {
 
     @Override
     public String lockingClause() {
-        // The lock waits for an earlier commit whose reply was lost, so that the sequence number that is read cannot
-        // change afterwards.
+        // A locking read waits for any earlier commit that is still in progress after its reply was lost. The
+        // sequence number that it reads therefore cannot change afterwards.
         return " FOR UPDATE";
     }
 

@@ -15,13 +15,13 @@ public final class OtherWriters {
 
     private OtherWriters() {}
 
-    /** Why a node of a shared backend must not lead, with the remedy. */
+    /** Why this node must not lead the shared backend, and the remedy; empty if no other program uses the schema. */
     public static Optional<String> conflict(Session session, StoreSettings.Mysql settings) throws SQLException {
         String lockName = MysqlOwnership.lockName(session.connection().getCatalog());
         String holderConnectionId = session.queryText("SELECT COALESCE(IS_USED_LOCK(" + lockName + "), 0)");
         if (!holderConnectionId.equals("0")) {
             return Optional.of("a Quorate node with another LogMode or an older version has locked the backend schema;"
-                    + " stop that node, or run KILL " + holderConnectionId + " on the backend if its host is gone");
+                    + " stop that node, or run KILL " + holderConnectionId + " on the backend if its host is down");
         }
         return settings.checkElectionRow()
                 ? activeOrchestratorNode(session).map(ElectionRow::conflictMessage)

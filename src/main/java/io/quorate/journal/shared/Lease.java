@@ -1,7 +1,7 @@
 package io.quorate.journal.shared;
 
 /**
- * The row that records which node leads a shared backend, with the end of the log at the same instant.
+ * The row that records which node leads a shared backend. {@code logEnd} is the end of the log when the row was read.
  *
  * @param epoch increases each time a node acquires the lease
  * @param version counts the holder's transactions within the epoch
@@ -21,8 +21,8 @@ public record Lease(
         LogPosition logEnd) {
 
     /**
-     * Whether a standalone node has opened the journal since this lease was written. The hash in the lease then does
-     * not cover the end of the log.
+     * Whether a node with {@code LogMode: single} has opened the journal since this lease was written. The hash in the
+     * lease then does not cover the end of the log.
      */
     public boolean wasBypassedBySingleNode() {
         return ownerEpoch != epoch;

@@ -19,9 +19,9 @@ public final class LeaseTable {
     static final String INSERT_INITIAL_ROW = "INSERT IGNORE INTO journal_lease VALUES (1, 0, 0, '', '', 0, 0)";
 
     /**
-     * An SQL condition that holds only while the lease has the writer's epoch, which is its parameter. Statement-based
-     * replication evaluates the condition again on each replica. Late statements from a former primary therefore change
-     * nothing on a server that has a newer epoch.
+     * An SQL condition that is true only while the lease has the epoch that the writer binds as the parameter.
+     * Statement-based replication evaluates the condition again on each replica. Late statements from a former primary
+     * therefore change nothing on a server that has a newer epoch.
      */
     static final String EPOCH_CONDITION = "(SELECT epoch FROM journal_lease WHERE id = 1) = ?";
 
@@ -54,7 +54,7 @@ public final class LeaseTable {
                         () -> new SQLException("a row of journal_lease, journal_owner or journal_stream is missing"));
     }
 
-    /** Begins an epoch, unless the lease has changed since it was read. */
+    /** Begins an epoch. Returns false and changes nothing if the lease has changed since it was read. */
     public static boolean acquire(Session session, Lease expectedLease, Lease nextLease) throws SQLException {
         if (!select(session, SELECT + " FOR UPDATE").equals(expectedLease)) {
             return false;

@@ -8,7 +8,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 
-/** The statements on {@code journal_node}, which holds each process's heartbeat. Leadership does not use it. */
+/** The statements on {@code journal_node}, which holds each process's heartbeat. Leader election does not use it. */
 public final class NodeTable {
 
     /**

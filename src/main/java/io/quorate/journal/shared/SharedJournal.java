@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The entries and snapshots of a shared backend. They are the same rows that a single node writes, so either mode can
- * open the other's journal. Every write must run in a transaction that has first updated the {@link LeaseTable lease}.
+ * The entries and snapshots of a shared backend. A node with {@code LogMode: single} writes the same rows, so a
+ * journal can be opened in either mode.
+ * Every write must run in a transaction that has first updated the {@link LeaseTable lease}.
  */
 public final class SharedJournal {
 
@@ -92,9 +93,9 @@ public final class SharedJournal {
     }
 
     /**
-     * The first write of an epoch. Its statements change nothing on the connected MySQL server. If statement-based
-     * replication passes them to a former primary of the backend, they delete the rows that only that former primary
-     * has.
+     * Runs the first write of an epoch, which deletes all rows beyond the end of the log. The connected MySQL server
+     * has no such rows, but a former primary of the backend may have some that it never replicated. Statement-based
+     * replication runs the same statements on that server and so deletes them.
      *
      * @return the index of the newest snapshot
      */
@@ -190,8 +191,8 @@ public final class SharedJournal {
     }
 
     /**
-     * Deletes a limited number of entries up to the index, and of chunks that belong to no snapshot. Returns false if
-     * nothing was left to delete.
+     * Deletes one batch of the entries up to the index, and one batch of the chunks that belong to no snapshot.
+     * Returns false if nothing was left to delete.
      */
     public boolean compact(Session session, long epoch, long index) throws SQLException {
         session.update(

@@ -51,7 +51,7 @@ public final class SharedStore implements JournalStore {
     /**
      * Creates the store without connecting.
      *
-     * @param lease the lease duration. The server closes a connection that is idle for about this long, which frees the
+     * @param lease the server closes a connection that is idle for about this long, which frees the
      *     row locks of a paused node
      */
     public SharedStore(StoreSettings.Mysql settings, Duration lease) {
@@ -122,8 +122,8 @@ public final class SharedStore implements JournalStore {
     }
 
     /**
-     * Connects if necessary, and returns whether it did. The other methods never reconnect, so all statements between
-     * two calls of this method go to the same server.
+     * Connects if necessary, and returns whether a new connection was opened. The other methods never reconnect, so
+     * all statements between two calls of this method go to the same server.
      */
     public boolean connect() {
         if (session != null && System.nanoTime() - lastUsedAt < TimeUnit.SECONDS.toNanos(idleSeconds) * 3 / 4) {

@@ -24,7 +24,7 @@ public final class BackupTable implements AutoCloseable {
     /** Identifies a backup by the journal that it was taken from and the time at which it was taken. */
     public record Version(String journal, long takenAtMillis) {}
 
-    /** Writes a backup and closes the stream. */
+    /** Writes a backup and closes the stream. {@link BackupTable#write} passes the return value on to its caller. */
     public interface Content {
         int writeTo(OutputStream out) throws IOException;
     }
@@ -80,8 +80,8 @@ public final class BackupTable implements AutoCloseable {
             int result =
                     content.writeTo(new BufferedOutputStream(new ChunkOutputStream(session, version), CHUNK_BYTES));
             session.execute("COMMIT");
-            // Empty the write-ahead log. If a crash left one behind, it would corrupt a restored file that is moved to
-            // this path.
+            // Empty the write-ahead log. A non-empty log left by a crash would corrupt a restored database file that
+            // is later moved to this path.
             session.execute("PRAGMA wal_checkpoint(TRUNCATE)");
             isWritten = true;
             return result;

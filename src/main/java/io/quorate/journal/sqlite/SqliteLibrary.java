@@ -13,8 +13,8 @@ import org.sqlite.SQLiteJDBCLoader;
 
 /**
  * Makes the driver unpack its native library beside the database instead of in the temporary directory, and deletes the
- * file as soon as it is loaded. The driver deletes it only on a clean exit, so each killed process would leave a
- * megabyte behind. If the file cannot be deleted while it is in use, a later start deletes it.
+ * library file as soon as it is loaded. The driver itself would delete the file only on a clean exit, so each killed
+ * process would leave a megabyte behind. If the file cannot be deleted while it is in use, a later start deletes it.
  *
  * <p>An explicit {@code org.sqlite.tmpdir} takes precedence. If the database directory is mounted {@code noexec}, the
  * driver uses the temporary directory.

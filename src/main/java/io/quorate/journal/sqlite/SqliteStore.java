@@ -34,12 +34,12 @@ public final class SqliteStore implements JournalStore {
     /** SQLite's own limit is 10^9 bytes per value, but an event of that size would be a bug. */
     static final int MAX_PAYLOAD_BYTES = 256 * 1024 * 1024;
 
-    /** The file is vacuumed when it has more free pages than this: 64 MiB in pages of 4 KiB. */
+    /** The file is vacuumed when it has more free pages than this, which is 64 MiB with pages of 4 KiB. */
     private static final long MAX_FREE_PAGES = 16 * 1024;
 
     /**
-     * Twice the size of one write-ahead log (WAL) frame. The WAL is truncated when it exceeds this size times the
-     * number of pages between checkpoints, which is twice the space that it needs.
+     * Twice the size of one write-ahead log (WAL) frame. The WAL needs one frame for each page written between two
+     * checkpoints, and is truncated when it has grown to more than twice that size.
      */
     private static final long MAX_WAL_BYTES_PER_PAGE = 2 * 4120L;
 
@@ -251,7 +251,7 @@ public final class SqliteStore implements JournalStore {
     }
 
     /**
-     * Whether no transaction is open, which is the case if SQLite has already rolled back after a failure. The test
+     * Whether no transaction is open, which is the case if SQLite has already rolled back after a failure. The check
      * relies on BEGIN failing inside a transaction.
      */
     private static boolean isOutsideTransaction(Session writer) {
@@ -291,8 +291,8 @@ public final class SqliteStore implements JournalStore {
     }
 
     /**
-     * Sets a header field to its current value. SQLite would skip an UPDATE that changes nothing, but it always writes
-     * and syncs the header.
+     * Tests that the disk is writable by setting a header field to its current value. SQLite would skip an UPDATE that
+     * changes nothing, but it always writes and syncs the header.
      */
     @Override
     public void check() {

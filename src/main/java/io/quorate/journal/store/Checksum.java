@@ -32,7 +32,7 @@ public final class Checksum {
         return add(encoded.serializerId()).add(encoded.manifest()).add(encoded.bytes());
     }
 
-    /** Continues a field whose length was already added. */
+    /** Adds some of the bytes of a field. The caller must already have added the field's total length. */
     public void addPart(byte[] bytes, int offset, int length) {
         crc.update(bytes, offset, length);
     }

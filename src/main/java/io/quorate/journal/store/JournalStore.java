@@ -52,7 +52,10 @@ public interface JournalStore {
     /** Detects and replaces idle connections that were lost. Called between writes. */
     default void keepAlive() {}
 
-    /** Commits a write that changes nothing. Throws if that fails, or if written data would be lost. */
+    /**
+     * Checks the store's health by committing a write that changes nothing. Throws if the commit fails, or if later
+     * writes would be lost, for example because the database file was deleted.
+     */
     default void check() {
         write(Schema::touch);
     }

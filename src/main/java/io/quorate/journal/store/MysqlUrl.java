@@ -25,10 +25,10 @@ public record MysqlUrl(String jdbc, String authority, String schema) {
         }
         String authority = matcher.group(1);
         if (authority.contains("@")) {
-            throw invalidUrl("contains credentials; use the keys user and password");
+            throw invalidUrl("contains credentials; use the settings store.mysql.user and store.mysql.password");
         }
         if (authority.contains(",") || authority.contains("(")) {
-            throw invalidUrl("names several servers or uses address syntax; a journal lives on one server");
+            throw invalidUrl("names several servers or uses the address=(...) syntax; specify one server as host:port");
         }
         String options = matcher.group(3) == null ? "" : matcher.group(3).toLowerCase(Locale.ROOT);
         for (String option : options.split("&")) {
@@ -41,7 +41,7 @@ public record MysqlUrl(String jdbc, String authority, String schema) {
         String name = option.split("=", 2)[0];
         switch (name) {
             case "user", "password", "password1", "password2", "password3" ->
-                throw invalidUrl("contains the option " + name + "; set credentials with the keys user and password");
+                throw invalidUrl("contains the option " + name + "; use store.mysql.user and store.mysql.password");
             case "autoreconnect", "autoreconnectforpools" ->
                 throw invalidUrl("contains the option " + name + ", which could write an event twice");
             default -> {}

@@ -40,7 +40,7 @@ public final class Schema {
         if (storedVersion > VERSION) {
             throw new JournalException("The journal in " + storeName + " has table version " + storedVersion
                     + "; this program supports versions up to " + VERSION
-                    + ". Start the newer program that wrote it, or give this one its own journal.");
+                    + ". Start the newer program that wrote the journal, or give this node its own journal.");
         }
         return storedVersion == VERSION;
     }

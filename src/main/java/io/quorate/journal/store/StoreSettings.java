@@ -17,7 +17,7 @@ import java.util.Locale;
  * @param readConnections how many replays and snapshot loads may run at once, at least 1
  * @param readTimeout how long a read waits for a connection
  * @param maxQueuedWrites how many requests may wait for the writer before further ones are refused, at least 1
- * @param maxTransactionBytes the payload size at which a batch of writes is closed and committed, at least 1
+ * @param maxTransactionBytes the payload size at which a batch of writes is full and is committed, at least 1
  */
 public record StoreSettings(
         Kind kind,

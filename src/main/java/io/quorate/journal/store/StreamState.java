@@ -31,7 +31,7 @@ public record StreamState(long id, long highestNr, long usedNr, long deletedTo) 
                     "number " + highestNr + " is already stored, so a second writer is using the same persistence id");
         }
         if (firstNr > usedNr + 1) {
-            return Optional.of("the highest number known is " + usedNr + ", so events in between were lost");
+            return Optional.of("the highest number known is " + usedNr + ", so the events after it were lost");
         }
         return Optional.empty();
     }

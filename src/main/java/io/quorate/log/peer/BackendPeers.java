@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * The channel of nodes that share a backend. It only lists the nodes, because they exchange no messages. Nodes with the
- * same name appear once.
+ * The {@link PeerChannel} for nodes that share a backend. It only lists the nodes, because they exchange no messages.
+ * Nodes with the same name appear once.
  */
 public record BackendPeers(String self, Supplier<NodeClusterStatus> status) implements PeerChannel {
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The channel of a node that runs alone. */
+/** The {@link PeerChannel} of a standalone node. */
 public record NoPeers(String self) implements PeerChannel {
     @Override
     public List<PeerNode> nodes() {

@@ -17,7 +17,7 @@ public interface PeerChannel {
         CompletionStage<byte[]> answer(byte[] request);
     }
 
-    /** This node's ID, as the log reports it when this node is the leader. */
+    /** This node's ID. The replicated log identifies the leader by the same ID. */
     String self();
 
     /** All nodes, including this one and those that are down. */

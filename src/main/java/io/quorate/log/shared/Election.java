@@ -12,8 +12,9 @@ import java.util.function.UnaryOperator;
 
 /**
  * One node's view of the leader's lease in a shared backend. The holder acts as the leader for four fifths of the lease
- * duration, counted from before it sends a renewal. Other nodes wait the whole duration before they take over, counted
- * from after they read that renewal. Each node uses its own monotonic clock, in nanoseconds, so clocks need not agree.
+ * duration, and starts counting just before it sends a renewal. Other nodes wait the whole duration before they take
+ * over, and start counting just after they read that renewal. Each node uses its own monotonic clock, in nanoseconds,
+ * so clocks need not agree.
  *
  * <p>Each acquisition of the lease begins a new epoch, which corresponds to a Raft term. Thread-safe; does no I/O.
  */
@@ -140,7 +141,7 @@ final class Election {
         return new Leadership(isLeader(now), lease.epoch(), leader(now).map(nameOfToken));
     }
 
-    /** The epoch that this node holds. */
+    /** The epoch that this node holds; empty if it holds none. */
     synchronized OptionalLong ownEpoch(long now) {
         return holdsEpoch(now) ? OptionalLong.of(lease.epoch()) : OptionalLong.empty();
     }

@@ -64,8 +64,8 @@ final class Forwarder {
     /**
      * Polls the backend for the leader's reply.
      *
-     * @param knownEpoch the lease's epoch as read before this call. Once it is later than the request's epoch, no reply
-     *     can follow
+     * @param knownEpoch the lease's epoch as read before this call. If it is later than the request's epoch, an
+     * unanswered request will never be answered
      */
     Optional<byte[]> poll(long knownEpoch) {
         if (!isAwaitingReply) {

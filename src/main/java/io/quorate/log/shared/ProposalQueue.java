@@ -30,8 +30,8 @@ final class ProposalQueue {
      * A change that waits to be written.
      *
      * @param epoch set if this node proposed as the leader; the change is then written in that epoch or not at all
-     * @param isClaimed set while the change may be on its way to the backend. The timeout also sets it, so that a change
-     *     that has timed out is not sent afterwards
+     * @param isClaimed set by whichever takes the change first: the log's thread, which sends it to the backend, or
+     * the timeout handler. A change that has timed out is therefore not sent afterwards
      */
     record Proposal(
             ValidatedChange validatedChange,

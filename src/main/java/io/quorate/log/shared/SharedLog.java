@@ -209,8 +209,8 @@ public final class SharedLog implements ReplicatedLog {
         }
 
         /**
-         * Announces a change of leadership. Each epoch is announced only once: as with Raft, a late renewal of the
-         * lease does not count as a change.
+         * Announces a change of leadership. As with Raft, a leader that renews its lease late stays in the same epoch,
+         * so the late renewal is not announced as a change.
          */
         @Override
         public void onRoundEnded() {

@@ -43,7 +43,8 @@ public final class ErrantGtids {
      * {@code executedBeforeSourceProbe}.
      *
      * @param localWriters the servers whose transactions cannot arrive through the source, such as the replica itself
-     * @param executedBeforeSourceProbe the transactions that the replica is known to have executed before the source's probe began
+     * @param executedBeforeSourceProbe the transactions that the replica is known to have executed before the source's
+     *     probe began
      */
     public static Optional<GtidSet> confirmed(
             GtidSet replicaExecuted,

@@ -19,7 +19,7 @@ final class GtidScanner {
         return position >= text.length();
     }
 
-    /** Consumes the character and any following whitespace, if the character is next. Returns true if so. */
+    /** If the next character is {@code c}, consumes it and any following whitespace, and returns true. */
     boolean skip(char c) {
         if (isAtEnd() || text.charAt(position) != c) {
             return false;

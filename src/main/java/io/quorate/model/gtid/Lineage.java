@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Identifies a replica's ancestors and its replication group. The replica may have their transactions before its
- * source's probe shows them, so {@link ErrantGtids} does not count those as errant.
+ * Identifies a replica's ancestors and its replication group. Transactions that these servers wrote can appear in the
+ * replica's probe before they appear in its source's probe, so {@link ErrantGtids} does not count them as errant.
  *
  * @param uuids the server UUIDs of the ancestors, and the UUIDs that their group uses in GTIDs
  * @param serverIds the server IDs of the ancestors; only MariaDB GTIDs contain them
@@ -25,7 +25,8 @@ public record Lineage(Set<UUID> uuids, Set<Long> serverIds) {
 
     /**
      * Adds UUIDs: an ancestor's server UUID, {@code group_replication_group_name}, or
-     * {@code group_replication_view_change_uuid} unless it is {@code AUTOMATIC}. A co-primary also adds its own UUID.
+     * {@code group_replication_view_change_uuid} unless it is {@code AUTOMATIC}. For a co-primary, the caller also
+     * adds the server's own UUID.
      */
     public Lineage withUuids(Collection<UUID> additionalUuids) {
         Set<UUID> combined = new HashSet<>(uuids);
@@ -33,7 +34,7 @@ public record Lineage(Set<UUID> uuids, Set<Long> serverIds) {
         return new Lineage(combined, serverIds);
     }
 
-    /** Adds the server IDs of ancestors. A co-primary also adds its own ID. */
+    /** Adds the server IDs of ancestors. For a co-primary, the caller also adds the server's own ID. */
     public Lineage withServerIds(Collection<Long> additionalIds) {
         Set<Long> combined = new HashSet<>(serverIds);
         combined.addAll(additionalIds);

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * A MariaDB GTID position: the last transaction of each domain, which implies all earlier transactions of that domain.
  *
  * <p>It is parsed from {@code gtid_slave_pos}, {@code gtid_current_pos} or {@code gtid_binlog_pos}, which have one GTID
- * for each domain, or from {@code gtid_binlog_state}, which has one for each domain and server ID. Only the state
- * reveals that two servers wrote independently in the same domain.
+ * for each domain, or from {@code gtid_binlog_state}, which has one for each domain and server ID. Only the binary
+ * log state can reveal that two servers wrote independently in the same domain.
  *
  * <p>A position does not show which servers wrote the earlier transactions, or whether sequence numbers were skipped.
  * Sequence numbers are assumed to increase within a domain, as {@code gtid_strict_mode} enforces. Source: MariaDB

@@ -59,7 +59,7 @@ final class OracleGtidParser {
         long first = scanner.readNumber(1, GtidSet.MAX_SEQUENCE, "a sequence number");
         long last = first;
         if (scanner.skip('-')) {
-            last = scanner.readNumber(first, GtidSet.MAX_SEQUENCE, "the last number of an interval,");
+            last = scanner.readNumber(first, GtidSet.MAX_SEQUENCE, "an interval end");
         }
         builders.computeIfAbsent(source, unused -> new IntervalsBuilder()).add(first, last);
     }

@@ -25,7 +25,9 @@ public record HealthProblem(Code code, String message) {
     public enum Code {
         STOPPING(Impact.REQUESTS),
         REMOVED(Impact.REQUESTS),
+        /** The node cannot write to its journal, which stores the replicated state. */
         JOURNAL_UNWRITABLE(Impact.REQUESTS),
+        /** The node has stopped applying the entries of the replicated log. */
         LOG_STALLED(Impact.REQUESTS),
         CATCHING_UP(Impact.REQUESTS),
         HOOKS_CANNOT_START(Impact.FAILOVER),
@@ -33,6 +35,7 @@ public record HealthProblem(Code code, String message) {
         NO_LEADER(Impact.NONE),
         MEMBER_UNREACHABLE(Impact.NONE),
         PROBES_LATE(Impact.NONE),
+        /** Standard output or standard error accepts no data, so log lines are delayed or dropped. */
         LOG_OUTPUT_BLOCKED(Impact.NONE),
         CLOCK_SKEW(Impact.NONE);
 

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the local node knows about the health of one node, which may be itself.
+ * What the local node knows about the health of one node, which may be the local node.
  *
  * @param isActive whether the leader has heard from the node recently
- * @param problems empty if the node has not reported recently, or runs a version that does not report
+ * @param problems empty if the node has not reported recently, or runs a version without health reports
  */
 public record MemberHealth(
         String id,

@@ -18,7 +18,7 @@ import java.util.Set;
  *
  * @param codesRequiringVote the analysis codes whose recovery needs a vote; empty when the leader decides alone
  * @param serverCount the number of known servers
- * @param tallies the leader's current votes
+ * @param tallies the tallies of the votes that the leader is currently holding
  * @param refutedVoteCount how many votes refuted a failure while this process was the leader
  * @param overdueVoteCount how many votes timed out while this process was the leader
  * @param isOverloaded whether this node is behind with its probes
@@ -59,7 +59,7 @@ public record NodesReport(
         /** Well above the error with which clock skew is measured. */
         private static final Duration SKEW_WARNING_THRESHOLD = Duration.ofSeconds(5);
 
-        /** Whether its wall clock differs from this node's by enough for a warning. */
+        /** Whether the node's wall clock differs from the local node's enough to cause a warning. */
         public boolean isSkewed() {
             return clockSkew
                     .filter(skew -> skew.abs().compareTo(SKEW_WARNING_THRESHOLD) >= 0)

@@ -7,10 +7,10 @@ import java.util.Optional;
  *
  * @param isVoter false for a Raft learner
  * @param isActive whether the leader has heard from the node recently
- * @param isLegacy whether the node runs a version without votes and shared probing
+ * @param isLegacy whether the node runs an older version that supports neither voting on failures nor shared probing
  * @param membership its Akka Cluster status in lower case; empty when it is not a member
  * @param reachable according to Akka Cluster's failure detector; empty when unknown
- * @param logLag the number of log entries that it lacks
+ * @param logLag the number of Raft log entries that the node lacks
  */
 public record PeerNode(
         String id,
@@ -22,7 +22,7 @@ public record PeerNode(
         Optional<Boolean> reachable,
         Optional<Long> logLag) {
 
-    /** A voter outside any Akka cluster. */
+    /** Creates a voting node that is not a member of an Akka cluster. */
     public static PeerNode voter(String id, Optional<String> dataCenter, boolean isActive) {
         return new PeerNode(
                 id, dataCenter, true, isActive, false, Optional.empty(), Optional.empty(), Optional.empty());

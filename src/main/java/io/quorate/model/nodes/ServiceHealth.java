@@ -6,7 +6,8 @@ import java.util.Optional;
 /**
  * The health of all nodes, as the local node knows it.
  *
- * @param needsMajority true for Raft; a single node, or any node of a shared backend, can lead alone
+ * @param needsMajority whether a leader needs a majority of the voters: true for Raft, and false for a single node or
+ *     for nodes that share a backend database
  */
 public record ServiceHealth(List<MemberHealth> members, boolean needsMajority) {
 

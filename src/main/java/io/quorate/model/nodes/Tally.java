@@ -47,8 +47,8 @@ public record Tally(InstanceKey server, Instant since, List<Vote> votes, boolean
     }
 
     /**
-     * Nodes whose version cannot vote count as agreeing if the other nodes are unanimous, so that failover works during
-     * a rolling upgrade.
+     * If all other nodes confirm the failure, nodes that run a version without voting are counted as confirming it too.
+     * This keeps failover working during a rolling upgrade.
      */
     private boolean isConfirmedDuringUpgrade() {
         return count(Vote.State.FAILED) > 0
@@ -57,7 +57,7 @@ public record Tally(InstanceKey server, Instant since, List<Vote> votes, boolean
     }
 
     /**
-     * Returns a one-line summary. It contains no timestamps, so it stays the same while the votes and the verdict do.
+     * Returns a one-line summary. It contains no timestamps, so it changes only when the votes or the verdict change.
      */
     public String describe() {
         String result = switch (verdict()) {

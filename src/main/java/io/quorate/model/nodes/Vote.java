@@ -21,6 +21,7 @@ public record Vote(
         FAILED("cannot reach it"),
         REACHED("reaches it"),
         PENDING("has not voted yet"),
+        /** The node gave no usable answer, for example because it is down or does not probe the server. */
         UNKNOWN("has no vote"),
         /** The node is active, but its version cannot vote. */
         UNSUPPORTED("cannot vote until it is upgraded");

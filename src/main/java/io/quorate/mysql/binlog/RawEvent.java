@@ -59,7 +59,7 @@ public final class RawEvent {
         return Instant.ofEpochSecond(Integer.toUnsignedLong(buffer().getInt(0)));
     }
 
-    /** The event's offset in its file; zero or negative for an artificial event. */
+    /** The event's offset in its file; zero or negative for an artificial event, which is sent but is in no file. */
     long startPosition() {
         return Integer.toUnsignedLong(buffer().getInt(END_POSITION_OFFSET))
                 - Integer.toUnsignedLong(buffer().getInt(SIZE_OFFSET));

@@ -28,8 +28,8 @@ final class AbandonedStatements {
     }
 
     /**
-     * The abandoned statements that are still running, listed once for each connection that runs them. Queries the
-     * server only while some statements may still be running.
+     * The abandoned statements that are still running, listed once for each connection that runs them. The server is
+     * queried only if there are abandoned statements that are not yet known to have ended.
      */
     List<String> stillRunning(Session session) throws SQLException {
         Map<Long, List<String>> endedBatches = new HashMap<>(batchesByConnectionId);

@@ -48,8 +48,8 @@ public final class ConnectionFactory {
             Map.entry("connectionAttributes", "program_name:quorate"));
 
     /**
-     * The lowest packet limit passed to the driver. The driver also applies the limit to results, so a lower one could
-     * fail the probe of a healthy server.
+     * The lowest packet limit passed to the driver. The driver also applies the limit to results, so a lower limit
+     * could make the probe of a healthy server fail.
      */
     private static final int MIN_PACKET_BYTES = 1 << 20;
 
@@ -83,8 +83,8 @@ public final class ConnectionFactory {
      * Connects and logs in.
      *
      * @param readTimeout applies after the login
-     * @param deadline its duration applies to each reply rather than to the whole login, which takes about ten round
-     *     trips
+     * @param deadline supplies the timeout, which applies to each reply rather than to the whole login; a login takes
+     *     about ten round trips
      * @param pendingIoListener receives a handle that interrupts the wait
      */
     public ServerConnection open(
@@ -176,7 +176,7 @@ public final class ConnectionFactory {
         }
     }
 
-    /** Drops a remote server's loopback addresses, which would lead to a server on this host. */
+    /** Drops loopback addresses if the server is remote, because they would connect to Quorate's own host. */
     private static List<InetAddress> withoutRemoteLoopback(
             List<InetAddress> adminAddresses, List<InetAddress> serverAddresses) {
         boolean isServerLocal = serverAddresses.stream().anyMatch(InetAddress::isLoopbackAddress);

@@ -69,7 +69,7 @@ public final class ConnectionGuard {
             return Duration.ZERO;
         }
 
-        /** Whether the server had already returned its variables when the call failed. */
+        /** Whether the server had already answered some of the queries when the call failed. */
         default boolean hasPartialResult() {
             return false;
         }
@@ -121,7 +121,7 @@ public final class ConnectionGuard {
         }
     }
 
-    /** How long the current call has been waiting for the server; empty without a call. */
+    /** How long the current call has been waiting for the server; empty if no call is running. */
     public Optional<Duration> replyWaitTime() {
         PendingIo currentIo = pendingIo;
         return lock.isLocked() && currentIo != null
@@ -205,8 +205,8 @@ public final class ConnectionGuard {
             }
             throw toServerException(e, call);
         } catch (IllegalArgumentException e) {
-            // A name that cannot be quoted, or a positioning mode that this flavor lacks. The connection is still
-            // usable.
+            // Thrown for a name that cannot be quoted, or for a positioning mode that this flavor does not support.
+            // The connection is still usable.
             throw toServerException(e, call);
         } catch (RuntimeException e) {
             // The driver can throw unchecked exceptions when another thread closes its socket.

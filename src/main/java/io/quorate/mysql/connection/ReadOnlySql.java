@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /** The statements that an observe-only node may send. Anything not listed here is refused. */
 final class ReadOnlySql {
 
-    /** Makes the server refuse writes that the text does not show, such as those of a stored function. */
+    /** Makes the server refuse writes that are not visible in the SQL text, such as those of a stored function. */
     static final String SESSION_SETUP = "SET SESSION TRANSACTION READ ONLY";
 
     /**

@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * One open connection. Used by one thread at a time, except for {@link #abort()}.
  *
- * <p>The connection stays usable after an error reply from the server, but after no other failure.
+ * <p>The connection stays usable after an error reply from the server. Any other failure makes it unusable.
  */
 public final class ServerConnection implements Session {
 
     private static final String SEPARATOR = "\n;\n";
-    /** Distinct from server errors, which are positive, and from connection errors, which are 0. */
+    /** An error code that differs from those of server errors (positive) and of connection errors (0). */
     private static final int RESULT_COUNT_MISMATCH = -1;
 
     private static final Duration MAX_ROUND_TRIP = Duration.ofMillis(500);
@@ -100,7 +100,7 @@ public final class ServerConnection implements Session {
         }
     }
 
-    /** Rolls back a transaction that a configured query left open. Otherwise sends nothing. */
+    /** Rolls back a transaction that a configured query left open. Sends nothing if no transaction is open. */
     void endTransaction() throws SQLException {
         if (serverSession.inTransactionOnServer()) {
             setUp("ROLLBACK AND NO CHAIN" + SEPARATOR + sessionSetup);

@@ -177,8 +177,8 @@ final class TimedSocket extends ChannelSocket {
     }
 
     /**
-     * Converts other I/O errors to {@link SocketException}. The TLS layer would report them as TLS failures and so hide
-     * a dead server.
+     * Runs the operation, and converts every I/O error except a timeout to a {@link SocketException}. The TLS layer
+     * would report other exception types as TLS failures, which would hide that the server is down.
      */
     private int runBlocking(BlockingIo operation) throws IOException {
         unwatch();

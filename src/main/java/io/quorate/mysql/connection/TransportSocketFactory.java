@@ -31,7 +31,7 @@ public final class TransportSocketFactory implements SocketFactory {
         Socket open() throws IOException;
     }
 
-    /** How the driver gets its connection, and then the TLS layer over it. */
+    /** Supplies the driver with the plain socket and, later, with the TLS socket that wraps it. */
     record Sockets(Opener plain, Opener encrypted) {}
 
     /** Called by the driver through reflection. */

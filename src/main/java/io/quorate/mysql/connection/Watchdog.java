@@ -41,7 +41,7 @@ public final class Watchdog {
         return new Guard(timeoutTask, fired);
     }
 
-    /** The timeout of one call; closing the guard cancels it. */
+    /** The scheduled timeout of one call. Closing the guard cancels the timeout. */
     record Guard(Future<?> timeoutTask, AtomicBoolean fired) implements AutoCloseable {
 
         boolean hasFired() {

@@ -90,7 +90,7 @@ public sealed interface Dialect permits MySqlDialect, MariaDbDialect {
     /** The query returns 0 if the set was executed in time. */
     String awaitExecuted(GtidSet set, Duration timeout);
 
-    /** The query returns 0 or more if the channel reached the source's coordinates in time. */
+    /** The query returns a non-negative number if the channel reached the source's coordinates in time. */
     String awaitPosition(String channel, String file, long position, Duration timeout);
 
     /** The dialect to try if the server rejects this dialect's syntax; empty if there is none. */

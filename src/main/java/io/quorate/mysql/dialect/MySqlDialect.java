@@ -151,7 +151,8 @@ public record MySqlDialect(
 
     /**
      * MySQL has one skip counter for all channels, which applies to the channels that are started next. The name
-     * {@code sql_replica_skip_counter} exists from 8.0.26.
+     * {@code sql_replica_skip_counter} exists from 8.0.26, but is used here only from 8.2; earlier versions accept the
+     * old name.
      */
     @Override
     public List<String> skipNext(String channel) {
@@ -203,8 +204,8 @@ public record MySqlDialect(
     }
 
     /**
-     * Always added, because a server with several channels otherwise fails with error 3079. The default channel's name
-     * is empty.
+     * The {@code FOR CHANNEL} clause. It is always added, because a server with several channels rejects a statement
+     * without it (error 3079). The default channel's name is empty.
      */
     private static String forChannel(String channel) {
         return " FOR CHANNEL " + SqlText.quote(channel);

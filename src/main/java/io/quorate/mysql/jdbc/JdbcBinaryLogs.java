@@ -22,7 +22,7 @@ final class JdbcBinaryLogs implements BinaryLogs {
     /** {@code ER_NO_BINARY_LOGGING}. */
     private static final int NO_BINARY_LOGGING = 1381;
     /**
-     * The number of events to read at the start of a file to find its previous GTIDs. They follow the format
+     * The number of events to read at the start of a file to find its previous GTIDs. The GTIDs follow the format
      * description and, on MariaDB, an optional start-encryption event.
      */
     private static final int HEADER_EVENT_COUNT = 5;

@@ -19,7 +19,7 @@ import java.util.Optional;
 
 final class JdbcClients implements Clients {
 
-    /** InnoDB reports {@code trx_started} in the system's time zone, whatever the session's is. */
+    /** InnoDB reports {@code trx_started} in the system's time zone, regardless of the session's time zone. */
     private static final String SYSTEM_NOW = "CONVERT_TZ(UTC_TIMESTAMP(), '+00:00', 'SYSTEM')";
 
     private static final String LONG_TRANSACTIONS_QUERY =
@@ -118,8 +118,8 @@ final class JdbcClients implements Clients {
     }
 
     /**
-     * The age is reduced by one second, because the server subtracts whole seconds and can overstate an age by that
-     * much.
+     * The age is reduced by one second, because the server computes it from timestamps in whole seconds, and can
+     * therefore overstate it by up to a second.
      */
     private static BusyClient client(Row row, BusyClient.Activity activity) {
         return new BusyClient(

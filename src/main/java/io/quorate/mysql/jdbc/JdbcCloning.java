@@ -63,7 +63,7 @@ final class JdbcCloning implements Cloning {
         this.accounts = accounts;
     }
 
-    /** Tests the privilege by taking the backup lock that a clone needs. The lock does not block DML. */
+    /** Tests {@code BACKUP_ADMIN} by taking the backup lock that a clone needs. The lock does not block DML. */
     @Override
     public void prepareDonor() throws ServerException {
         calls.call(session -> {

@@ -52,7 +52,7 @@ final class JdbcServerGateway implements ServerGateway {
 
     /**
      * Extra time before the watchdog aborts a ping. The socket timeout already ends the ping of an unresponsive server,
-     * so this only limits a reply that arrives byte by byte.
+     * so this limit matters only if the reply arrives very slowly, byte by byte.
      */
     private static final Duration PING_GRACE_PERIOD = Duration.ofSeconds(30);
 

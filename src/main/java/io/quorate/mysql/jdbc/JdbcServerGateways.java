@@ -51,7 +51,7 @@ public final class JdbcServerGateways implements ServerGateways {
     private final Map<InstanceKey, Long> startTimes = new ConcurrentHashMap<>();
 
     /**
-     * @param accounts overrides the account of the settings
+     * @param accounts overrides the account from {@code settings}
      * @param clock for the expiry of resolved names
      */
     public JdbcServerGateways(MySqlSettings settings, Accounts accounts, InstantSource clock) {
@@ -59,7 +59,7 @@ public final class JdbcServerGateways implements ServerGateways {
     }
 
     /**
-     * @param accounts overrides the account of the settings
+     * @param accounts overrides the account from {@code settings}
      * @param registeredNames the names by which replicas should connect to servers; called often, from any thread
      * @param clock for the expiry of resolved names
      */

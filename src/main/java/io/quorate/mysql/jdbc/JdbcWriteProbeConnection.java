@@ -24,8 +24,8 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
     private static final int NO_SUCH_SCHEMA = 1049;
     private static final int NO_SUCH_TABLE = 1146;
     /**
-     * The disk is full or unwritable (3, 20, 1021, 1026, 1030, 1114), or the binary log is unwritable (1598). Other
-     * errors indicate a problem with the table, not the server.
+     * Errors which mean that the disk is full or unwritable (3, 20, 1021, 1026, 1030, 1114), or that the binary log
+     * is unwritable (1598). Other errors indicate a problem with the table, not the server.
      */
     private static final Set<Integer> STORAGE_ERRORS = Set.of(3, 20, 1021, 1026, 1030, 1114, 1598);
 
@@ -105,8 +105,9 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
 
         /**
          * Reports an earlier probe write that still hangs in the server; empty if there is none. The client of that
-         * write has disconnected by now. A write that only waited for a lock would have noticed the disconnect and
-         * ended.
+         * write has disconnected by now, and a write that waits for a lock usually ends on a disconnect. The result is
+         * therefore {@code CANNOT_WRITE}, unless the process list state shows a wait for a lock or for semi-sync, which
+         * gives {@code FAILED}.
          */
         private Optional<WriteCheckResult> pendingWrite(ServerConnection connection) throws SQLException {
             return connection.query(table.pendingWritesSql()).stream()

@@ -58,7 +58,10 @@ final class MariaDbPosition {
         }
     }
 
-    /** Takes each domain of {@code update}, and keeps the other domains of {@code base}. */
+    /**
+     * Returns {@code base} with the position of each domain in {@code update} applied to it. A domain moves to an
+     * earlier position only if {@code allowRewind} is true.
+     */
     static MariaDbGtidSet overlay(MariaDbGtidSet base, MariaDbGtidSet update, boolean allowRewind) {
         Map<Long, MariaDbGtid> domains = new TreeMap<>();
         base.position().lastGtids().forEach(gtid -> domains.put(gtid.domain(), gtid));

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lowers and restores {@code replica_net_timeout}, which is also a replica's timeout for connecting to its source. Uses
- * the variable's old name, which works on every version. The original value is kept across connections until it is
- * restored.
+ * the variable's old name, which works on every version. The original value is remembered, even after a
+ * reconnect, until it has been restored.
  */
 final class NetTimeoutOverride {
 
@@ -77,7 +77,7 @@ final class NetTimeoutOverride {
         }
     }
 
-    /** Undoes a change that an interrupted call left behind, on this gateway or on one that is closed by now. */
+    /** Undoes a change that an interrupted call left behind, whether on this gateway or on a closed one. */
     void restoreLeftover(Session session) throws SQLException {
         TimeoutChange change = unrestoredChanges.get(server);
         if (change != null) {

@@ -99,7 +99,8 @@ final class PartialTransaction {
                 session.query("KILL " + coordinator.numberOrZero("id"));
             }
         } catch (SQLException e) {
-            // Without the privilege or the performance schema, stopping takes the full minute.
+            // If the account may not kill the thread or cannot read the performance schema, stopping takes the full
+            // minute.
             if (!SqlErrors.leavesConnectionUsable(e)) {
                 throw e;
             }

@@ -17,8 +17,8 @@ import java.util.Optional;
  * the thread connects, and always restored before returning.
  *
  * <p>A thread that has connected keeps the low timeout for its reads, so a forced reconnect restarts it once more with
- * the original value. Without the privilege to lower the timeout, the thread starts with the normal value, and later
- * probes detect a failure.
+ * the original value. If Quorate's account may not lower the timeout, the thread starts with the normal value, and a
+ * failed source is detected only by later probes.
  *
  * <p>Source: MySQL manual, {@code replica_net_timeout}: "the number of seconds to wait for more data or a heartbeat
  * signal". The server also uses that value as its connect timeout.
@@ -101,8 +101,8 @@ final class Reconnection {
     }
 
     /**
-     * Resets a timeout that a crashed node left lowered. It waits first, because the value may belong to a live node,
-     * which would restore it within the duration of one reconnect attempt.
+     * Resets a timeout that a crashed node left lowered. It waits first, because a running node may have lowered the
+     * value, and would then restore it within the duration of one reconnect attempt.
      */
     private static boolean resetLeftoverTimeout(ServerConnection connection, long seconds, Duration timeout)
             throws SQLException {

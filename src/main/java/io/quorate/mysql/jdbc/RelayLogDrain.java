@@ -36,7 +36,7 @@ public final class RelayLogDrain {
         this.channel = channel;
     }
 
-    /** @return false on timeout, and at once if the SQL thread is not running */
+    /** @return false on timeout; also false, without waiting, if the SQL thread is not running */
     boolean await(Session session, Duration timeout) throws SQLException {
         Deadline deadline = Deadline.in(timeout);
         while (true) {

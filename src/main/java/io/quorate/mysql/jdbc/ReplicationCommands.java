@@ -88,7 +88,7 @@ public final class ReplicationCommands {
         return queryFirstSupported(session, dialect(session).failingTransactions(channel));
     }
 
-    /** Runs the first variant that the server knows. Returns no rows if there are no variants. */
+    /** Runs the first variant that the server supports. Returns no rows if there are no variants. */
     private static List<Row> queryFirstSupported(Session session, List<String> variants) throws SQLException {
         for (String variant : variants.subList(0, Math.max(0, variants.size() - 1))) {
             try {

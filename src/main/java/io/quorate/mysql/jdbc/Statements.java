@@ -20,8 +20,8 @@ import java.util.Map;
 
 /**
  * Builds the statements that change a server, for both execution and dry runs. Replication statements come from the
- * {@link Dialect}. A dry run infers from the version what a real run reads from the server, such as the semi-sync
- * variable names.
+ * {@link Dialect}. A real run reads some facts from the server, such as the semi-sync variable names; a dry run infers
+ * them from the version.
  */
 public final class Statements {
 
@@ -72,7 +72,7 @@ public final class Statements {
         return dialect.setCredentials(channel, credentials);
     }
 
-    /** Uses a placeholder for the options, which are read only when the statement is sent. */
+    /** Uses a placeholder for the options, which are not known until the statement is sent. */
     public String copyOptions(String channel, InstanceKey from) {
         return dialect.setOptions(
                 channel, Map.of(ChannelOption.SSL, "<SSL and other connection options copied from " + from + ">"));
@@ -90,7 +90,7 @@ public final class Statements {
         return dialect.setDelay(channel, delay.toSeconds());
     }
 
-    /** Uses placeholders for the user and password, which are read only when the statement is sent. */
+    /** Uses placeholders for the user and password, which are not known until the statement is sent. */
     public String setAccount(String channel) {
         return dialect.setCredentials(channel, ReplicationCredentials.of("<user>", Secret.of("<password>")));
     }
@@ -160,7 +160,8 @@ public final class Statements {
 
     List<String> setReadOnly(
             boolean readOnly, boolean withSuperReadOnly, Duration lockWaitTimeout, boolean hasSuperReadOnly) {
-        // super_read_only implies read_only, and two statements could each wait for the whole timeout.
+        // Use one statement if possible: super_read_only implies read_only, and two statements could each wait for the
+        // whole timeout.
         boolean isSingleStatement = hasSuperReadOnly && withSuperReadOnly && version.isAtLeast(5, 7, 8);
         List<String> statements = new ArrayList<>();
         if (readOnly) {

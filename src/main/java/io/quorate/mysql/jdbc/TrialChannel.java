@@ -32,12 +32,12 @@ record TrialChannel(ServerGateway server, Calls calls, ReplicationCommands comma
     private static final String CHANNEL_NAME = ChannelSettings.TRIAL_CHANNEL;
 
     /**
-     * The file name sorts before real binary log names, because a semi-sync source treats a requested position as an
-     * acknowledgement of everything before it.
+     * The file name is chosen to sort before all real binary log names, because a semi-sync source treats a requested
+     * position as an acknowledgement of everything before it.
      */
     private static final BinlogCoordinates NO_SUCH_LOG = BinlogCoordinates.binary("!quorate-trial.000001", 4);
 
-    /** MySQL 8.0 reports the source's 1236 as 13114. */
+    /** A MySQL 8.0 replica reports the source's error 1236 as error 13114. */
     private static final Set<Integer> LOG_NOT_FOUND_ERRORS = Set.of(1236, 13114);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(15);

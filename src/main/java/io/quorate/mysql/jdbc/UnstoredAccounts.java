@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Restarts MySQL channels whose account was only passed to {@code START REPLICA USER = ... PASSWORD = ...}. The server
  * forgets that account when the I/O thread ends. Quorate reads the account with {@code ReplicationCredentialsQuery} and
- * also passes it only to {@code START REPLICA}, because the DBA chose not to store the password. Used by one thread at
- * a time.
+ * passes it to {@code START REPLICA} again. It does not store the account, because the DBA chose not to store the
+ * password. Used by one thread at a time.
  */
 final class UnstoredAccounts {
 

@@ -22,8 +22,8 @@ import java.util.Optional;
 final class BinlogStartReader {
 
     /**
-     * The number of events to read at the start of the file: the format description, MariaDB's start of encryption, and
-     * the GTID list.
+     * The number of events to read at the start of the file: the format description, MariaDB's start-encryption event,
+     * and the GTID list.
      */
     private static final int HEADER_EVENT_COUNT = 3;
 

@@ -28,8 +28,8 @@ public final class BlockageReader {
 
     /**
      * Lists pending {@code STOP REPLICA} statements, and appliers that are waiting or running DDL. The {@code time}
-     * column is not used, because for an applier MySQL reports the age of its event there. Instead, DDL counts as
-     * long-running once two reads have seen it.
+     * column is not used, because for an applier it holds the age of the event being applied. Instead, DDL counts as
+     * long-running if two consecutive reads show it.
      */
     private static final String BLOCKED_THREADS_QUERY = "SELECT user, state FROM information_schema.processlist"
             + " WHERE info LIKE 'STOP SLAVE%' OR info LIKE 'STOP REPLICA%' OR (user = 'system user'"
@@ -64,8 +64,8 @@ public final class BlockageReader {
     }
 
     /**
-     * Confirms a blockage with a second read, because short lock waits are normal. The pause exceeds the 100 ms for
-     * which InnoDB caches its transaction list.
+     * Confirms a blockage with a second read, because short lock waits are normal. The pause between the reads is
+     * longer than the 100 ms for which InnoDB caches its transaction list.
      */
     public Optional<Blockage> read(boolean hasBacklog) throws ServerException {
         if (readOnce(hasBacklog).isEmpty()) {

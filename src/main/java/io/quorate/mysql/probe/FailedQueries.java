@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * Tracks the probe queries whose last attempt failed. The next probe sends each of them outside the batch. A
- * non-essential query that the server denies or does not know is paused for a minute. Used by one thread at a time.
+ * non-essential query that the server denies or does not support is paused for a minute. Used by one thread at a time.
  */
 final class FailedQueries {
 
@@ -15,7 +15,7 @@ final class FailedQueries {
 
     private final Map<ProbeQuery, Failure> failures = new EnumMap<>(ProbeQuery.class);
 
-    /** Returns whether the previous attempt had succeeded. */
+    /** Records a failure. Returns true if the query was not already marked as failed. */
     boolean add(ProbeQuery query, SQLException error) {
         boolean isPermanent = SqlErrors.isAccessDenied(error) || SqlErrors.isUnknownToServer(error);
         Failure failure =

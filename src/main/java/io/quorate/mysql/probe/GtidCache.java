@@ -19,7 +19,7 @@ final class GtidCache {
     private final Map<String, CacheEntry> entries = new HashMap<>();
 
     /**
-     * @param cacheKey the cache key, such as {@code executed}
+     * @param cacheKey the kind of set, such as {@code executed}
      * @return empty if the text is not a valid GTID set
      */
     Optional<GtidSet> parse(String cacheKey, String text) {

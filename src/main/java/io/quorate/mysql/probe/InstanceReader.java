@@ -146,7 +146,8 @@ public final class InstanceReader {
     }
 
     /**
-     * Whether the stored account is the channel's own and has a password or certificate. An account with neither cannot be distinguished from one whose password was given to START REPLICA, so it counts as unusable.
+     * Whether the stored account has the channel's user name, and a password or certificate. An account with neither
+     * looks the same as an account whose password was only given to START REPLICA, so it counts as unusable.
      */
     private static boolean isStoredAccountUsable(Row storedAccount, ReplicationChannel channel) {
         String user = storedAccount.textOrEmpty("user_name");

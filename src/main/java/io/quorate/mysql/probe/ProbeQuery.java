@@ -36,11 +36,11 @@ enum ProbeQuery {
     UPTIME(Category.INFREQUENT, "the uptime"),
     /** The number of connections refused at {@code max_connections} since the server started. */
     REFUSED_CONNECTIONS(Category.INFREQUENT, "the refused connections"),
-    /** Privileges of the topology account. Read from a replica in every probe, since a failover depends on them. */
+    /** The topology account's privileges. On a replica they are read in every probe, since a failover needs them. */
     GRANTS(Category.INFREQUENT, "the grants"),
-    /** Whether the account of the replication channel can be read. */
+    /** The stored replication account of each channel: its user name, and whether it has a password or certificate. */
     CREDENTIALS(Category.INFREQUENT, "the stored replication account"),
-    /** The variables stored by {@code SET PERSIST} that depend on whether the server is a primary or a replica. */
+    /** The persisted variables whose correct value depends on whether the server is a primary or a replica. */
     PERSISTED(Category.INFREQUENT, "the persisted variables"),
     /** The names of the variables that the server has. Installing or removing a plugin changes them at run time. */
     VARIABLE_NAMES(Category.INFREQUENT, "the variable names");
@@ -77,7 +77,7 @@ enum ProbeQuery {
         return category == Category.REQUIRED;
     }
 
-    /** Whether the result changes so rarely that it is read only once a minute. */
+    /** Whether the result changes so rarely that it is normally queried just once a minute. */
     boolean isInfrequent() {
         return category == Category.INFREQUENT;
     }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends the queries of a probe to one server. Caches which variables the server has, which variant of each statement it
- * knows, and which queries it refuses.
+ * supports, and which queries it refuses.
  *
  * <p>A normal probe takes two round trips: the built-in queries, then the configured ones, if any. When a statement
  * fails, the server drops the rest of the batch. Each statement is then sent separately, so that one error does not
@@ -172,7 +172,8 @@ public final class ProbeScript {
             }
         }
         // Skip the binary log position while an earlier query for it still hangs. A log rotation that waits for a
-        // semi-sync acknowledgement holds the binary log's mutex, and the other queries can still show that wait.
+        // semi-sync acknowledgement holds the binary log's mutex and so blocks that query. The other queries still
+        // work, and can show the semi-sync wait.
         boolean isBinlogBlocked = queries.removeIf(
                 query -> query == ProbeQuery.BINLOG_POSITION && blockedStatements.contains(statement(query)));
         requireUnblocked(queries.stream().map(this::statement).toList(), blockedStatements);

@@ -14,8 +14,8 @@ import java.util.function.UnaryOperator;
  * Finds a server's replicas from what the server itself reports.
  *
  * <p>{@code SHOW REPLICAS} is preferred, because it includes ports. On MySQL, a replica without {@code report_host} has
- * an empty host there, and is looked up among the binlog dump threads, which show only the client address. Its port is
- * taken from the list if that is unambiguous, and is otherwise assumed to be the source's port.
+ * an empty host there, and is looked up among the binlog dump threads, which show only the client address. If all
+ * such replicas have the same port in {@code SHOW REPLICAS}, that port is used. Otherwise the source's port is assumed.
  */
 public final class ReplicaFinder {
 

@@ -10,7 +10,7 @@ public final class ServerKeyResolver {
 
     private ServerKeyResolver() {}
 
-    /** @throws ServerException if the variable that the method requires is empty */
+    /** @throws ServerException if the server variable that the configured resolve method needs is empty */
     public static InstanceKey of(
             InstanceKey connectedKey, MySqlSettings.NameResolution.OwnNameSource method, ProbeRows probe)
             throws ServerException {

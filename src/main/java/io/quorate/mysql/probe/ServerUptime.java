@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A server's uptime, protected from jumps of the server's clock. The server computes {@code Uptime} from its wall
- * clock, so only the first value on each connection is used, and this node's monotonic clock extends it. That is safe
- * because a restart would have closed the connection. Used by one thread at a time.
+ * clock, so only the first value on each connection is used, and the time elapsed on this node's monotonic clock is
+ * added to it. That is safe because a restart would have closed the connection. Used by one thread at a time.
  */
 public final class ServerUptime {
 

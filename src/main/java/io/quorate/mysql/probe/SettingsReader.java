@@ -31,8 +31,8 @@ final class SettingsReader {
             "slave_exec_mode");
 
     /**
-     * Selects only the persisted variables that depend on whether the server is a primary or a replica, so that no
-     * secret is read.
+     * Selects the persisted variables whose correct value depends on whether the server is a primary or a replica.
+     * Other persisted variables are not read, because they may hold secrets.
      */
     static final String PERSISTED_VARIABLES_QUERY =
             "SELECT variable_name, variable_value FROM performance_schema.persisted_variables"

@@ -52,7 +52,7 @@ final class Variables {
             "group_replication_single_primary_mode",
             "group_replication_view_change_uuid");
 
-    /** The variables that are read only once per connection, because they change only with a restart. */
+    /** The variables that are read just once per connection, because they change only with a restart. */
     private static final List<String> READ_ONCE_VARIABLES =
             List.of("performance_schema", "admin_address", "admin_port", "extra_port");
 

@@ -11,7 +11,8 @@ import java.util.function.Supplier;
 
 /**
  * Identifies the server behind the source host name that a replica reports. The name may be an IP address, an alias
- * that was not resolved recently, or a virtual name that has moved. None of these may make one cluster appear as two.
+ * that was not resolved recently, or a virtual name that has moved. Such a name must not make one cluster appear
+ * as two.
  *
  * <p>A name that was registered for a server ({@code register-hostname-unresolve}) maps to that server. Otherwise the
  * source's UUID, which the replica reports, is matched against the probed servers. If that fails, as on MariaDB, the
@@ -27,7 +28,7 @@ public final class KnownPeers implements PeerNames {
     /** A UUID has several keys if a server is known under several names, or if a data directory was copied. */
     private final Map<String, Set<InstanceKey>> serversByUuid = new ConcurrentHashMap<>();
 
-    /** The server that each source name in a connected channel last resolved to. */
+    /** Maps each source name that a connected replica reported to the server that the name last resolved to. */
     private final Map<InstanceKey, InstanceKey> sources = new ConcurrentHashMap<>();
     /** The names under which each source has appeared in channels. */
     private final Map<InstanceKey, Set<InstanceKey>> aliases = new ConcurrentHashMap<>();

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Points replicas at the name registered for their source ({@code register-hostname-unresolve}), after checking that
  * the name leads to that server. If it leads to another server or is unreachable, the source's own name is used,
- * because replicating from the wrong server would ruin the replica.
+ * because replicating from the wrong server would corrupt the replica's data.
  */
 public final class RegisteredNames {
 

@@ -20,7 +20,7 @@ public final class SourceIdentifier {
     private static final Logger LOG = LoggerFactory.getLogger(SourceIdentifier.class);
     private static final Duration TTL = Duration.ofMinutes(10);
     private static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);
-    /** Limits the size of the cache. This is far more aliases than a real fleet has. */
+    /** Limits the size of the cache. A real fleet has far fewer aliases than this. */
     private static final int MAX_ENTRIES = 20_000;
 
     private final OwnKeyReader reader;
@@ -72,8 +72,8 @@ public final class SourceIdentifier {
     private InstanceKey readOwnKey(InstanceKey sourceKey, Instant now) {
         try {
             InstanceKey ownKey = reader.readOwnKey(sourceKey);
-            // Also caches a name that maps to itself. Otherwise every probe would query the source until it is
-            // monitored.
+            // Also caches a name that maps to itself. Without that entry, every probe of a replica would query the
+            // source again, until the source itself is monitored.
             cache.put(sourceKey, new Entry(ownKey, now.plus(TTL)));
             return ownKey;
         } catch (ServerException e) {

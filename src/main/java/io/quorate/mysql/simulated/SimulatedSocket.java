@@ -12,7 +12,7 @@ import java.net.SocketImpl;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** A client's connection, without a file descriptor. The server answers each packet on the thread that flushes it. */
+/** An in-memory client socket. The server's reply is computed on the thread that flushes the request. */
 @SuppressWarnings("UnsynchronizedOverridesSynchronized") // Which Socket methods are synchronized depends on the JDK.
 final class SimulatedSocket extends Socket {
 

@@ -12,8 +12,8 @@ public interface Session {
     List<Row> query(String sql) throws SQLException;
 
     /**
-     * The statements that timed out on earlier connections and are still running, listed once for each connection that
-     * runs them.
+     * The statements that timed out on earlier connections and are still running, with one list entry for each such
+     * connection.
      */
     default List<String> blockedStatements() throws SQLException {
         return List.of();

@@ -85,7 +85,7 @@ public final class SqlErrors {
     /**
      * Converts a driver or network error to a {@link ServerException}.
      *
-     * @param isPartial whether the server had already returned its variables
+     * @param isPartial whether the probe failed after the server had already returned its global variables
      */
     public static ServerException toServerException(InstanceKey key, Exception error, boolean isPartial) {
         int errorNumber = error instanceof SQLException sql ? sql.getErrorCode() : 0;

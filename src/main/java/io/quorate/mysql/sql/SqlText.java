@@ -1,7 +1,7 @@
 package io.quorate.mysql.sql;
 
 /**
- * Quotes values for use in SQL. Names come from servers and users, so they must not be able to break out of a literal.
+ * Quotes values for use in SQL. Values come from servers and users, so the quoting must prevent SQL injection.
  */
 public final class SqlText {
 

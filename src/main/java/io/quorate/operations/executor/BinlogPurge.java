@@ -7,7 +7,10 @@ import io.quorate.operations.plan.BinlogStep;
 import java.util.List;
 import java.util.Optional;
 
-/** Purges binary logs if no unknown connection reads them, and checks the result. */
+/**
+ * Purges binary logs and checks the result. Purges nothing if more connections are reading them than the step allows.
+ * Each method returns the reason for a failure, or empty on success.
+ */
 public final class BinlogPurge {
 
     private BinlogPurge() {}
@@ -22,16 +25,16 @@ public final class BinlogPurge {
     }
 
     /**
-     * Checks that the purge took effect. {@code PURGE BINARY LOGS} reports success even when it keeps a file that a
-     * replica is reading, and all later files.
+     * Checks that the purge took effect. {@code PURGE BINARY LOGS} reports success even when it stops early at a file
+     * that a replica is reading.
      */
     private static Optional<String> checkPurged(BinaryLogs logs, String file) throws ServerException {
         return logs.list().stream()
                 .map(BinaryLogFile::name)
                 .findFirst()
                 .filter(oldest -> !oldest.equals(file))
-                .map(oldest -> "it kept " + oldest
-                        + " and later files: a replica is still reading the file, or the server's settings"
+                .map(oldest -> "the server did not purge " + oldest
+                        + " and later files: a replica is still reading that file, or the server's settings"
                         + " prevent the purge; retry shortly");
     }
 
@@ -49,7 +52,7 @@ public final class BinlogPurge {
         int knownReplicas = step.maxReaders().getAsInt();
         return readers.size() <= knownReplicas
                 ? Optional.empty()
-                : Optional.of(readers.size() + " connection(s) read its binary log, but it has only " + knownReplicas
+                : Optional.of(readers.size() + " connection(s) are reading its binary log, but it has only " + knownReplicas
                         + " known replica(s); the readers' hosts: " + readers);
     }
 }

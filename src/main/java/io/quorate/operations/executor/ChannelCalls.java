@@ -25,7 +25,7 @@ final class ChannelCalls {
             throws ServerException {
         if (transaction.errorNumber() != step.errorNumber()) {
             return Optional.of(
-                    "it now fails with a different error, " + transaction.errorNumber() + ": " + transaction.message());
+                    "replication now fails with a different error, " + transaction.errorNumber() + ": " + transaction.message());
         }
         if (transaction.gtid().isPresent()) {
             connection.history().injectEmpty(transaction.gtid().get());

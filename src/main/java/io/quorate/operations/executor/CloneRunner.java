@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CloneRunner {
 
-    /** Generous, because recovery after a large clone is slow. */
+    /** Generous, because InnoDB recovery after a large clone is slow. */
     static final Duration RESTART_TIMEOUT = Duration.ofMinutes(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(CloneRunner.class);
@@ -40,7 +40,7 @@ final class CloneRunner {
         this.restartTimeout = restartTimeout;
     }
 
-    /** Returns why the server cannot be a donor, with the remedy; empty if it can. */
+    /** Prepares the server as a clone donor. Returns the error and its remedy on failure; empty on success. */
     static Optional<String> prepareDonor(Cloning cloning) {
         try {
             cloning.prepareDonor();

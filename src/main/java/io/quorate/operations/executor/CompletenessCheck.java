@@ -55,7 +55,7 @@ final class CompletenessCheck {
             if (missing.isEmpty()) {
                 return checkForHiddenGap(sourceExecuted.get());
             }
-            // Once the replica has reached logEnd, every missing transaction was skipped. Coordinates and GTIDs are not
+            // If the replica has reached logEnd, it has skipped whatever is missing. Coordinates and GTIDs are not
             // read atomically, so this uses the coordinates of the previous iteration.
             GtidSet skipped = wasAtLogEnd ? missing : MissingTransactions.behindPosition(replicaExecuted, missing);
             if (!skipped.isEmpty()) {
@@ -79,8 +79,8 @@ final class CompletenessCheck {
     }
 
     /**
-     * Reports transactions that a MariaDB replica has skipped although its GTID position is past them. Such a gap shows
-     * only in {@code gtid_binlog_state}, and reading that separately from the position takes a full probe.
+     * Reports transactions that a MariaDB replica lacks although its GTID position is past them. Such a gap shows only
+     * in {@code gtid_binlog_state}. Only a full probe reports that variable separately from the GTID position.
      */
     private Optional<String> checkForHiddenGap(GtidSet sourceExecuted) throws ServerException {
         return sourceExecuted instanceof MariaDbGtidSet
@@ -103,7 +103,7 @@ final class CompletenessCheck {
         }
         return Optional.of(
                 "it has applied nothing for " + step.progressTimeout().toSeconds() + " s and lacks "
-                        + missing.toLine() + "; replication keeps running: check its applier and the binary logs of "
+                        + missing.toLine() + "; replication was left running: check its applier and the binary logs of "
                         + source.key());
     }
 }

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Waits until a replica has executed a GTID set or its relay logs, and gives up early when replication is broken. */
+/** Waits until a replica has executed a GTID set or applied its relay logs. Fails early if replication breaks. */
 final class ExecutionWait {
 
     /** The wait is split into slices of this length, and the replica's state is checked after each slice. */

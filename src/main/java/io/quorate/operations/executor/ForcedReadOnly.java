@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets a former primary read-only although commits there wait for semi-sync acknowledgements that no replica will send.
- * {@code read_only} alone would wait for those commits forever. Their clients must not see a success, because no other
- * server has their transactions. Hence this order:
+ * Sets a former primary read-only while commits on it wait for semi-sync acknowledgements that no replica will send.
+ * Setting {@code read_only} would wait for those commits forever. The committing clients must not be told that they
+ * succeeded, because no other server has the transactions. The steps therefore run in this order:
  *
  * <ol>
  *   <li>Start setting {@code read_only}. While that statement waits, no other commit begins.

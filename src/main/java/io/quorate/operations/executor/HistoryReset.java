@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * Replaces a server's {@code gtid_executed} by resetting its binary logs and then setting {@code gtid_purged}. Between
- * those two statements {@code gtid_executed} is empty. The new GTID set is therefore stored first, and every later
+ * those two statements {@code gtid_executed} is empty. The new GTID set is therefore saved first, and every later
  * failure message includes it, so that an operator can restore it.
  */
 final class HistoryReset {

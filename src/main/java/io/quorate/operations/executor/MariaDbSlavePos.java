@@ -22,7 +22,7 @@ final class MariaDbSlavePos {
                 .map(ReplicationChannel::executedCoordinates)
                 .filter(coordinates -> !coordinates.isEmpty());
         if (appliedCoordinates.isEmpty()) {
-            // The channel has never had coordinates, so gtid_slave_pos is all that is known.
+            // The channel has never had coordinates, so the existing gtid_slave_pos is the only known position.
             return Optional.empty();
         }
         Optional<MariaDbGtidSet> position =

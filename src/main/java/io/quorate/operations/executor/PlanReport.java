@@ -16,7 +16,7 @@ import java.util.TreeMap;
  *
  * @param servers one report for each server of each stage that started, in the plan's order
  * @param statuses the last replication status that a step read from each server, ordered by key
- * @param finalSteps the reports of the plan's finally steps
+ * @param finalSteps the reports of {@code Plan.finallySteps}
  */
 public record PlanReport(
         List<ServerStepsReport> servers,
@@ -29,7 +29,7 @@ public record PlanReport(
         finalSteps = List.copyOf(finalSteps);
     }
 
-    /** For a plan without finally steps. */
+    /** Creates the report of a plan that has no {@code finallySteps}. */
     public PlanReport(List<ServerStepsReport> servers, Map<InstanceKey, ReplicationStatus> statuses) {
         this(servers, statuses, List.of());
     }
@@ -45,7 +45,7 @@ public record PlanReport(
         return new PlanReport(reports, latestStatuses, mergedFinalSteps);
     }
 
-    /** All reports, including those of the finally steps, in the order of the plan. */
+    /** All reports, including those of the plan's {@code finallySteps}, in the order of the plan. */
     public List<ServerStepsReport> all() {
         List<ServerStepsReport> all = new ArrayList<>(servers);
         all.addAll(finalSteps);
@@ -76,6 +76,7 @@ public record PlanReport(
                 .findFirst();
     }
 
+    /** Whether no failure aborted the plan. Steps whose failure policy lets the plan continue may have failed. */
     public boolean isDone() {
         return abortingFailure().isEmpty();
     }

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Checks that replication works on a replica that was just started. Both threads must run. If the step has a settle
- * time, they must also keep running while the replica applies its first transactions.
+ * Checks that replication works on a replica that was just started. Both threads must run. If the step has a
+ * {@code settleTime}, they must also keep running while the replica applies its first transactions.
  */
 final class ReplicationStartCheck {
 
@@ -42,7 +42,7 @@ final class ReplicationStartCheck {
         this.tasks = tasks;
     }
 
-    /** Returns why the replica does not replicate; empty if it does. */
+    /** Returns why the replica is not replicating; empty if it is. */
     Optional<String> await(Step.AwaitReplicating step) throws ServerException {
         Deadline deadline = tasks.deadline(step.timeout());
         int failedPings = 0;
@@ -152,7 +152,7 @@ final class ReplicationStartCheck {
     /**
      * Whether the replica has applied at least one missing transaction of each server UUID (on MariaDB, any
      * transaction). Waiting for all missing transactions would take too long on a lagging replica. Each UUID is tested
-     * because errant transactions of the source have a separate UUID.
+     * so that the source's errant transactions, which have a separate UUID and may fail to apply, are covered too.
      */
     private static boolean hasAppliedSample(GtidSet missingGtids, GtidSet executed) {
         return missingGtids.fold(

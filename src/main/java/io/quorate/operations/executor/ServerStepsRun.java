@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 final class ServerStepsRun {
 
     /**
-     * How long a step waits for a majority to confirm this node's leadership. The value exceeds the time after which a
-     * leader without a majority steps down, and is less than the extra time that each step is allowed (twice
-     * {@code Timeouts.grace}).
+     * How long a step waits for a majority to confirm this node's leadership. The value must be longer than the time
+     * after which a leader without a majority steps down. It must be shorter than twice {@code Timeouts.grace}, which
+     * is how long a step may overrun its timeout.
      */
     private static final Duration LEADERSHIP_CONFIRMATION_TIMEOUT = Duration.ofSeconds(3);
 

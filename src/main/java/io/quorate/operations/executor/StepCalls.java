@@ -46,8 +46,8 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
 
     /**
      * @param connection the connection to the server of the step
-     * @param guard returns why this node may no longer change the server; a step that blocks before it makes its change
-     *     checks this again
+     * @param guard returns why this node may no longer change the server; a step that has to wait before making its
+     *     change calls the guard again after the wait
      */
     StepCalls(
             ServerGateway connection,
@@ -99,9 +99,9 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     }
 
     /**
-     * Starts replication with a lowered {@code replica_net_timeout}, provided that the original value could be stored.
-     * The timeout is lowered even if the source responds now, because the source can still hang before the replica's
-     * handshake.
+     * Starts replication with a lowered {@code replica_net_timeout}. The timeout is lowered even if the source responds
+     * now, because the source can still hang before the replica's handshake. If the original value cannot be saved,
+     * replication starts with the timeout unchanged.
      */
     private Optional<String> startWithLowTimeout(Step.StartReplication step) throws ServerException {
         long originalTimeout = connection.netTimeout();
@@ -383,7 +383,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
                 .filter(startCoordinates -> !startCoordinates.equals(currentChannel.executedCoordinates()))
                 .map(startCoordinates -> "it has since applied the binary log of " + currentChannel.source() + " from "
                         + startCoordinates + " to "
-                        + currentChannel.executedCoordinates() + ", and would apply those changes twice below "
+                        + currentChannel.executedCoordinates() + ", and would apply those changes a second time from "
                         + step.source()
                         + ", so it is not moved back");
     }

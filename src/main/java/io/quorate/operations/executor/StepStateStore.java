@@ -5,7 +5,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
 import java.util.Optional;
 
-/** Stores what is needed later to finish or undo a step, possibly on another node. Methods may block. */
+/** Stores the state that this node, or a later leader, needs to finish or undo a step. Methods may block. */
 public interface StepStateStore {
 
     /** A store that saves nothing, for plans that do not reset a server's GTID history. */

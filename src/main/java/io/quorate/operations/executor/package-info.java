@@ -1,6 +1,6 @@
 /**
- * Executes a plan stage by stage, the servers of a stage in parallel. Leadership is checked before each step that
- * changes a server. The plan decides what a failed step means.
+ * Executes a plan stage by stage, with the servers of a stage in parallel. Leadership is checked before each step that
+ * changes a server. The plan's failure policies decide whether execution continues after a failed step.
  *
  * <p>Read {@link io.quorate.operations.executor.PlanExecutor} first.
  */

@@ -19,8 +19,8 @@ public final class AccountCheck {
     private AccountCheck() {}
 
     /**
-     * Returns the plan unchanged, or a refusal. Stopping the I/O thread is allowed if the plan does not restart it, or
-     * if the plan also sets an account on that server.
+     * Returns the plan unchanged, or a refusal. If a replica's account is not stored, the plan may stop its I/O thread
+     * only if the plan does not restart the thread, or also sets an account on that replica.
      */
     public static PlanningResult check(PlanningResult.Ready ready, Topology topology) {
         List<Step> steps = Stream.concat(

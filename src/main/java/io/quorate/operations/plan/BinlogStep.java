@@ -23,10 +23,10 @@ public sealed interface BinlogStep extends Step {
     }
 
     /**
-     * Deletes the binary logs before the file.
+     * Deletes the binary logs that precede the given file.
      *
-     * @param maxReaders the step fails without deleting anything if more connections are reading the binary log;
-     *     empty for no limit
+     * @param maxReaders the maximum number of connections that may be reading the binary log, or empty for no limit.
+     *     If the limit is exceeded, the step fails without deleting anything.
      */
     record PurgeBinaryLogs(InstanceKey key, String file, OptionalInt maxReaders) implements BinlogStep {
         @Override
@@ -91,8 +91,8 @@ public sealed interface BinlogStep extends Step {
     }
 
     /**
-     * Adds the GTIDs that a former MariaDB primary wrote to its {@code gtid_slave_pos}. Domains that are not in its
-     * binary log keep their position.
+     * Updates {@code gtid_slave_pos} of a former MariaDB primary with the GTIDs in that server's binary log. GTID
+     * domains that are not in the binary log keep their position.
      */
     record SetSlavePosFromBinlog(InstanceKey key) implements BinlogStep {
         @Override

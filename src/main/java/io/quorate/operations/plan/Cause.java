@@ -5,9 +5,10 @@ import io.quorate.model.ProbeFailure;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The precondition that a refused request failed. More specific than {@link RefusalCode}; internal only. */
+/** Identifies the failed precondition of a refused request. More specific than {@link RefusalCode}; internal only. */
 public enum Cause {
     UNKNOWN_SERVER,
+    /** A request to stop monitoring a server (forget) named a server that is not monitored. */
     NOTHING_TO_FORGET,
     INVALID_KEY,
     TIMED_OUT,
@@ -64,8 +65,10 @@ public enum Cause {
     NO_WRITABLE_PRIMARY,
     NO_PSEUDO_GTID_PATTERN,
     NO_PSEUDO_GTID_ENTRY,
+    /** The target of a move by Pseudo-GTID is a binlog server. */
     MATCH_WITH_BINLOG_SERVER,
     BINARY_LOGS_NEEDED,
+    /** A request to flush binary logs up to a file named a file that is older than the current binary log. */
     EARLIER_BINARY_LOG,
     NEGATIVE_DELAY,
     SQL_THREAD_RUNNING,

@@ -25,7 +25,7 @@ public sealed interface ChannelStep extends Step {
 
     /**
      * Skips the transaction that stopped the channel's SQL thread. The transaction is identified at execution time, and
-     * is skipped by GTID if it has one, otherwise with the skip counter. Does nothing if the error is gone.
+     * is skipped by GTID if it has one, otherwise with the skip counter. Does nothing if the error has cleared.
      *
      * @param errorNumber the error seen at planning time; the step fails if the current error differs
      * @param byGtid whether the server can skip only by GTID ({@code gtid_mode=ON})
@@ -46,7 +46,7 @@ public sealed interface ChannelStep extends Step {
      * Sets the stopped channel's account from the server's {@code ReplicationCredentialsQuery}, or from MySQL's
      * connection metadata table.
      *
-     * @param disablesTls whether TLS is disabled first; credentials that name a key enable it again
+     * @param disablesTls whether TLS is disabled first; TLS is enabled again if the credentials include a TLS key
      */
     record RenewAccount(InstanceKey key, String channel, boolean disablesTls) implements ChannelStep {
 
@@ -66,7 +66,10 @@ public sealed interface ChannelStep extends Step {
         }
     }
 
-    /** Fails if the replica skips transactions of its source, or applies none of its backlog within the timeout. */
+    /**
+     * Compares the replica's GTIDs with its source's. Fails if the replica has skipped any of the source's
+     * transactions, or if it is behind and applies nothing within the timeout.
+     */
     record CompareWithSource(InstanceKey key, String channel, InstanceKey source, Duration progressTimeout)
             implements ChannelStep {
 

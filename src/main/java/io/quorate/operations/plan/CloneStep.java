@@ -3,7 +3,7 @@ package io.quorate.operations.plan;
 import io.quorate.model.InstanceKey;
 import java.time.Duration;
 
-/** A step of replacing a server's data with the clone plugin. */
+/** A step in using the clone plugin to replace a server's data. */
 public sealed interface CloneStep extends Step {
 
     /**
@@ -25,7 +25,7 @@ public sealed interface CloneStep extends Step {
 
     /**
      * Replaces all data of the server with a clone of the donor. Completes when the server has restarted and is
-     * read-only. A server without a supervisor process must be started manually.
+     * read-only. If no supervisor process restarts mysqld after the clone, an operator must start it.
      */
     record CloneInstance(InstanceKey key, InstanceKey donor) implements CloneStep {
         @Override

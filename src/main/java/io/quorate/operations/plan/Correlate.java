@@ -13,8 +13,9 @@ import java.util.List;
  * to the result as {@link Position.CorrelatedWith}. If the target is a replica that is behind, the step waits for it.
  *
  * @param logKinds which of the replica's logs to compare, in order of preference
- * @param isPrecheck whether the replica is still running. A precheck compares the logs as far as both reach, which
- *     shortens the final comparison and finds a difference before anything is changed.
+ * @param isPrecheck whether this is a preliminary comparison, made while the replica is still running. It compares the
+ *     events that both logs already contain, which shortens the final comparison and reveals a mismatch before any
+ *     server is changed.
  */
 public record Correlate(
         InstanceKey key,

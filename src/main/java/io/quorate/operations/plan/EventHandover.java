@@ -56,7 +56,7 @@ public final class EventHandover {
         }
         if (newPrimary.events().scheduler() == ScheduledEvents.Scheduler.DISABLED) {
             return Optional.of(
-                    "its event_scheduler cannot be started (it is DISABLED, or MariaDB requires SUPER); set it to ON there");
+                    "the new primary's event_scheduler cannot be started (it is DISABLED, or the account lacks SUPER on MariaDB); set it to ON");
         }
         Set<Name> existingEvents = newPrimary.events().events().stream()
                 .map(ScheduledEvents.Event::name)
@@ -65,7 +65,7 @@ public final class EventHandover {
                 events.stream().filter(name -> !existingEvents.contains(name)).toList();
         return missingEvents.isEmpty()
                 ? Optional.empty()
-                : Optional.of("it lacks " + missingEvents + "; create these events there");
+                : Optional.of("the new primary lacks " + missingEvents + "; create these events there");
     }
 
     /** Returns why events may stop running after the change of primary, including any {@link #blockingReason}. */
@@ -108,7 +108,7 @@ public final class EventHandover {
         return shouldMove ? switchPlan(oldPrimary.key(), events, true) : Plan.EMPTY;
     }
 
-    /** Enables the events on the new primary. Run this plan after the server is writable. */
+    /** Enables the events on the new primary. Run this plan after the server has been made writable. */
     public Plan enablePlan() {
         return shouldMove ? switchPlan(newPrimary.key(), events, true) : Plan.EMPTY;
     }

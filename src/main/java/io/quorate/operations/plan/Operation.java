@@ -33,19 +33,19 @@ public interface Operation {
     }
 
     /**
-     * Returns the server, if any, that this operation turns from the root of its own cluster into a member of another
+     * Returns the server, if any, that is now the root of its own cluster and that this operation attaches to another
      * cluster.
      */
     default Optional<InstanceKey> joiningServer() {
         return Optional.empty();
     }
 
-    /** Returns the server, if any, that this operation returns to its cluster after a recovery left it out. */
+    /** Returns the server, if any, that a recovery left out of its cluster and that this operation reattaches. */
     default Optional<InstanceKey> rejoiningServer() {
         return Optional.empty();
     }
 
-    /** Returns the replica, if any, that this operation makes the source of its current source. */
+    /** Returns the replica, if any, that this operation swaps with its source. */
     default Optional<InstanceKey> promotedReplica() {
         return Optional.empty();
     }

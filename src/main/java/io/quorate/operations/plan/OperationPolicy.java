@@ -23,13 +23,13 @@ import java.util.function.Predicate;
  * @param replicaTimeout how long a replica may take to connect to its new source, or to apply its relay logs before a
  *     move ({@code InstanceBulkOperationsWaitTimeoutSeconds})
  * @param catchUpTimeout how long a replica may take to reach given binlog coordinates of its source
- * @param semiSync which replicas acknowledge commits
+ * @param semiSync the rule for how many replicas acknowledge commits
  * @param useSuperReadOnly whether making a server read-only also sets {@code super_read_only}
  *     ({@code UseSuperReadOnly})
  * @param isExcludedFromPromotion matches the servers that are never chosen as the source of their siblings
  *     ({@code PromotionIgnoreHostnameFilters})
  * @param ranking chooses the replica that becomes the source of its siblings
- * @param movesEvents the {@code moveScheduledEvents} setting of the cluster with the given primary
+ * @param movesEvents given a primary's key, returns the {@code moveScheduledEvents} setting of its cluster
  */
 public record OperationPolicy(
         ReplicationCompatibility compatibility,

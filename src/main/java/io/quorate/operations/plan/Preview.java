@@ -27,7 +27,7 @@ public record Preview(
     }
 
     /**
-     * Returns a copy whose description also says why this plan was chosen. The reasons can change at any time, so they
+     * Returns a copy whose {@code operation} text also says why this plan was chosen. The reasons can change at any time, so they
      * do not affect the plan ID.
      */
     public Preview withReasons(List<String> reasons) {

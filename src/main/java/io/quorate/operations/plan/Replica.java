@@ -48,7 +48,7 @@ public record Replica(Instance instance, ReplicationChannel channel) {
         return channel.gtidMode();
     }
 
-    /** The threads that were running or connecting at the probe; empty if both were stopped. */
+    /** The threads that were running or connecting at the last probe; empty if both were stopped. */
     public Optional<Step.Threads> runningThreads() {
         boolean io = channel.ioThread() != ThreadState.STOPPED;
         boolean sql = channel.sqlThread() != ThreadState.STOPPED;
@@ -61,12 +61,12 @@ public record Replica(Instance instance, ReplicationChannel channel) {
         return Optional.of(io ? Step.Threads.IO : Step.Threads.SQL);
     }
 
-    /** Stops both threads. */
+    /** Returns a step that stops both threads. */
     public Step stopStep() {
         return new Step.StopReplication(key(), channel.name(), Step.Threads.BOTH);
     }
 
-    /** Starts the threads that were running at the probe. Returns no step if both were stopped. */
+    /** Returns the step that starts the threads that were running at the last probe; empty if both were stopped. */
     public List<Step> restartSteps() {
         return runningThreads()
                 .map(threads -> List.<Step>of(new Step.StartReplication(key(), channel.name(), threads)))
@@ -78,12 +78,12 @@ public record Replica(Instance instance, ReplicationChannel channel) {
         return new Position.ExecutedBy(key(), channel.name());
     }
 
-    /** Points the replica at the source by GTID. */
+    /** Returns a step that points the replica at the source by GTID. */
     public Step changeSource(InstanceKey source, Positioning gtidPositioning) {
         return Step.ChangeSource.byGtid(key(), channel.name(), source, gtidPositioning);
     }
 
-    /** Points the replica at the given position of the source, and disables GTID positioning. */
+    /** Returns a step that points the replica at the given position of the source and disables GTID positioning. */
     public Step changeSource(InstanceKey source, Position position) {
         return Step.ChangeSource.at(key(), channel.name(), source, position);
     }

@@ -23,7 +23,7 @@ public interface ReplicaRanking {
      *
      * @param order the reachable direct replicas, best first
      * @param best the replica that a failover would choose; empty if no replica is eligible
-     * @param bestWithoutCatchUp the best replica among the eligible replicas that have replicated furthest
+     * @param bestWithoutCatchUp like {@code best}, but chosen only from the most up-to-date eligible replicas
      */
     record Result(List<InstanceKey> order, Optional<Instance> best, Optional<Instance> bestWithoutCatchUp) {
 

@@ -11,8 +11,8 @@ import java.util.List;
  *
  * @param verifiesFilters whether to refuse a source that has replication filters when the replica has none
  *     ({@code VerifyReplicationFilters})
- * @param reasonableDelay a source whose configured delay exceeds this value accepts only replicas that are delayed at
- *     least as much as the source ({@code ReasonableMaintenanceReplicationLagSeconds})
+ * @param reasonableDelay if the source's configured delay exceeds this value, the replica's delay must be at least as
+ *     long as the source's ({@code ReasonableMaintenanceReplicationLagSeconds})
  * @param allowsOlderReplica whether a replica may use a source of a later version ({@code LowerReplicaVersionAllowed})
  */
 public record ReplicationCompatibility(boolean verifiesFilters, Duration reasonableDelay, boolean allowsOlderReplica) {
@@ -84,8 +84,8 @@ public record ReplicationCompatibility(boolean verifiesFilters, Duration reasona
                     replica.key() + " (" + replica.version().series() + ") is older than " + source.key() + " ("
                             + source.version().series() + ")"));
         }
-        // Only a replica with binlog_format=STATEMENT stops at row events (error 1666). A MIXED replica logs them as
-        // rows.
+        // Format rank 0 is STATEMENT. Only a replica with that binlog_format fails on row events (error 1666). A MIXED
+        // replica logs them as rows.
         if (replica.binaryLog().canBeIntermediateSource()
                 && replica.binaryLog().formatRank() == 0
                 && source.binaryLog().formatRank() > 0) {

@@ -2,7 +2,7 @@ package io.quorate.operations.plan;
 
 /** The configured rule for how many replicas acknowledge a primary's commits. */
 public enum SemiSyncRule {
-    /** All replicas with a semi-sync priority. */
+    /** All replicas whose semi-sync priority is above 0. */
     ALL,
     /** Exactly as many replicas as the primary waits for ({@code EnforceExactSemiSyncReplicas}). */
     EXACT,

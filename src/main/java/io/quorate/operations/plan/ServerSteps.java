@@ -16,7 +16,7 @@ public record ServerSteps(InstanceKey key, FailurePolicy failurePolicy, List<Ste
     public enum FailurePolicy {
         /** No further stage starts. The other servers of the current stage finish their steps. */
         ABORT,
-        /** The server counts as lost, and the plan continues. */
+        /** The server is reported as a lost replica, which could not be moved, and the plan continues. */
         MARK_LOST,
         /** The failure is reported, and the plan continues. */
         REPORT_ONLY

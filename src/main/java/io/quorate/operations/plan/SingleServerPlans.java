@@ -4,7 +4,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.ServerSteps.FailurePolicy;
 import java.util.List;
 
-/** Builds single-stage plans for one server that do not change the topology. */
+/** Builds single-stage plans that act on one server and leave the topology unchanged. */
 public final class SingleServerPlans {
 
     private SingleServerPlans() {}

@@ -159,8 +159,8 @@ public sealed interface Step
         }
 
         /**
-         * Creates a step that gives up after two or three seconds, including the executor's grace period. The
-         * {@code STOP REPLICA} statement keeps running on the server.
+         * Creates a step with a timeout of 500 ms. The executor adds its grace period, so the step fails after two to
+         * three seconds. The {@code STOP REPLICA} statement then keeps running on the server.
          */
         public static StopReplication withShortTimeout(InstanceKey key, String channel, Threads threads) {
             return new StopReplication(key, channel, threads, Duration.ofMillis(500));
@@ -247,8 +247,8 @@ public sealed interface Step
     /**
      * Waits until both threads run and the I/O thread is connected. Fails as soon as a thread stops with an error.
      *
-     * @param settleTime the longest time to keep watching the running threads if the replica is behind its source,
-     *     because the first transaction may stop them again; zero to skip this
+     * @param settleTime how long at most to keep watching the threads after they have started, if the replica is behind
+     *     its source. The first transaction may fail and stop them again. Zero disables the watch.
      */
     record AwaitReplicating(InstanceKey key, String channel, Duration timeout, Duration settleTime) implements Step {
 
@@ -451,8 +451,8 @@ public sealed interface Step
      * {@code read_only}.
      *
      * @param superReadOnly whether to set {@code super_read_only} too
-     * @param isForced whether to kill the sessions that block the change, so that their clients get no response, and to
-     *     stop waiting for semi-sync acknowledgements; used on a former primary
+     * @param isForced whether to kill the sessions that block the change and then disable semi-sync. Waiting commits
+     *     then finish without being confirmed to their clients. Used on a former primary.
      */
     record SetReadOnly(InstanceKey key, boolean readOnly, boolean superReadOnly, Duration timeout, boolean isForced)
             implements Step {

@@ -18,8 +18,8 @@ import java.util.Optional;
 
 /**
  * Finds the coordinates in a target server's binary log that correspond to a replica's position. This class finds the
- * replica's last Pseudo-GTID entry, locates that entry on the target, and compares both logs from there. If a precheck
- * has already compared the logs while the replica was running, the comparison resumes where the precheck ended.
+ * replica's last Pseudo-GTID entry, locates that entry on the target, and compares both logs from there. If an
+ * earlier step (the precheck) has compared the logs while the replica was running, this comparison resumes from there.
  */
 public final class Correlation {
 
@@ -198,6 +198,7 @@ public final class Correlation {
             return;
         }
         Optional<LoggedEvent> next = page.stream().skip(executed.size()).findFirst();
+        // The first event of a log file starts at position 4.
         boolean endsInsideEvent = next.filter(e -> e.coordinates().file().equals(end.file())
                         && e.coordinates().position() != end.position())
                 .filter(e -> end.position() > 4)

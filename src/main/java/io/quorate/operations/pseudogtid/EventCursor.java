@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads a log in pages, across files, up to its current end. A later call returns the events written since.
+ * Reads a log in pages, across files, up to its current end. A later call returns any newly written events.
  *
  * <p>Servers do not always report where an event ends, so the start of the next page is unknown. Each query therefore
  * starts at the last event of the previous page and drops that event. Not thread-safe.

@@ -111,8 +111,8 @@ public final class PseudoGtidSearch {
     }
 
     /**
-     * A binary search over log files by their first Pseudo-GTID entry. A file without an entry uses the first entry of
-     * a later file.
+     * A binary search over log files by their first Pseudo-GTID entry. A file without an entry is compared by the first
+     * entry of the next file that has one.
      */
     private final class BinarySearch {
 

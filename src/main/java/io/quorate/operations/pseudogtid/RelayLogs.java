@@ -18,7 +18,7 @@ public final class RelayLogs {
     private final BinlogCoordinates executedCoordinates;
     private final TimeLimit timeLimit;
 
-    /** The coordinates are the replica's executed position in its relay log. */
+    /** @param executedCoordinates the replica's executed position in its relay log */
     public RelayLogs(EventLog log, BinlogCoordinates executedCoordinates, TimeLimit timeLimit) {
         this.log = log;
         this.executedCoordinates = executedCoordinates;

@@ -4,7 +4,7 @@ import io.quorate.concurrent.Deadline;
 import io.quorate.concurrent.Tasks;
 import java.time.Duration;
 
-/** The deadline of a log search, checked between pages. */
+/** The deadline of a log search, checked after each batch of events that is read. */
 public final class TimeLimit {
 
     private final Deadline deadline;

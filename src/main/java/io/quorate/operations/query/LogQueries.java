@@ -21,7 +21,7 @@ public interface LogQueries {
      */
     record Entry(BinlogCoordinates coordinates, String text, Optional<BinlogCoordinates> next) {}
 
-    /** Returns the last Pseudo-GTID entry in the binary log, or else in the applied part of the relay logs. */
+    /** Returns the last Pseudo-GTID entry. Searches the binary logs first, then the applied relay logs. */
     CompletionStage<Checked<Entry>> lastPseudoGtid(InstanceKey key);
 
     /** The newest event in a server's binary log with exactly this text. */
@@ -33,7 +33,7 @@ public interface LogQueries {
     /**
      * Translates binlog coordinates of one server to those of another by Pseudo-GTID.
      *
-     * @param coordinates empty for the end of the binary log
+     * @param coordinates coordinates on the first server; if empty, the end of its binary log is used
      */
     CompletionStage<Checked<BinlogCoordinates>> correlate(
             InstanceKey key, InstanceKey other, Optional<BinlogCoordinates> coordinates);
@@ -42,7 +42,7 @@ public interface LogQueries {
      * Locates an event in the relay logs of two replicas of the same source. Returns its start on the first replica,
      * its start on the other replica, and the start of the other replica's next event.
      *
-     * @param coordinates coordinates in the first replica's relay logs; empty for its executed position
+     * @param coordinates coordinates in the first replica's relay logs; if empty, its executed position is used
      */
     CompletionStage<Checked<List<BinlogCoordinates>>> correlateRelayLogs(
             InstanceKey key, InstanceKey other, Optional<BinlogCoordinates> coordinates);

@@ -93,7 +93,7 @@ final class PositionWatch {
         }
     }
 
-    /** The default channel if it exists, otherwise the channel that places the server in its cluster. */
+    /** The default channel if it exists, otherwise the channel whose source is in the server's own cluster. */
     private Optional<ReplicationChannel> channelToWatch(ReplicationStatus status) {
         return status.channel("")
                 .or(() -> services.view()

@@ -10,7 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves a manually set cluster alias when the primary of that cluster joins another cluster that has no manual alias.
+ * When a cluster's primary joins another cluster, moves the first cluster's manually set alias to the second cluster,
+ * provided that the second cluster has no manual alias.
  * Detected aliases need no move, because they are read from the servers.
  */
 final class ClusterAliasMover {

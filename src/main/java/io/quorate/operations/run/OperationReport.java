@@ -37,7 +37,7 @@ public sealed interface OperationReport {
         }
     }
 
-    /** The plan ran, completely or in part, for this request or an earlier one with the same ID. */
+    /** The plan ran completely or in part, either for this request or for an earlier request with the same ID. */
     sealed interface RunResult extends OperationReport {
 
         /** The servers that now replicate from their intended source, ordered by key. */

@@ -62,8 +62,8 @@ final class OperationRun {
     /**
      * The state shared by all operations of one node.
      *
-     * @param borrowedMaintenanceIds the IDs of the operator maintenance records that running operations use as their lock;
-     *     see {@link ServerLocks}
+     * @param borrowedMaintenanceIds the IDs of the maintenance records that operators created and that running
+     *     operations use as their locks; see {@link ServerLocks}
      * @param shutdownGuard a guard that rejects further steps once the node is shutting down
      */
     record SharedState(
@@ -196,7 +196,7 @@ final class OperationRun {
         return operation.rejoiningServer().flatMap(history.serverStatuses()::of).flatMap(history::failoverStart);
     }
 
-    /** The rejoining server, if a recovery enabled its {@code offline_mode}. */
+    /** Contains the rejoining server if a recovery enabled its {@code offline_mode}, and is empty otherwise. */
     private Set<InstanceKey> serversInOfflineMode() {
         RecoveryHistory history = services.log().state().recoveries();
         return operation

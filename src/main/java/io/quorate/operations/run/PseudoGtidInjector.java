@@ -32,6 +32,7 @@ public final class PseudoGtidInjector {
     public static final Duration INJECTION_INTERVAL = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(PseudoGtidInjector.class);
+    /** The minimum time between two privilege checks, two warnings, or two records of an injection. */
     private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
 
     private final OperationServices services;
@@ -41,7 +42,7 @@ public final class PseudoGtidInjector {
 
     /**
      * @param clusters supplies the current topologies
-     * @param random makes the entries unique
+     * @param random supplies the random numbers that make the entries unique
      */
     public PseudoGtidInjector(
             OperationServices services, Supplier<Collection<Topology>> clusters, LongSupplier random) {

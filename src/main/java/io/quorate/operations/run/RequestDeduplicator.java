@@ -16,9 +16,9 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Runs an operation at most once per request ID, even if the leader changes. The start of the operation is committed to
- * the Raft log before the first server is changed, and its result after the last. If the result was never committed, a
- * repeated request is told that the outcome is unknown. A refused request has changed nothing, and may be repeated with
- * the same ID.
+ * the Raft log before the first server is changed, and the result is committed when the operation ends.
+ * If the result was never committed, a repeated request is told that the outcome is unknown. A refused request has
+ * changed nothing, and may be repeated with the same ID.
  */
 final class RequestDeduplicator {
 
@@ -53,8 +53,8 @@ final class RequestDeduplicator {
     }
 
     /**
-     * Registers the request. Returns the report to answer with if the operation must not run. If the result is empty,
-     * the caller runs the operation and then calls {@link #end}.
+     * Registers the request. If the operation must not run, returns the report for the client. Otherwise returns empty;
+     * the caller then runs the operation and calls {@link #end}.
      */
     Optional<OperationReport> begin() {
         if (identifiedRequest.isEmpty()) {
@@ -84,7 +84,7 @@ final class RequestDeduplicator {
             return Optional.of(storedReport(id, alreadyStarted.entry()));
         }
         return Optional.of(new OperationReport.Refused(
-                request.operation(), Refusal.of(RefusalCode.LOCKED, "the same request was just withdrawn; retry")));
+                request.operation(), Refusal.of(RefusalCode.LOCKED, "an earlier request with this id just ended without changes; retry")));
     }
 
     private OperationReport storedReport(String id, Entry entry) {

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Records requests that change servers in the replicated state, by request ID, so that any leader can answer a repeated
- * request. Thread-safe.
+ * Records each server-changing request under its ID. The records are part of the replicated state, so any leader can
+ * answer a repeated request. Thread-safe.
  *
  * @param node this node's name
  */
@@ -64,7 +64,7 @@ public record RequestRegistry(ReplicatedLog log, InstantSource clock, String nod
     /** The ID belongs to a different request. */
     public record IdConflict(Entry entry) implements Registration {}
 
-    /** An earlier registration of this request was just withdrawn. The client may repeat the request. */
+    /** An earlier attempt of this request just ended without changing a server. The client may repeat the request. */
     public record Withdrawn() implements Registration {}
 
     /**
@@ -96,9 +96,10 @@ public record RequestRegistry(ReplicatedLog log, InstantSource clock, String nod
     }
 
     /**
-     * Stores the result. Completes normally even if that fails.
+     * Stores the result. The returned stage completes normally even if the result could not be stored.
      *
-     * @param operationResult empty if no server was changed, so that the request may be repeated
+     * @param operationResult empty if no server was changed; the registration is then removed, so that the request may
+     *     be repeated
      */
     public CompletionStage<Void> end(Request request, Optional<OperationResult> operationResult) {
         OperationChange change = operationResult

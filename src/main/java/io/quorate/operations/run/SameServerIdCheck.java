@@ -121,9 +121,9 @@ final class SameServerIdCheck {
     }
 
     /**
-     * Reads the binary log to find the {@code server_id} of the first target transaction. All target transactions have
-     * the same UUID. If that transaction is not found in time, returns the {@code server_id} of the last transaction
-     * read with that UUID, or empty if none was read.
+     * Reads the binary log to find the {@code server_id} of the first transaction in {@code targetGtids}, whose GTIDs
+     * all have the same UUID. If no such transaction is found before the deadline, returns the {@code server_id} of the
+     * last transaction read with that UUID, or empty if none was read.
      */
     private static OptionalLong findServerIdInLogs(BinaryLogs logs, OracleGtidSet targetGtids, Deadline deadline)
             throws ServerException {

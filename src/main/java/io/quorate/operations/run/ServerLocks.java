@@ -71,8 +71,9 @@ final class ServerLocks implements StepGuard {
     }
 
     /**
-     * Returns the operator's maintenance record if the keys name exactly one server. A record counts as an operator's
-     * if it lasts longer than {@code LEASE}, which the lock of another operation never does.
+     * Returns the maintenance record that an operator created for the server; empty if there is none, or if the keys
+     * do not name exactly one server. An operator's record is recognized by a remaining time longer than {@code LEASE},
+     * because an operation's lock never lasts that long.
      */
     Optional<Maintenance> operatorMaintenance(NavigableSet<InstanceKey> keys) {
         if (keys.size() != 1) {
@@ -149,7 +150,7 @@ final class ServerLocks implements StepGuard {
         }
     }
 
-    /** Blocks until the locks are released. If that fails, they expire with their lease. */
+    /** Blocks until the locks are released. If the release fails, the locks expire at the end of their lease. */
     void release() {
         borrowedMaintenance.ifPresent(record -> borrowedIds.remove(record.id()));
         borrowedMaintenance = Optional.empty();

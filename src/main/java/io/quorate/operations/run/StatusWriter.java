@@ -52,8 +52,8 @@ public record StatusWriter(ReplicatedLog log, Tasks tasks) {
     /** Ends the downtime that the recovery set, then changes the status. */
     public CompletionStage<Outcome> returnToService(ServerStatus status, ServerStatus.Event event, String message) {
 
-        // End the downtime first. If the leader dies between the two commits, the status is still open, so the next
-        // leader repeats both.
+        // End the downtime first. If the leader dies between the two commits, the status is still unresolved, so the
+        // next leader repeats both commits.
         CompletionStage<Outcome> downtimeEnded = endDowntimeChange(status.key())
                 .map(log::propose)
                 .orElseGet(() -> CompletableFuture.completedFuture(Outcome.done()));

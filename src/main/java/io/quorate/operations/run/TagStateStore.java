@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores step state in server tags, which are replicated and visible to operators and to the planner. Equivalent
- * coordinates are kept only on this node.
+ * Stores the state that plan steps need to keep. GTID sets to restore are stored in server tags, which are replicated
+ * and visible to operators and to the planner. Equivalent binlog coordinates are kept only in this node's memory.
  *
  * @param topology the servers as probed before the operation
  */

@@ -55,7 +55,7 @@ public final class PrimaryPublisher implements AutoCloseable {
     private final StoredPrimaries primaries;
     private final Publisher publisher;
     private final PrimarySubmission submission;
-    private final ScheduledExecutorService timer = PeriodicTask.newDaemonScheduler("kv-heads");
+    private final ScheduledExecutorService timer = PeriodicTask.newDaemonScheduler("kv-primaries");
 
     private final List<ReplicatedLog.Subscription> subscriptions = new ArrayList<>();
 

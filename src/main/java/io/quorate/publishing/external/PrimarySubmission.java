@@ -28,9 +28,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Updates the replicated key-value store with the primaries that this node sees. Publishing a wrong primary is worse
- * than keeping an outdated entry. A published server is therefore replaced only if it is reachable and read-only, is no
- * longer known, or its cluster is recorded under the new primary. This class never publishes a fenced server, never
- * writes during a recovery, and never overwrites a concurrent write.
+ * than keeping an outdated entry. A published server is therefore replaced in only three cases: it is reachable and
+ * read-only, it is no longer known, or it is recorded as a member of the new primary's cluster. This class never
+ * publishes a fenced server, never writes during a recovery, and never overwrites a concurrent write.
  */
 final class PrimarySubmission {
 
@@ -42,8 +42,8 @@ final class PrimarySubmission {
     private final String prefix;
 
     /**
-     * By cluster alias, the server that appears to be the primary but may not replace the published server. Kept so
-     * that each conflict is logged only once.
+     * By cluster alias, the server that appears to be the primary but is not allowed to replace the published server.
+     * Kept so that each conflict is logged only once.
      */
     private final Map<String, InstanceKey> reportedConflicts = new ConcurrentHashMap<>();
 
@@ -57,13 +57,13 @@ final class PrimarySubmission {
         this.prefix = prefix;
     }
 
-    /** Checks all clusters. */
+    /** Checks the published primary of every cluster, and updates it if necessary. */
     void submit() {
         submit(false);
     }
 
     /**
-     * Checks only the clusters whose published key names a server other than their primary. Cheap if there are none.
+     * Updates only the clusters whose published server is not their primary. Cheap if there is no such cluster.
      */
     void submitChanged() {
         submit(true);
@@ -197,8 +197,8 @@ final class PrimarySubmission {
     }
 
     /**
-     * Whether the view may predate a failover that replaced this primary. After such a failover, the server is not
-     * published until both it and the currently published server have been probed again.
+     * Whether the view may predate a failover that replaced {@code primary}. After such a failover, {@code primary} is
+     * not published until both it and the currently published server have been probed again.
      */
     private static boolean isOutdated(
             InstanceKey primary, Optional<String> publishedPrimary, FleetView view, ReplicatedState state) {

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the result of each publication. Also adds it to the timeline of the recovery that caused it: the first success
- * and the first failure for each store.
+ * Logs the result of each publication. If a recovery caused the publication, the first success and the first failure
+ * for each store are also added to that recovery's timeline.
  */
 final class PublicationRecorder implements Publisher.Listener {
 

@@ -19,9 +19,9 @@ public final class PublicationReset {
 
     /**
      * The changes that restart publishing. After a rollback, the external stores hold version stamps above the log's
-     * revision and would reject every publication. A new series ID is therefore stored, which makes the old stamps
-     * irrelevant and publishes all keys again. Keys that were rolled back may name a replaced primary, so they are
-     * deleted first and later rewritten from the topology.
+     * revision and would reject every publication. Stamps are compared only if they have the same series ID, so a new
+     * series ID is stored, which also causes all keys to be published again. Keys that were rolled back may name a
+     * former primary, so they are deleted first and later rewritten from the topology.
      *
      * @param previousStore the store before the rollback
      * @return changes to propose in order; each is refused if its key was written in the meantime

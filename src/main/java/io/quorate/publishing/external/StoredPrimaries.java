@@ -53,8 +53,8 @@ record StoredPrimaries(String prefix) {
     }
 
     /**
-     * The cluster's key to which a subkey such as {@code /port} belongs. A key that only ends like a subkey, without an
-     * existing base key, is returned unchanged.
+     * Removes a suffix such as {@code /port} to get the cluster's base key. If the store does not contain that base
+     * key, the given key is returned unchanged.
      */
     private static String baseKeyOf(String key, KeyValues store) {
         String baseKey = Publication.baseOf(key);
@@ -81,8 +81,8 @@ record StoredPrimaries(String prefix) {
                 newestVersion = Math.max(newestVersion, entry.get().version());
             }
         }
-        // A deleted primary stays in the external stores, because the last known primary serves readers better than
-        // none.
+        // The deletion of a key is not published, because the last known primary is more useful to readers than no
+        // entry at all.
         return pairs.containsKey(baseKey)
                 ? Optional.of(new Publication(baseKey, pairs, new Stamp(seriesId, newestVersion)))
                 : Optional.empty();

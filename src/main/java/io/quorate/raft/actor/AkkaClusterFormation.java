@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Forms the Akka cluster once Raft has a leader. The leader records the seed node in a Raft log entry, so two nodes
- * never start an Akka cluster at once. The seed node starts a new Akka cluster only if no other node already belongs to
- * one, because the seed node may have been restarted. The other nodes join through any member.
+ * never start an Akka cluster at once. The seed node may have been restarted while the Akka cluster kept running, so it
+ * starts a new Akka cluster only if no other node belongs to one. The other nodes join through any member.
  *
  * <p>Akka membership is used for node status and probe assignment; elections and votes do not depend on it.
  */

@@ -5,8 +5,8 @@ import java.util.Optional;
 
 /**
  * Measures how long appends to the Raft log take. Every commit waits for an append, so a slow disk is reported with one
- * warning per slow period. A slow period starts with a slow append and ends after a minute without another. Not
- * thread-safe.
+ * warning per slow period. A slow period starts with a slow append and ends after a minute without a slow append.
+ * Not thread-safe.
  */
 final class AppendLatencyMonitor {
 

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The result of applying the Raft log: the state machine's state, the {@link RaftMetadata} and the results by request
- * ID. Not thread-safe.
+ * The state built by applying the Raft log: the state machine's state, the {@link RaftMetadata} and the
+ * {@link Sessions}, which hold the result of each recent command by request ID. Not thread-safe.
  */
 public final class AppliedState<S> {
 

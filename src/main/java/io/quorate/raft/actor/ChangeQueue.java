@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Queues membership changes in request order. The core makes one change at a time, and the leader also makes changes of
- * its own, so a request that arrives during another change is retried instead of failing. For the {@link RaftActor}'s
- * thread only.
+ * Queues membership changes in request order. The Raft core makes one change at a time, and the leader also starts
+ * changes automatically, so a request that arrives during another change is retried instead of failing. For the
+ * {@link RaftActor}'s thread only.
  */
 final class ChangeQueue {
 
     /**
-     * How long a change waits for the previous change to commit. A change that takes longer to commit is waiting for
-     * unreachable nodes.
+     * How long a change waits for the previous change to commit. If the previous change takes longer than this, it is
+     * blocked by unreachable nodes.
      */
     static final Duration MAX_WAIT = Duration.ofSeconds(5);
 

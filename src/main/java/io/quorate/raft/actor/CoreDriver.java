@@ -154,7 +154,7 @@ final class CoreDriver {
     /**
      * Gives this node a new incarnation (storage identity), which the leader must admit as if the node's storage had
      * been wiped. The switch need not wait for the disk: the log writer stores the new incarnation before any later
-     * entry, and it does not count towards a quorum until it is admitted.
+     * entry, and the new incarnation does not count towards a quorum until the leader has admitted it.
      */
     void renewIncarnation() {
         Incarnation newIncarnation = new Incarnation(UUID.randomUUID());

@@ -113,7 +113,7 @@ final class Forwarding {
     /**
      * Resends unanswered proposals after a change of leader. The resend waits until this node has applied everything
      * that was committed earlier, so a proposal that is still unanswered by then cannot be in the log. Request IDs
-     * alone would not prevent duplicates, because a busy cluster evicts them within seconds.
+     * alone would not prevent duplicates, because a busy Raft cluster forgets a request ID within seconds.
      */
     void onTick() {
         inFlightProposals.values().removeIf(propose -> propose.answer().isDone());

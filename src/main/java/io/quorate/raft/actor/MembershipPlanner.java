@@ -113,8 +113,8 @@ final class MembershipPlanner {
     }
 
     /**
-     * Whether a configured node belongs to an existing Raft cluster. If so, an empty node must not help to bootstrap
-     * another.
+     * Whether a configured node belongs to an existing Raft cluster. If so, a node with an empty log must not help to
+     * bootstrap a second cluster.
      */
     boolean knowsExistingCluster() {
         return !knownClusterMembers.isEmpty();
@@ -126,7 +126,7 @@ final class MembershipPlanner {
 
     // ---- bootstrap ----
 
-    /** A message that explains why this empty node cannot bootstrap the Raft cluster yet; empty if it can. */
+    /** Explains why this node, whose log is empty, cannot bootstrap the Raft cluster yet; empty if it can. */
     Optional<String> reasonCannotBootstrap(long now) {
         if (settings.waitToJoin()) {
             return Optional.of("this node is waiting to be added to a Raft cluster");
@@ -252,8 +252,8 @@ final class MembershipPlanner {
             return Optional.of(new MembershipChange.BindIncarnation(member.id(), lastHello.incarnation()));
         }
         if (!member.hasIdentity(lastHello.node(), lastHello.incarnation())) {
-            // The node has new storage. Replace it only if it is at its known address and the other members have a
-            // quorum without it.
+            // The node has new storage. Replace its incarnation only if the node is at its known address and the other
+            // members have a quorum without it.
             String address = String.valueOf(lastHello.hello().labels().get(RaftNodeSettings.ADDRESS));
             boolean isKnownAddress = address.equals(member.labels().get(RaftNodeSettings.ADDRESS))
                     || settings.nodes().contains(new Peer(member.id(), address));
@@ -308,8 +308,8 @@ final class MembershipPlanner {
 
     /**
      * Whether the configured node list may now be recorded as applied, which requires that the members match the list.
-     * This also holds for the very first list: a cluster that lost its first leader right after the bootstrap may be
-     * given a different list before any list was recorded.
+     * The match is required even for the first list to be recorded: if the first leader fails right after the
+     * bootstrap, the operator may configure a different list before any list has been recorded.
      */
     boolean canRecordNodeList(Configuration configuration, Optional<String> appliedNodeList, long now) {
         return shouldApplyNodeList(configuration, appliedNodeList, now) && matchesNodeList(configuration);

@@ -53,7 +53,7 @@ final class PeerRouter {
     private Optional<Configuration> configuration = Optional.empty();
     private Optional<RaftClusterId> clusterId = Optional.empty();
 
-    /** The cluster ID of the leader that replicated to this node while its log was empty or held only a bootstrap. */
+    /** The cluster ID of the leader that sent entries to this node before this node's cluster was established. */
     private Optional<RaftClusterId> leaderClusterId = Optional.empty();
 
     private boolean isEstablished;
@@ -130,9 +130,9 @@ final class PeerRouter {
     }
 
     /**
-     * The address of a node. The first choice is the address in the node's own messages, unless they come from a
-     * different incarnation (storage identity) than the Raft configuration lists. The next choices are the Raft
-     * configuration, then the configured node list.
+     * The address of a node, taken from the first of these that has one: the node's own messages, the Raft
+     * configuration, the configured node list. The node's messages are ignored here if their incarnation (storage
+     * identity) differs from the incarnation in the Raft configuration.
      */
     Optional<String> addressOf(NodeId node) {
         Optional<Member> member = configuration.flatMap(c -> c.member(node));
@@ -182,7 +182,7 @@ final class PeerRouter {
         }
         if (isFromAnotherCluster(header)) {
             logOnce(
-                    "group " + header.from(),
+                    "other cluster " + header.from(),
                     "Node {} at {} belongs to Raft cluster {}, but this node belongs to {}: its messages are refused."
                             + " Delete the Raft data of the node that is in the wrong cluster",
                     header.from(),
@@ -196,7 +196,7 @@ final class PeerRouter {
             // error.
             if (!isListed(header.from())) {
                 logOnce(
-                        "stranger " + header.from(),
+                        "unknown node " + header.from(),
                         "Node {} at {} is unknown to this node, so its messages are rejected",
                         header.from(),
                         header.address());

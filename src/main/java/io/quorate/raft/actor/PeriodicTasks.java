@@ -168,8 +168,8 @@ final class PeriodicTasks {
     }
 
     /**
-     * Sends the leader's view of the members to the reachable peers. Flow control allows only one message per heartbeat
-     * interval to an unreachable peer, and Raft needs that message for itself.
+     * Sends the leader's view of the members to the reachable peers. Unreachable peers are skipped, because flow
+     * control allows them only one message per heartbeat interval, and the Raft protocol needs that message.
      */
     private void sendMembershipView(long now) {
         Payload view = MembershipView.toReport(
@@ -258,7 +258,7 @@ final class PeriodicTasks {
 
     /**
      * Whether to drop an election message that could bootstrap a second Raft cluster. A node that has an empty log and
-     * knows of an existing cluster neither grants nor counts votes for a bootstrap, even if it was about to bootstrap
+     * knows of an existing cluster neither grants nor counts votes for a bootstrap, even if it is a candidate
      * itself. Otherwise two clusters would manage the same servers, one of them with an empty state.
      */
     boolean isCompetingBootstrap(Message message) {

@@ -269,8 +269,8 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
     // ---- shutdown ----
 
     /**
-     * Stops the node after a failure such as a violated invariant, because its votes and acknowledgements can no longer
-     * be trusted.
+     * Keeps the current behavior if the driver has not failed. After a failure such as a violated invariant, stops the
+     * node, because its votes and acknowledgements can no longer be trusted.
      */
     private Behavior<Command> continueUnlessFailed() {
         Optional<String> failure = driver.failure();
@@ -285,9 +285,9 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
     }
 
     private Behavior<Command> onStop() {
-        driver.stop("the log has stopped");
-        proposals.forEach(p -> p.answer().completeExceptionally(new NotProposed("the log has stopped")));
-        barriers.forEach(b -> b.completeExceptionally(new NotProposed("the log has stopped")));
+        driver.stop("the Raft node has stopped");
+        proposals.forEach(p -> p.answer().completeExceptionally(new NotProposed("the Raft node has stopped")));
+        barriers.forEach(b -> b.completeExceptionally(new NotProposed("the Raft node has stopped")));
         forwarding.failAll();
         return this;
     }

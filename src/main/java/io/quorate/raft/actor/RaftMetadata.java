@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * The replicated state of the Raft layer itself, kept beside that of the state machine.
  *
- * @param appliedNodeList the configured node list that was last applied to the membership; an operator's later membership changes
- *     stay in effect until a different list is configured
+ * @param appliedNodeList the configured node list that was last applied to the membership. Membership changes that an
+ *     operator makes afterwards stay in effect until a different list is configured
  * @param akkaSeed the node that may start the Akka cluster
  */
 record RaftMetadata(Optional<String> appliedNodeList, Optional<AkkaSeed> akkaSeed) {

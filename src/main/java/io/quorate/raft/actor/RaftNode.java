@@ -139,7 +139,8 @@ public final class RaftNode<S> {
 
     /**
      * The leader's view of the members; empty while no leader is known. A follower returns the leader's last report,
-     * which is normally at most about a second old, and adds the age of the report to each member's age.
+     * which is normally at most about a second old, and adds the age of the report to each
+     * {@link MemberActivity#timeSinceResponse}.
      */
     public List<MemberActivity> memberActivity() {
         return raftState()
@@ -153,7 +154,7 @@ public final class RaftNode<S> {
         return publishedState.diskLatency();
     }
 
-    /** A message with the remedy if this node was removed from the Raft cluster; empty for a member. */
+    /** If this node was removed from the Raft cluster, a message that tells the operator what to do; else empty. */
     public Optional<String> removalMessage() {
         return publishedState.removalMessage();
     }
@@ -182,7 +183,7 @@ public final class RaftNode<S> {
         return ask(result -> new RaftActor.RequestMembershipChange(change, result));
     }
 
-    /** Transfers leadership to the given node, or else to the most up-to-date one. Completes with the new leader. */
+    /** Transfers leadership, to the most up-to-date node if {@code to} is empty. Completes with the new leader. */
     public CompletableFuture<NodeId> transferLeadership(Optional<NodeId> to) {
         return ask(result -> new RaftActor.TransferLeadership(to, result));
     }

@@ -21,15 +21,16 @@ import java.util.function.Consumer;
  * @param advertisedPort the port that the other nodes connect to
  * @param dataCenter published as a label; empty if not configured
  * @param httpUri the URI to which other nodes forward HTTP requests for this node
- * @param nodes all nodes including this one, the same on every node; empty for a node that runs alone or joins
+ * @param nodes all nodes including this one, the same on every node; empty for a standalone node, and for a node
+ *     that waits to be added to an existing Raft cluster
  * @param waitToJoin whether a node with an empty log waits to be added instead of bootstrapping a Raft cluster
  * @param raft the protocol's timeouts and limits
  * @param proposalTimeout how long a proposal may wait before its outcome is reported as unknown
  * @param logName distinguishes this log from others in the same journal
  * @param journalPlugin the configuration path of the Akka Persistence journal
  * @param snapshotPlugin the configuration path of the snapshot store
- * @param dataFolder the directory of the file that detects a journal restored from a backup; empty if the journal is
- *     not stored in this node's files
+ * @param dataFolder the directory of the marker file, which is used to detect that the journal was restored from a
+ *     backup; empty if the journal is not stored in this node's files
  * @param snapshotBytesPerSecond the rate limit for all outgoing snapshots together
  * @param tls the certificates for connections between nodes; if empty, connections are unencrypted
  * @param version Quorate's version, published as a label; empty if unknown

@@ -19,7 +19,7 @@ final class RemovalTracker {
     private Optional<Notice> notice = Optional.empty();
 
     /**
-     * Accepts the notice, unless this node has a newer configuration that includes it.
+     * Stores the notice. The notice is ignored if a newer configuration includes this node.
      *
      * @param configurationIndex the log index of this node's newest configuration
      * @param isInConfiguration whether that configuration includes this node
@@ -49,7 +49,7 @@ final class RemovalTracker {
         return notice.isPresent();
     }
 
-    /** A message for the operator, with the remedy; empty for a member. */
+    /** A message that reports the removal and tells the operator what to do; empty if this node was not removed. */
     Optional<String> message(RaftNodeSettings settings) {
         return notice.map(removalNotice -> "This node, " + settings.node()
                 + ", was removed from the Raft cluster (reported by leader " + removalNotice.leader() + ", entry "

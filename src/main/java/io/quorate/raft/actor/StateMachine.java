@@ -24,8 +24,8 @@ public interface StateMachine<S> {
     Applied<S> apply(S state, Bytes command, long index, long stampMillis);
 
     /**
-     * Whether the table of results by request ID may use the larger limits of {@code Sessions.extended()}. Must be true
-     * only if every node that reaches this state supports them.
+     * Whether {@code Sessions}, the table of command results by request ID, may use the larger limits of
+     * {@code Sessions.extended()}. Return true only if every node that reaches this state supports those limits.
      */
     default boolean usesExtendedSessions(S state) {
         return false;

@@ -77,7 +77,7 @@ final class ChangeRules {
             return new Refusal(member.id() + " has not responded within an election timeout");
         }
         if (!progress.catchUp.isCaughtUp(step.now, step.raftTimeouts.election())) {
-            return new Refusal(member.id() + " has not caught up: it has " + progress.matchIndex + " of "
+            return new Refusal(member.id() + " has not caught up: it has replicated " + progress.matchIndex + " of "
                     + step.state.log().lastIndex() + " entries");
         }
         return requireActiveMajority(step, currentConfiguration.with(member.with(Suffrage.VOTER)));

@@ -39,10 +39,10 @@ final class Elections {
     }
 
     /**
-     * Starts an election at once and without a pre-vote, at the leader's request (thesis §3.10). The node's vote for
-     * itself must respect the leader's lease. The request is therefore ignored if the node has seen a later heartbeat
-     * round, which means that the leader cancelled the transfer. It is also ignored just after a restart, when the node
-     * may have forgotten a later round.
+     * Starts an election at once and without a pre-vote, at the leader's request (thesis §3.10). The request is
+     * ignored if this node has seen a heartbeat round later than {@code round}: the leader has then cancelled the
+     * transfer and may rely on its lease again. The request is also ignored just after a restart, because this node
+     * may have forgotten such a round.
      */
     static void onTimeoutNow(Step step, NodeId from, long round) {
         boolean isFromLeader = step.state.leader.filter(from::equals).isPresent();

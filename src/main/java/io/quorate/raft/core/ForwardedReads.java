@@ -7,10 +7,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Requests the index of a linearizable read from the leader, and retries if necessary (thesis §6.4). */
+/** Asks the leader for the log index at which a read is linearizable, and retries if necessary (thesis §6.4). */
 final class ForwardedReads {
 
-    /** The read timeout in election timeouts; usually long enough for a new leader to be elected and respond. */
+    /** How many election timeouts a read waits; usually long enough for a new leader to be elected and respond. */
     private static final int TIMEOUT_FACTOR = 3;
 
     private ForwardedReads() {}
@@ -29,8 +29,8 @@ final class ForwardedReads {
     }
 
     /**
-     * Handles the leader's response. The leader confirmed a granted index after the request was made, so the index is
-     * valid even if the leader has changed since. A refused request is retried on a later tick.
+     * Handles the leader's response. A granted index is valid even if the leader has changed since, because the sender
+     * confirmed its leadership after the request was made. A refused request is retried on a later tick.
      */
     static void onResponse(Step step, ReadIndexResponse response) {
         long readId = response.context() - step.state.readIdOffset;

@@ -79,12 +79,12 @@ public sealed interface Input {
     record ChangeMembership(long requestNumber, MembershipChange change) implements Input {}
 
     /**
-     * Requests a leadership transfer to the given node, or else to the most up-to-date one. Answered by one
-     * {@link Output.TransferAnswer}.
+     * Requests a leadership transfer to the given node or, if none is given, to the most up-to-date voter. Answered by
+     * one {@link Output.TransferAnswer}.
      */
     record Transfer(long requestNumber, Optional<NodeId> to) implements Input {}
 
-    /** Lets a node with an empty log campaign with this configuration. The winner writes it as the first entry. */
+    /** Lets a node with an empty log campaign with this configuration. The elected leader appends it as entry 1. */
     record Bootstrap(Configuration configuration) implements Input {}
 
     /** A hint from the transport that the node is currently unreachable. */
@@ -97,8 +97,8 @@ public sealed interface Input {
     record Abstain(long durationNanos) implements Input {}
 
     /**
-     * Names the members that fail their health checks. They get leadership only on request, or if no other member can
-     * take it. Replaces the previous set.
+     * Names the members that fail their health checks, replacing the previous set. Leadership is transferred to such a
+     * member only if a request names that member, or if no other member can take over.
      */
     record AvoidAsTransferTargets(Set<NodeId> nodes) implements Input {
         public AvoidAsTransferTargets {
@@ -109,7 +109,7 @@ public sealed interface Input {
     /** The node has started, and is asking the other nodes for their {@link LogReport}s. */
     record Rejoining() implements Input {}
 
-    /** Another node's log report has arrived in a hello message. */
+    /** Another node's log report has arrived in the transport's {@code Hello} message. */
     record LogReportReceived(NodeId from, LogReport report) implements Input {}
 
     /**

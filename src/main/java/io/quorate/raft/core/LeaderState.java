@@ -25,8 +25,8 @@ final class LeaderState {
 
     long nextHeartbeatAt;
     /**
-     * Followers are waiting to learn that the log is committed up to this index, so the leader announces that commit at
-     * once.
+     * The highest index whose commit a follower is waiting for. The leader announces commits up to this index at once,
+     * instead of on the next tick.
      */
     long commitIndexAwaitedByFollowers;
     /** The leader does not step down before this time, because responses may still be unread after a process pause. */

@@ -4,8 +4,8 @@ import io.quorate.raft.core.message.VoteRequest;
 
 /**
  * A voter rejects candidates while it has recently heard from a leader (end of §6, thesis §4.2.3). This keeps removed
- * and partitioned nodes from disrupting the cluster, and tells a leader how long no other node can be elected (leases,
- * thesis §6.4.1).
+ * and partitioned nodes from disrupting the cluster, and guarantees the leader a period in which no other node can be
+ * elected (its lease, thesis §6.4.1).
  */
 final class LeaderStickiness {
 

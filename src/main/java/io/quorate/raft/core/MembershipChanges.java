@@ -14,7 +14,8 @@ final class MembershipChanges {
     private MembershipChanges() {}
 
     /**
-     * A repeated request with the number of the pending change is ignored; the answer follows when that change commits.
+     * Handles a change request. A duplicate of the pending request is ignored, because the original is answered when
+     * its change commits.
      */
     static void onChange(Step step, Input.ChangeMembership request) {
         if (isPending(step, request.requestNumber())) {

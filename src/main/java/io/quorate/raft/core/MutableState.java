@@ -18,14 +18,14 @@ import java.util.TreeSet;
  */
 final class MutableState {
 
-    /** The persistent state, including writes that are not on disk yet; {@link #durability} tracks which are. */
+    /** The state to persist, including queued writes. {@link #durability} tracks how much of it is on disk. */
     DurableState durableState;
 
     Configurations configurations;
     final Durability durability;
     /**
-     * The token of the last step that had writes or waited for writes. The caller reports a token back when those
-     * writes are on disk.
+     * The sequence number ("token") of the last step that produced writes, or messages that wait for writes. The caller
+     * reports a token back when all writes up to that step are on disk.
      */
     long token;
 
@@ -77,8 +77,8 @@ final class MutableState {
      */
     final NavigableMap<Long, ForwardedRead> forwardedReads;
     /**
-     * A random offset that is added to the ID of each read-index request that this node sends. It keeps a
-     * response to a request from before a restart from matching a current request.
+     * A random offset that is added to the ID of each read-index request that this node sends. After a restart, the
+     * offset prevents a late response to an old request from being matched to a new request.
      */
     long readIdOffset;
 

@@ -13,8 +13,8 @@ import java.util.Optional;
  * {@link #sendNow} at once, and send {@link #sendAfterPersist} when this step's token, and thus every earlier one, is
  * persisted. Everything else depends only on durable state and may be done at once.
  *
- * @param token identifies this step's writes; it increases by one with each step that has writes or waits for them, and
- *     is otherwise unchanged
+ * @param token the sequence number of this step's writes. It increases by one if the step has {@code writes} or
+ *     {@code sendAfterPersist} messages, and otherwise equals the previous step's token
  * @param writes to be made durable in this order, after those of all earlier steps
  * @param sendNow messages that need not wait for the disk
  * @param sendAfterPersist messages that report a vote, a term or stored entries, and must wait for the disk
@@ -57,7 +57,7 @@ public record Output(
     public sealed interface ProposalResult {
         long requestNumber();
 
-        /** The proposal was appended at this index. It was lost if the entry applied at that index has another term. */
+        /** The proposal was appended at this index. If an entry of another term is applied there, the proposal is lost. */
         record Appended(long requestNumber, long index, long term) implements ProposalResult {}
 
         /**
@@ -105,6 +105,7 @@ public record Output(
         /** The leader refused the transfer, or the target did not take over in time. */
         record Refused(long requestNumber, String reason) implements TransferAnswer {}
 
+        /** This node was not the leader, or won the election that the transfer caused. */
         record Failed(long requestNumber, String reason) implements TransferAnswer {}
     }
 }

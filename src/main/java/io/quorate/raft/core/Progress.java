@@ -26,8 +26,8 @@ final class Progress {
     /** The peer's durable log is known to match the leader's up to this index. */
     long matchIndex;
     /**
-     * The heartbeat round in which {@link #matchIndex} last increased. Messages of later rounds were sent after the leader
-     * had received that acknowledgement.
+     * The heartbeat round in which an acknowledgement last increased {@link #matchIndex}. Messages of later rounds were
+     * sent after the leader had received that acknowledgement.
      */
     long matchRound;
 
@@ -54,7 +54,7 @@ final class Progress {
 
     private long bytesInFlight;
     private final Deque<InFlight> inFlight;
-    /** When the oldest message in flight reached the front of the queue. */
+    /** When the first message in {@link #inFlight} became the oldest unacknowledged message. */
     private long oldestInFlightSince;
 
     Progress(long nextIndex, long now) {

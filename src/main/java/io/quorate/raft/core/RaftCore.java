@@ -177,8 +177,8 @@ public final class RaftCore {
     }
 
     /**
-     * Whether this node is the only voter in all known configurations. No other node can then be the leader, so it need
-     * not wait for an election timeout.
+     * Whether this node is the only voter in all known configurations. No other node can then be the leader, so this
+     * node need not wait for an election timeout.
      */
     private static boolean isOnlyVoter(Step step) {
         return step.isVoter()

@@ -19,8 +19,9 @@ import java.time.Duration;
  * @param maxPendingBytes the most bytes in those proposals
  * @param snapshotEntries a snapshot is due after this many entries
  * @param snapshotBytes a snapshot is due after this many bytes of entries
- * @param retainedEntries the entries kept before a snapshot for lagging followers, limited to four times
- *     {@code snapshotBytes}; both limits are four times higher while a follower is catching up
+ * @param retainedEntries how many entries that a snapshot already covers stay in the log, for lagging followers. Their
+ *     total size is limited to 4 × {@code snapshotBytes}. While a follower is catching up, the leader multiplies both
+ *     the count and the size limit by four
  */
 public record RaftSettings(
         Duration electionTimeout,
@@ -46,8 +47,8 @@ public record RaftSettings(
     }
 
     /**
-     * Derives the times from {@code RaftElectionTimeoutMillis}: the heartbeat is a tenth of it, and the lease four
-     * fifths.
+     * The default settings for an election timeout ({@code RaftElectionTimeoutMillis}). The heartbeat interval is 10% of
+     * that timeout, and the lease is 80%.
      */
     public static RaftSettings of(Duration electionTimeout) {
         return new RaftSettings(

@@ -117,7 +117,7 @@ public final class RaftState {
                         indexed.index()));
     }
 
-    /** The status of the other nodes on a leader; empty on any other node. */
+    /** The replication status of each peer; empty if this node is not the leader. */
     public SortedMap<NodeId, PeerStatus> peers() {
         SortedMap<NodeId, PeerStatus> peers = new TreeMap<>();
         state.leaderState.ifPresent(
@@ -154,7 +154,7 @@ public final class RaftState {
         return state.transfer.map(Transfer::target);
     }
 
-    /** The leader's current heartbeat round, for snapshot chunks. On a follower, the last round received. */
+    /** The heartbeat round for snapshot messages: a leader's current round, or the last one a follower received. */
     public long round() {
         return state.leaderState
                 .map(leaderState -> leaderState.rounds.current())
@@ -178,7 +178,7 @@ public final class RaftState {
         return state.role != Role.LEADER && report.rolledBack().contains(incarnation);
     }
 
-    /** Whether this node has neither caught up with a leader nor led since it started. */
+    /** Whether this node has neither caught up with a leader nor been the leader since it started. */
     public boolean isRejoining() {
         return state.rejoin.isPresent();
     }

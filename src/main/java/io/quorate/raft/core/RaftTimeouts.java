@@ -11,9 +11,9 @@ record RaftTimeouts(long election, long heartbeat, long lease) {
     }
 
     /**
-     * How long a leader waits for a majority before it steps down. By then any follower that cannot hear it has started
-     * an election. A shorter timeout would not elect a new leader sooner, but would depose a leader whose followers are
-     * only slow.
+     * How long a leader waits for responses from a majority before it steps down. By then every follower that gets no
+     * heartbeats has started an election. A shorter timeout would not speed up that election, and would depose a
+     * leader whose followers are merely slow.
      */
     long quorumTimeout() {
         return 2 * election;

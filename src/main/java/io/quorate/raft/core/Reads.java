@@ -42,8 +42,8 @@ final class Reads {
     }
 
     /**
-     * Runs at the end of each step. Answers confirmed reads, and starts a round if reads are waiting and none is in
-     * progress for them.
+     * Runs at the end of each step. Answers confirmed reads. If reads are waiting and none of them is assigned to a
+     * heartbeat round, starts a new round.
      */
     static void process(Step step) {
         if (!step.isLeader() || step.leaderState().reads.isEmpty()) {

@@ -11,7 +11,7 @@ import java.util.Set;
  *
  * @param startedAt the monotonic time at which the node began to ask for reports
  * @param reportingNodes the nodes whose reports have arrived
- * @param mostAdvancedLog the most up-to-date log that a voter has reported
+ * @param mostAdvancedLog the end of the most up-to-date log that a voter has reported
  * @param target the position that the node must reach to have caught up: the latest leader's term, and the first commit
  *     index that this leader sent
  */

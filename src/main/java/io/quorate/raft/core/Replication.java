@@ -135,8 +135,9 @@ final class Replication {
     }
 
     /**
-     * Handles a peer that has lost acknowledged entries. The evidence is that the peer rejected a request that was sent
-     * after its acknowledgement had arrived, so the rejection cannot be an old message that was delayed.
+     * Handles a peer that has lost acknowledged entries. The peer's rejection shows that its log is behind what it
+     * acknowledged. The rejection cannot be a delayed old message, because the leader sent the rejected request after it
+     * had received the acknowledgement.
      */
     private static void onRolledBack(Step step, NodeId id, Progress progress) {
         if (progress.mode == Progress.Mode.SNAPSHOT) {
@@ -235,8 +236,8 @@ final class Replication {
     }
 
     /**
-     * A new commit index is sent at once if a follower is waiting for it, and otherwise with the next entries or the
-     * next tick.
+     * Whether to send the new commit index in a message of its own. That happens at once if a follower is waiting for
+     * the commit, and otherwise on the next tick, provided that no other request has carried the index by then.
      */
     private static boolean shouldSendCommit(Step step, Progress progress) {
         boolean isCommitUnsent = progress.sentCommitIndex < Math.min(step.state.commitIndex, progress.matchIndex);

@@ -16,13 +16,13 @@ import java.util.Optional;
  */
 final class Rollbacks {
 
-    /** How many election timeouts a started node waits for the reports of all voters, some of which may be down. */
+    /** How many election timeouts a node waits after its start for all voters' reports; some voters may be down. */
     static final int REPORT_WAIT_ELECTION_TIMEOUTS = 3;
 
     /**
      * For this many election timeouts after its start, a node votes only for a candidate whose log is as up to date as
-     * the best log that a voter has reported. The restriction expires because the node with the best log may be unable
-     * to win.
+     * every log that a voter has reported. The restriction expires because the node with the most up-to-date log may be
+     * unable to win.
      */
     static final int BEST_LOG_WAIT_ELECTION_TIMEOUTS = 6;
 
@@ -107,7 +107,7 @@ final class Rollbacks {
     }
 
     /**
-     * Whether this node may vote for a candidate whose log ends at the given position, including itself.
+     * Whether this node may vote for a candidate (possibly itself) whose log ends at the given position.
      * A candidate that lacks a committed entry can win only with the vote of a node that has lost that entry, so
      * refusing this candidate delays no valid election.
      */

@@ -9,8 +9,8 @@ import io.quorate.raft.core.message.SnapshotChunk;
 import java.util.Optional;
 
 /**
- * The protocol for installing the leader's snapshot on a follower (§7, figure 13). The caller of the core transfers the
- * bytes.
+ * The protocol for installing the leader's snapshot on a follower (§7, figure 13). The code that calls
+ * {@link RaftCore} transfers the snapshot's bytes.
  */
 final class Snapshots {
 
@@ -32,7 +32,7 @@ final class Snapshots {
         }
     }
 
-    /** Installs a completely received snapshot, unless the commit index has reached it in the meantime. */
+    /** Installs a completely received snapshot, unless this node has meanwhile committed all of its entries. */
     static void onReceived(Step step, SnapshotMeta snapshot) {
         MutableState state = step.state;
         if (snapshot.index() > state.commitIndex) {

@@ -8,11 +8,12 @@ import io.quorate.raft.core.membership.NodeId;
 import java.util.Optional;
 
 /**
- * The context of one step: this node's identity, the time, the state being modified and the output collected so far.
+ * The context of one call of {@link RaftCore#step}: this node's identity, the time, the state being modified and the
+ * output collected so far.
  */
 final class Step {
 
-    /** The widest random range of the election deadline, in election timeouts. */
+    /** The maximum random delay that is added to the election deadline, as a multiple of the election timeout. */
     private static final int MAX_JITTER_FACTOR = 4;
 
     final RaftSettings settings;

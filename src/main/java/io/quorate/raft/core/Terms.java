@@ -12,8 +12,8 @@ import java.util.Optional;
 /**
  * Makes this node a follower when a response or read request carries a higher term (§5.1). Requests from candidates and
  * leaders are checked by their own handlers. A granted pre-vote is ignored because it carries a term that has not
- * started. A node whose incarnation (storage identity) is not in the configuration is ignored because it may have any
- * term.
+ * started. A node whose incarnation (storage identity) is not in the configuration is ignored because its term
+ * cannot be trusted.
  */
 final class Terms {
 

@@ -22,7 +22,7 @@ final class Transfers {
 
     private Transfers() {}
 
-    /** A transfer to the current leader succeeds at once. */
+    /** Handles a transfer request. If the target is already the leader, the request succeeds at once. */
     static void onTransfer(Step step, Input.Transfer request) {
         if (step.isLeader() && step.state.transfer.isEmpty() && request.to().equals(Optional.of(step.self))) {
             step.out.transfers.add(new Output.TransferAnswer.Done(request.requestNumber(), step.self));
@@ -118,7 +118,7 @@ final class Transfers {
 
     /**
      * Whether this leader has sent {@code TimeoutNow}. From then on, voters may elect another node even though they
-     * still hear from this leader.
+     * still receive this leader's heartbeats.
      */
     static boolean isTimeoutNowSent(MutableState state) {
         return state.role == Role.LEADER

@@ -27,7 +27,8 @@ final class Votes {
     }
 
     /**
-     * Changes no state, not even the term. A refusal carries this node's term, so that a candidate with an old term can
+     * Answers a pre-vote request without changing any state, not even the term.
+     * A refusal carries this node's term, so that a candidate with an old term can
      * catch up.
      */
     private static void onPreVote(Step step, NodeId from, VoteRequest request) {

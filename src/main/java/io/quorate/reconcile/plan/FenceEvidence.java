@@ -33,7 +33,7 @@ public record FenceEvidence(ServerStatus status, Function<InstanceKey, Optional<
     }
 
     /**
-     * Whether an operator has made the server the primary again, by pointing its successor at it.
+     * Whether an operator has made the fenced server the primary again, by making the successor replicate from it.
      *
      * @param isPromotionApplied whether a failover resets replication on the successor. Without that reset, or if the
      *     servers are co-primaries, the successor keeps its old channel to this server. That channel alone then does
@@ -72,9 +72,8 @@ public record FenceEvidence(ServerStatus status, Function<InstanceKey, Optional<
                 && !serverUuids.isEmpty()
                 && !clusterUuids.isEmpty()
                 && Collections.disjoint(serverUuids, clusterUuids)
-                // The cluster's history must have more than one source UUID. If the old primary never wrote a
-                // replicated
-                // transaction, it shares no GTID with its successor even though it is the same server.
+                // A single UUID in the successor's GTID set proves nothing: the old primary may simply never have
+                // written a replicated transaction, in which case the two servers share no GTID either.
                 && clusterUuids.size() > 1;
     }
 
@@ -89,7 +88,7 @@ public record FenceEvidence(ServerStatus status, Function<InstanceKey, Optional<
         return serverLookup.apply(status.primary()).filter(Instance::isReadOnly).isPresent();
     }
 
-    /** For a recovery that ended without a successor: whether its candidate accepts writes nevertheless. */
+    /** Whether the candidate is writable and has no source, although its recovery ended without a successor. */
     public boolean isCandidatePromoted() {
         return !status.primary().equals(status.key())
                 && serverLookup

@@ -12,8 +12,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Keeps fenced servers read-only. Also notices when a server that a recovery left behind (a server with an "open"
- * status) has rejoined or has become the primary again.
+ * Keeps fenced servers read-only. Also notices when a former primary or lost replica has rejoined or has become the
+ * primary again.
  */
 public final class FenceRules {
 
@@ -52,8 +52,8 @@ public final class FenceRules {
     private Optional<ServerRepair> nextRepair() {
         Optional<Instance> server = facts.reachableInstance(status.key());
         if (server.isEmpty()) {
-            // A fence migrated from Quorate's first release was limited to AwaitFailedPrimaryHours. If that time has
-            // not passed yet, turn it into a permanent fence.
+            // A fence migrated from Quorate's first release expires after AwaitFailedPrimaryHours. If the fence has
+            // not expired yet, make it permanent.
             return status.has(Flag.MIGRATED) && status.isFenced() && isWithinLegacyFencePeriod()
                     ? statusChange(Event.FENCE, "")
                     : releaseIfRebuilt();

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Decides what becomes of a primary that an isolated node set read-only, once the partition has healed. */
+/** After a network partition heals, decides whether a primary that an isolated Quorate node set read-only is made
+ * writable again. */
 public final class IsolationRules {
 
     public enum Verdict {
@@ -43,8 +44,8 @@ public final class IsolationRules {
     }
 
     /**
-     * Whether a failover may have replaced the primary or may be about to. This includes a failover that was
-     * abandoned and whose candidate has not been checked yet, because the primary's status is then still open.
+     * Whether a failover may have replaced the primary or may be about to. This is also true after an abandoned
+     * failover, until Quorate has checked whether the candidate was promoted and has resolved the primary's status.
      */
     public static boolean mayHaveBeenReplaced(ReplicatedState state, InstanceKey primary, Topology cluster) {
         return state.recoveries()

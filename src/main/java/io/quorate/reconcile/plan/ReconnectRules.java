@@ -9,20 +9,20 @@ import io.quorate.model.Topology;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Cleans up after a process that stopped a replica's I/O thread or lowered its {@code replica_net_timeout}, and then died. */
+/** Cleans up after a Quorate process that stopped a replica's I/O thread or lowered its {@code replica_net_timeout}, and then died. */
 final class ReconnectRules {
 
     /**
-     * How old the tag must be before the timeout is restored. The delay lets a step that is still running restore the
-     * value and remove the tag itself.
+     * How old the {@link LoweredTimeout} tag must be before {@code replica_net_timeout} is restored. The delay gives the
+     * step that lowered the timeout, if it is still running, time to restore the value and remove the tag.
      */
     private static final Duration RESTORE_DELAY = Duration.ofSeconds(3);
 
     private ReconnectRules() {}
 
     /**
-     * Finishes a forced reconnect whose tag another process left behind. A server that has been promoted since has no
-     * channel, and keeps the tag until it replicates again.
+     * Finishes a forced reconnect whose tag another process left behind. If the server has been promoted in the
+     * meantime, it has no channel, and keeps the tag until it replicates again.
      */
     static Optional<ServerRepair> finishOrphanedReconnect(ServerFacts facts) {
         return ReconnectIntent.of(facts.state(), facts.key())

@@ -32,9 +32,10 @@ final class RejoinRules {
     }
 
     /**
-     * The recovery that left the server behind, while automatic rejoin may still act on the server.
+     * The recovery that left the server behind; empty if the server may no longer rejoin automatically.
      *
-     * @param rejoinPeriod how long after its recovery a server may rejoin automatically; zero for never
+     * @param rejoinPeriod the period after the recovery's end in which a server may rejoin automatically; zero
+     *     disables automatic rejoin
      */
     static Optional<RecoveryRecord> recoveryAwaitingRejoin(
             ServerStatus status, RecoveryHistory history, Duration rejoinPeriod, Instant now) {

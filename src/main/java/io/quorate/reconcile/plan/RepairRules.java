@@ -9,9 +9,9 @@ import java.util.Optional;
  * The background repairs, in order of precedence.
  *
  * <p>To add a repair, write a function from {@link ServerFacts} to a {@link ServerRepair} and list it in {@link Rule} and
- * {@link #nextRepair}. Most
- * repairs are a {@link ServerRepair.RunOperation} and need no other code. A rule with {@link Trigger#PROBE} runs for every
- * probe in the fleet, so it must test the observation, status or tag before it looks up a topology or a policy.
+ * {@link #nextRepair}. Most repairs are a {@link ServerRepair.RunOperation} and need no other code. A rule with
+ * {@link Trigger#PROBE} runs for every probe in the fleet, so it must do its cheap tests (observation, status, tag)
+ * before it looks up a topology or a policy.
  */
 public final class RepairRules {
 
@@ -23,7 +23,7 @@ public final class RepairRules {
     public enum Trigger {
         /** An observation of the server. The rule sees each observation at most once. */
         PROBE,
-        /** An observation of the primary that the server's status names. */
+        /** An observation of the cluster's current primary, as recorded in the server's status. */
         PRIMARY_PROBE,
         /** Once a second, for a server with one of the {@link #UNFINISHED_WORK_TAGS} or a pending repoint. */
         TIMER

@@ -8,7 +8,7 @@ import io.quorate.statemachine.ServerStatuses;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Retries every replica whose status is {@link ServerStatus.State#REPOINT_PENDING}, also after a leader change. */
+/** Retries repointing each replica in state {@link ServerStatus.State#REPOINT_PENDING}, even after a leader change. */
 public final class RepointRules {
 
     private RepointRules() {}

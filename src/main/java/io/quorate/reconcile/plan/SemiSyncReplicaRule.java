@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Disables source-side semi-sync on a replica whose applier would wait for acknowledgements that no server can give, in
- * clusters that are failed over automatically.
+ * Disables source-side semi-sync on a replica whose applier would wait for acknowledgements that no server can send.
+ * Applies only to clusters with automatic failover.
  */
 final class SemiSyncReplicaRule {
 

@@ -86,7 +86,7 @@ public record ServerFacts(
         return policies.of(cluster.name()).recovery();
     }
 
-    /** The policy of the cluster that the status belongs to, which is named after its current primary. */
+    /** The policy of the server's cluster. The cluster's name is that of the current primary in the status. */
     RecoveryPolicy policy(ServerStatus status) {
         return policies.of(status.primary().toString()).recovery();
     }

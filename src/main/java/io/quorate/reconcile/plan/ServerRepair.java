@@ -41,7 +41,7 @@ public sealed interface ServerRepair {
     /** Records that the server replicates again, and disables {@code offline_mode} if Quorate enabled it. */
     record RecordRejoin(ServerStatus status, InstanceKey source) implements FenceRepair {}
 
-    /** Ends the status of a server that an operator has made the primary again. */
+    /** Ends the fence of a server that an operator has made the primary again. */
     record ReleasePrimary(ServerStatus status) implements FenceRepair {}
 
     /** Finishes a forced reconnect that another process began. */
@@ -52,7 +52,7 @@ public sealed interface ServerRepair {
     /** Makes a primary writable again after an isolated Quorate node fenced it, unless a failover replaced it. */
     record EndIsolationFence(InstanceKey primary, IsolationFence fence, Topology cluster) implements ServerRepair {}
 
-    /** Makes one attempt to repoint a replica that its recovery left pending. */
+    /** Makes one attempt to repoint a replica that could not be repointed during the recovery. */
     record Repoint(ServerStatus status, RecoveryRecord recovery) implements ServerRepair {}
 
     /**

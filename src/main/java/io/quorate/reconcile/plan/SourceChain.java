@@ -20,7 +20,7 @@ record SourceChain(List<InstanceKey> sources, boolean isComplete) {
      * Follows channels whose I/O thread is running or connecting.
      *
      * @param target the walk stops here, without looking this server up
-     * @param serverLookup empty for a server that is unreachable
+     * @param serverLookup returns a server's current state, or empty if the server is unreachable
      */
     static SourceChain of(Instance start, InstanceKey target, Function<InstanceKey, Optional<Instance>> serverLookup) {
         List<InstanceKey> sources = new ArrayList<>();

@@ -2,9 +2,9 @@ package io.quorate.recovery.plan;
 
 /** How an objection affects a replica's chance of promotion, mildest first. */
 public enum Drawback {
-    /** Errant GTIDs, a minority version or a minority binlog format: ranks after clean candidates. */
+    /** Errant GTIDs, or a version or binlog format that most replicas do not have: ranks after flawless candidates. */
     MINOR_FLAW(1),
-    /** Downtimed by an operator or a recovery: ranks after every unblocked candidate that is in service. */
+    /** Downtimed by an operator or a recovery: ranks after every candidate that is neither downtimed nor blocked. */
     DOWNTIMED(2),
     /** The applier is blocked by a lock or is waiting: ranks after every candidate that is not blocked. */
     BLOCKED(4),

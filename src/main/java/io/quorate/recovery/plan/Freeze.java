@@ -12,10 +12,10 @@ import java.util.function.Function;
 /**
  * The steps that stop the replicas' I/O threads, so that their positions are final, and then read those positions.
  *
- * @param plan runs first; its results form a {@link Measurement}
+ * @param plan the steps that are tried first; their results form a {@link Measurement}
  * @param blockingPlan as {@code plan}, but waits for each I/O thread to stop, which takes a minute if the thread is
  *     connecting to a hung host
- * @param undoPlan restarts the replicas if no server is promoted
+ * @param undoPlan restarts the I/O threads if no server is promoted
  */
 public record Freeze(Plan plan, Plan blockingPlan, Plan undoPlan) implements Preparation {
 

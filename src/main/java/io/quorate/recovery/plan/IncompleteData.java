@@ -53,8 +53,8 @@ public final class IncompleteData {
      * the reasons that {@code AllowFilteredPromotion} tolerates.
      */
     public static Optional<String> describeFilteredRows(Member replica, Member source, Topology topology) {
-        // The tag means that the replica lacks rows of the primary. Ignore it if the source is an intermediate source
-        // with the same tag, which may lack the same rows.
+        // The tag means that the replica lacks some of the primary's rows. Ignore it if the source is an intermediate
+        // source with the same tag, because that source may lack the same rows.
         Optional<String> tag = Optional.ofNullable(replica.annotations().tags().get(TAG))
                 .filter(value -> ReplicationGap.fromTag(replica.annotations()).isEmpty())
                 .filter(value ->

@@ -13,7 +13,7 @@ import java.util.TreeSet;
  * The result of stopping the replicas' I/O threads and reading their positions.
  *
  * @param positions the positions of the replicas that could be read
- * @param failures why each other replica could not be read
+ * @param failures the replicas that could not be read, each with the reason
  * @param excludedCandidates candidates whose promotion failed, with the reason; they may still be repointed
  * @param connectingReplicas replicas that were read although their I/O thread could not be stopped, usually because it is
  *     connecting to the failed primary
@@ -49,8 +49,8 @@ public record Measurement(
     }
 
     /**
-     * A copy with the positions of a newer measurement. Replicas that could not be read earlier, or were ruled out,
-     * keep that status.
+     * A copy with the positions of a newer measurement. Earlier read failures and excluded candidates are carried
+     * over.
      */
     public Measurement refreshedWith(Measurement newerMeasurement) {
         Map<InstanceKey, ReplicaPosition> currentPositions = new TreeMap<>(newerMeasurement.positions);

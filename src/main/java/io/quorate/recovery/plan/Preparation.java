@@ -3,8 +3,8 @@ package io.quorate.recovery.plan;
 import java.util.function.Function;
 
 /**
- * The result of preparing a failover: the steps that stop the replicas ({@code Freeze}), or the reasons why the
- * failover cannot start ({@code Refusal}).
+ * The result of preparing a failover: the steps that stop the replicas' I/O threads ({@code Freeze}), or the reasons
+ * why the failover cannot start ({@code Refusal}).
  */
 public sealed interface Preparation permits Freeze, Refusal {
 

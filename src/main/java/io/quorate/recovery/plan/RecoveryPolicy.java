@@ -123,8 +123,8 @@ public record RecoveryPolicy(
     }
 
     /**
-     * How long a candidate may take to catch up. Never zero: a policy that does not wait for relay logs still allows
-     * the repoint timeout.
+     * How long a candidate may take to catch up. Never zero: if the policy does not wait for relay logs, the repoint
+     * timeout is used instead.
      */
     public Duration catchUpTimeout() {
         Duration relayLogTimeout = constraints.relayLogPolicy().timeout();
@@ -169,8 +169,8 @@ public record RecoveryPolicy(
      *     is not promoted; empty for no limit
      * @param relayLogPolicy what to do about unapplied relay logs
      * @param ignoredHosts {@code PromotionIgnoreHostnameFilters}, searched for in {@code host:port}
-     * @param refusesKnownLoss whether to refuse a failover that would leave a transaction on a server from which it
-     *     cannot be copied (no binary log, delayed, or a later version)
+     * @param refusesKnownLoss whether to refuse a failover if a replica has transactions that cannot be copied to the
+     *     successor, because that replica has no binary log, is delayed or runs a later version
      * @param lastResort which flawed replicas may be promoted when no better one can be
      * @param overrides maps each configuration key that the cluster's policy overrides to the name of the overriding
      *     setting

@@ -16,10 +16,10 @@ import java.util.concurrent.RejectedExecutionException;
  */
 public final class FailedServerPing implements AutoCloseable {
 
-    /** How long to wait for each single reply of a distant server. */
+    /** How long to wait for each reply during a ping. A login to a distant server takes several slow round trips. */
     private static final Duration REPLY_TIMEOUT = Duration.ofMillis(400);
 
-    /** A nearby server answers within this time, connecting included. */
+    /** The initial wait for a ping. A nearby server accepts a connection and answers within this time. */
     private static final Duration NEARBY_TIMEOUT = Duration.ofMillis(250);
 
     /** How long a ping to a hung server stays in flight. */
@@ -43,8 +43,8 @@ public final class FailedServerPing implements AutoCloseable {
     }
 
     /**
-     * Whether the server answers now. Returns within about 250 ms, but waits longer while replies keep arriving,
-     * because a login to a distant server can take seconds.
+     * Whether the server answers now. Normally returns within about 250 ms. The wait is extended for as long as
+     * replies keep arriving, because a login to a distant server can take seconds.
      */
     public boolean isReachable() {
         CompletableFuture<Boolean> pendingPing = currentPing();

@@ -13,9 +13,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
- * Makes a failover's first attempt to fence a server, and hands a failed attempt to the reconciler. Both take a
- * per-server lock here, so that their statements normally do not interleave. An overlap is safe: each attempt only
- * restricts the server, and never kills sessions of Quorate's account. Each node has one instance. Thread-safe.
+ * Makes a failover's first attempt to fence a server, and hands a failed attempt to the reconciler. The failover and
+ * the reconciler both take a per-server lock here, so that their statements normally do not interleave. An overlap is
+ * safe: each attempt only restricts the server, and never kills sessions of Quorate's account. Each Quorate node has
+ * one instance of this class. Thread-safe.
  */
 public final class FenceAttempts {
 

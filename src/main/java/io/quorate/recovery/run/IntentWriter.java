@@ -27,7 +27,7 @@ public final class IntentWriter {
         return propose(new RecoveryIntent(replicas, Optional.empty()));
     }
 
-    /** Proposes the intent to reset the successor's replication. */
+    /** Proposes the intent to promote the successor, which begins with resetting its replication. */
     public void proposePromotion(List<InstanceKey> stoppedReplicas, InstanceKey successor) {
         propose(new RecoveryIntent(stoppedReplicas, Optional.of(successor)));
     }

@@ -19,14 +19,14 @@ public record LoweredTimeouts(ReplicatedLog log, Tasks tasks) implements StepSta
 
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Whether Quorate lowers {@code replica_net_timeout} to this value. */
+    /** Whether this is one of the values to which Quorate lowers {@code replica_net_timeout}. */
     public static boolean isLoweredValue(long seconds) {
         return seconds == ServerGateway.RECONNECT_TIMEOUT_SECONDS
                 || seconds == ServerGateway.TRIAL_CONNECT_TIMEOUT_SECONDS
                 || seconds == ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS;
     }
 
-    /** A call that lowers {@code replica_net_timeout}, and restores it unless the call fails. */
+    /** A call that temporarily lowers {@code replica_net_timeout}. If the call fails, the value may stay lowered. */
     public interface LoweringCall<T> {
         T run() throws ServerException;
     }

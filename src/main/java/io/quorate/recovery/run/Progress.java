@@ -45,7 +45,7 @@ public final class Progress {
         participants.addAll(changedServers(report));
     }
 
-    /** Also counts the servers that only the plan's final steps changed. */
+    /** Counts as participants the servers that a plan changed, including those changed only by its final steps. */
     public void addWithFinalSteps(PlanReport report) {
         add(new PlanReport(report.all(), report.statuses()));
     }

@@ -49,8 +49,8 @@ public final class RecoveryActivity {
     }
 
     /**
-     * The coordinates at which replicas without GTIDs can start on the new primary when they are repointed later, by
-     * recovery UID. Callers may modify the map.
+     * The coordinates at which replicas without GTIDs can start on the new primary when they are repointed later. The
+     * map is keyed by recovery UID, and callers may modify it.
      */
     public Map<String, PromotionPoint> promotionPoints() {
         return promotionPoints;

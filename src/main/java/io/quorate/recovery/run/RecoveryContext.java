@@ -139,7 +139,7 @@ public final class RecoveryContext implements AutoCloseable {
         connections.warmUp(servers, tasks);
     }
 
-    /** Pings the failed server. */
+    /** The object that pings the failed server during this recovery. */
     public FailedServerPing failedServerPing() {
         return failedServerPing;
     }

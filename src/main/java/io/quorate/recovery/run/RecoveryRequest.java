@@ -15,7 +15,8 @@ import java.util.Optional;
  * @param failure the diagnosis, as it is stored in the history
  * @param kind empty to only record the failure and run the detection hooks
  * @param topology the cluster at the time of the diagnosis
- * @param isForced whether switches, filters and block periods are ignored, as for an operator's command
+ * @param isForced whether the global recovery switch, cluster filters and block periods are ignored, as for an
+ *     operator's command
  * @param designated the replica that the operator wants promoted; empty to let the rules choose
  * @param predecessor the interrupted recovery that is being resumed
  */

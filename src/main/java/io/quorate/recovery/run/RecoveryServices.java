@@ -41,7 +41,7 @@ public record RecoveryServices(
         return tasks;
     }
 
-    /** Runs the hooks of one point, and blocks until they have ended. */
+    /** Runs the hooks of one {@link HookPoint}, and blocks until they have ended. */
     @FunctionalInterface
     public interface Hooks {
         HookResult run(HookPoint point, HookValues values, Consumer<HookEvent> listener);

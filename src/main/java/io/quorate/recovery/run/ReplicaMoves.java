@@ -40,8 +40,8 @@ public final class ReplicaMoves {
     public enum GraceScope {
         ALL_STEPS,
         /**
-         * Only stopping replication must end in time; the later steps are awaited however long they take. For callers
-         * that need the outcome because they try another source after a failure.
+         * Only the step that stops replication must end in time; the later steps are awaited without a time limit. For
+         * callers that need the outcome because they try another source after a failure.
          */
         UNTIL_STOPPED
     }

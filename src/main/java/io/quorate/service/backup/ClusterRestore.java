@@ -82,9 +82,9 @@ final class ClusterRestore {
     }
 
     /**
-     * Finds the saved cluster's current primary by probing its servers. The saved name cannot be trusted: the primary
-     * may have been replaced since and be writable again, and restoring the alias there would send clients to the wrong
-     * server.
+     * Finds the saved cluster's current primary by probing its servers. The saved name cannot be trusted: since the
+     * backup, that primary may have been replaced and then become writable again. Restoring the alias there would send
+     * clients to the wrong server.
      */
     private Optional<String> findLivePrimary(String name, ClusterRegistry.Entry savedCluster) {
         if (isPrimary(name)) {

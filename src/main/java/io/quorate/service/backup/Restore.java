@@ -27,7 +27,8 @@ import java.util.function.Function;
 
 /**
  * Restores a backup by proposing changes to the replicated log of a running node. Downtimes, fences and the global
- * recovery switch are written before the servers, so no server is monitored without them. An interrupted restore is
+ * recovery switch are restored before the list of monitored servers, so no server is monitored without
+ * them. An interrupted restore is
  * therefore safe, and running it again applies the remaining changes. The methods block.
  *
  * @param probe probes a server without discovering it; empty if the server is unreachable
@@ -103,7 +104,7 @@ public record Restore(
             history.addRecoveries();
         } else {
             plan.warn(
-                    "Recoveries and fences are not restored until every node supports log format 3; finish the upgrade and restore again");
+                    "Recoveries and fences are not restored, because not every node supports log format 3; finish the upgrade and restore again");
         }
 
         new ClusterRestore(plan, servers).addClusters();

@@ -19,8 +19,8 @@ import java.util.function.Function;
 final class RestorePlan {
 
     /**
-     * The size at which a batch is closed. A batch can exceed it by one value of the maximum size and still fit the
-     * size limit of a change.
+     * The size at which a batch is closed. It leaves room for one more value of the maximum size within the size limit
+     * of a change.
      */
     private static final long BATCH_BYTES = 256 * 1024;
 

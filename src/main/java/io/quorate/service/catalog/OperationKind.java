@@ -37,7 +37,7 @@ public record OperationKind(
         }
     }
 
-    /** What an API v1 command returns in its details. */
+    /** What an API v1 command returns in the {@code Details} field of its response. */
     public enum Result {
         INSTANCE,
         MOVED,
@@ -49,8 +49,8 @@ public record OperationKind(
     /**
      * An API v1 command.
      *
-     * @param names the command's synonyms. In a name with a slash, the text after the slash lists the path parameters,
-     *     if any, that the route takes instead of a target server.
+     * @param names the command's synonyms. A slash in a name means that the route takes no target server. Any text
+     * after the slash lists the route's path parameters.
      * @param message the format of the response message; its arguments are the instance, the target and the number of
      *     moved replicas
      * @param impliedOptions the options that the name implies

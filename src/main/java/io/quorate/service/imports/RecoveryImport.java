@@ -126,7 +126,7 @@ record RecoveryImport(ImportDraft draft, Values settings, Instant now) {
 
     private static FailureSummary failureSummary(
             ImportedRecovery importedRecovery, RecoveryKind kind, boolean isBlocking) {
-        // An imported failover stores no successor. Record it under the cluster's new name, the successor's key, so
+        // An imported failover stores no successor. Record it under the cluster's new name (the successor's key), so
         // that it still blocks another failover of that cluster.
         String cluster = importedRecovery
                 .successor()
@@ -177,8 +177,8 @@ record RecoveryImport(ImportDraft draft, Values settings, Instant now) {
                         .limit(MAX_LINES)
                         .map(ImportDraft::truncate)
                         .toList();
-        // Give a failed recovery a participant too. Without one it would count as having changed nothing, and its block
-        // period would end after 30 seconds.
+        // List one participating server even for a failed recovery. Without a participant, the recovery would count as
+        // having changed nothing, and its block period would end after 30 seconds.
         return new RecoveryRecord.Result(
                 successor.isPresent(),
                 kind.replacesPrimary() ? Optional.empty() : successor,

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** Queues the probes that HTTP requests ask for, so that hanging hosts cannot occupy all threads of failure detection. */
+/** Queues the probes that HTTP requests ask for, so that hanging hosts cannot use up the failure detection threads. */
 public final class LimitedDiscovery implements DiscoveryCommands {
 
     /** The limit on concurrent probes: a third of the threads of the {@code quorate.probe-io} dispatcher. */

@@ -17,7 +17,7 @@ public interface DiscoveryCommands {
     /** Whether a discovery filter excludes this server. */
     boolean isIgnored(InstanceKey key);
 
-    /** False on a node that only serves keys. */
+    /** False on a node that runs only the key-value store ({@code quorate kv}). */
     default boolean monitorsServers() {
         return true;
     }

@@ -43,7 +43,7 @@ public interface ReadinessQueries {
     /** Why the cluster is or is not being recovered. Empty on a node that monitors no servers. */
     Optional<RecoveryExplanationDocument> explainRecovery(ClusterView cluster);
 
-    /** A readiness summary of every cluster, and the filter entries that match nothing. */
+    /** A readiness summary of every cluster, and the recovery filter entries that match no cluster. */
     FleetReadiness readiness(FleetView fleet);
 
     /** The status of the nodes, and their votes on failures. */

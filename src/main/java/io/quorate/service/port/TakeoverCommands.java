@@ -35,7 +35,8 @@ public interface TakeoverCommands {
     /**
      * A graceful takeover.
      *
-     * @param designated the replica to promote; if empty, the only replica or an automatic choice
+     * @param designated the replica to promote; if empty, the primary's only replica is promoted, or Quorate chooses
+     *     a replica (see {@code mayChooseSuccessor})
      * @param mayChooseSuccessor whether the successor may be chosen automatically among several replicas
      * @param startsOldPrimary whether to start replication on the old primary afterwards
      * @param planId the plan ID from a dry run; the takeover runs only if the plan is unchanged
@@ -51,8 +52,8 @@ public interface TakeoverCommands {
     /**
      * A failover that treats the primary as dead.
      *
-     * @param command the command that hooks receive: {@code force-master-failover} or {@code force-master-takeover};
-     *     {@code recover} is used only for dry runs
+     * @param command the command name that hooks receive: {@code force-master-failover} or
+     *     {@code force-master-takeover}. A dry run may also use {@code recover}
      * @param planId the plan ID from a dry run; the failover runs only if the plan is unchanged
      */
     record ForcedRequest(
@@ -80,7 +81,7 @@ public interface TakeoverCommands {
     record Ended(String uid, RecoveryRecord.Result result) implements TakeoverOutcome {}
 
     /**
-     * This node lost leadership, or otherwise had to stop, during the takeover. The next leader handles the unfinished
+     * This node had to stop the takeover, for example because it lost leadership. The next leader handles the unfinished
      * takeover.
      */
     record Interrupted(String uid, String reason) implements TakeoverOutcome {}

@@ -32,7 +32,7 @@ public final class HealthMonitor {
     /** What the rest of the node provides. No method blocks. */
     public interface Host {
 
-        /** Identifies this process among those on a shared backend, whose names need not be unique. */
+        /** Identifies this process on a shared backend, where several nodes may have the same name. */
         String token();
 
         /**
@@ -41,6 +41,7 @@ public final class HealthMonitor {
          */
         Optional<HealthProblem> failure();
 
+        /** Whether this node is running a recovery of a MySQL server. */
         boolean isRecovering();
     }
 

@@ -9,8 +9,8 @@ import java.util.Optional;
 
 /**
  * Decides when a leader that fails a health check transfers leadership, and to which node. A transfer is considered if
- * the leader cannot run failovers, or is "disconnected", that is, cannot reach another node. The leader stays unless
- * another node is healthier. Overload causes no transfer, because the load would move with the leadership. Not
+ * the leader cannot run failovers, or is "disconnected", that is, fails to reach at least one other node.
+ * Leadership moves only to a healthier node. Overload causes no transfer, because the load would move with the leadership. Not
  * thread-safe.
  */
 final class LeadershipTransferPolicy {
@@ -22,7 +22,7 @@ final class LeadershipTransferPolicy {
     static final int CANNOT_FAIL_OVER_TICKS = 3;
 
     /**
-     * How long a leader that cannot reach another node waits before the transfer. Long, because the nodes notice at
+     * How long a disconnected leader waits before the transfer. The wait is long because the nodes notice at
      * different times that a member has failed or returned.
      */
     static final int DISCONNECTED_TICKS = 20;

@@ -12,7 +12,7 @@ public interface MemberReports {
      * What is known about another node.
      *
      * @param isReachable whether the latest attempt to get the node's report succeeded
-     * @param problems empty if the node does not answer or does not report them
+     * @param problems the node's problems; an empty {@code Optional} if the node does not answer or sends no report
      */
     record Report(boolean isReachable, Optional<List<HealthProblem>> problems) {
 

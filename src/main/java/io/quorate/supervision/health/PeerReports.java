@@ -27,14 +27,14 @@ public final class PeerReports implements MemberReports {
     static final String TOPIC = "health";
 
     /**
-     * A topic that older versions also answer. They ignore {@link #TOPIC}, so a reply to this topic is the only sign
-     * that such a node is reachable.
+     * The fallback topic for nodes that run an older version. Such a node ignores {@link #TOPIC}, so a reply to
+     * the fallback topic is the only sign that it is reachable.
      */
     static final String LEGACY_TOPIC = "status";
 
     /**
-     * The time between requests to a node. Kept below five seconds, after which the channel treats a node as unresponsive and
-     * limits the requests to it.
+     * The time between requests to a node. It must be below five seconds, because after five seconds without a reply
+     * the channel treats a node as unresponsive and limits the requests to it.
      */
     private static final int INTERVAL_TICKS = 4;
 

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets the primaries in this node's data center read-only while the node has no Raft quorum and reaches none of their
- * replicas in other data centers. This class pings the servers itself, because regular probes are too slow and may be
+ * Fences (sets read-only) the primaries in this node's data center when the node has no Raft quorum and cannot reach
+ * any of their replicas in other data centers. This class pings the servers itself, because regular probes are too slow and may be
  * assigned to other nodes.
  */
 public final class IsolationGuard {
@@ -59,12 +59,13 @@ public final class IsolationGuard {
     private final Supplier<List<Topology>> clusters;
     private final Supplier<Optional<Duration>> timeSinceLeaderContact;
     private final UnreportedFences unreportedFences;
+    /** When each cluster may be checked again; {@code Instant.MAX} while a check is running. */
     private final Map<String, Instant> nextCheckAt = new ConcurrentHashMap<>();
     private final Set<InstanceKey> fencesBeingReported = ConcurrentHashMap.newKeySet();
 
     /**
-     * The servers that this node has tried to fence without a confirmed result yet, each with its state before the
-     * first attempt.
+     * The servers that this node has tried to set read-only, but has not yet seen read-only. The value is the server's
+     * state before the first attempt.
      */
     private final Map<InstanceKey, Instance> unconfirmedFences = new ConcurrentHashMap<>();
 

@@ -15,9 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The votes on one uninterrupted failure of one server, within one leadership. Guarded by {@link Voting}'s lock. */
+/** The votes on one uninterrupted failure of one server, within one leader's term. Guarded by {@link Voting}'s lock. */
 final class Ballot {
 
+    /** For this long after the vote opens, votes are requested at the fast interval instead of the normal one. */
     private static final Duration FAST_PERIOD = Duration.ofSeconds(3);
     private static final Duration FAST_INTERVAL = Duration.ofMillis(100);
     private static final Duration NORMAL_INTERVAL = Duration.ofMillis(800);
@@ -58,6 +59,7 @@ final class Ballot {
     private final Map<String, ReceivedAnswer> answersByNode = new HashMap<>();
     private final Set<String> nodesAwaitingReply = new HashSet<>();
     private final Set<Tally.Verdict> reportedVerdicts = new HashSet<>();
+    /** When the tally was last seen to have a verdict; initially, when the vote opened. The timeout counts from here. */
     private Instant decidedAt;
 
     Ballot(Observation failedObservation, long epoch, Instant now, Runnable onChange) {
@@ -121,8 +123,8 @@ final class Ballot {
     }
 
     /**
-     * Whether to log the tally. True once when the vote times out, and once when it refutes the failure for longer than
-     * a few lost pings could explain.
+     * Whether to log the tally. Returns true at most once for each verdict: when the vote has timed out, or when the
+     * nodes still report the server as reachable after so long that a few lost pings cannot explain the failure.
      */
     boolean shouldReport(Tally tally, Instant now) {
         return (tally.isOverdue() || (tally.verdict() == Tally.Verdict.REFUTED && !isInFastPeriod(now)))

@@ -34,7 +34,7 @@ final class LeaderReachability {
     }
 
     /**
-     * Asks the leader for its unreachable servers. A leader of an older version does not answer, and is assumed to
+     * Asks the leader which servers it cannot reach. A leader of an older version does not answer, and is assumed to
      * reach all servers.
      */
     void fetch(String leader) {

@@ -17,7 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 final class LocalProbes implements ProbeSharing {
 
     /**
-     * How long this node must fail to reach most servers before it reports that. Long enough for the other nodes to
+     * This node reports that most servers are unreachable only after this time, which is long enough
+     * for the other nodes to
      * notice the same outage.
      */
     private static final Duration MIN_FAILURE_DURATION = Duration.ofSeconds(15);

@@ -19,15 +19,15 @@ import java.util.stream.Stream;
  */
 final class PeerClocks {
 
-    /** A reply that takes longer is not used, so a measured clock difference is accurate to half of this time. */
+    /** Slower replies are ignored, so the error of a measured clock difference is at most half of this time. */
     private static final Duration MAX_ROUND_TRIP = Duration.ofSeconds(1);
 
     /** Two node clocks count as equal if they differ by no more than this. */
     private static final Duration TOLERANCE = Duration.ofSeconds(10);
 
     /**
-     * A node whose clock differs from the majority's by more than this must correct its clock. More than twice
-     * {@link #TOLERANCE}, so that a node that belongs to the majority is never told to correct its clock.
+     * A node whose clock differs from the majority's by more than this must correct its clock. The value is more than
+     * twice {@link #TOLERANCE}, so that a node that belongs to the majority is never told to correct its clock.
      */
     private static final Duration MAX_DEVIATION = Duration.ofSeconds(30);
 
@@ -85,7 +85,8 @@ final class PeerClocks {
 
     /**
      * How far this node's clock must move to agree with a majority of the voters; empty if the clock is close enough.
-     * Also empty unless that majority consists of other nodes that answer, because the correction restarts this node
+     * The majority must consist of other nodes that answer, or the result is empty too, because
+     * the correction restarts this node
      * and the Raft cluster must keep its quorum meanwhile.
      */
     Optional<Duration> correction(List<PeerNode> nodes) {

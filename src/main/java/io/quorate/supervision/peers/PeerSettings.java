@@ -29,7 +29,7 @@ public record PeerSettings(
         int nodesPerReplica,
         Map<String, List<String>> fallbackDataCenters) {
 
-    /** The codes that can be put to a vote: those that replace an unreachable server. */
+    /** The analysis codes that can be put to a vote: those whose recovery replaces an unreachable server. */
     public static Set<String> votableCodes() {
         return Arrays.stream(DiagnosisCode.values())
                 .filter(code -> code.handling() == Handling.RECOVER_IF_CONFIRMED)

@@ -46,8 +46,8 @@ public final class Peers {
     private static final int MAX_TALLIES_IN_STATUS = 200;
 
     /**
-     * The minimum time between two leadership transfers by a node that cannot reach most servers. A preferred leader
-     * takes leadership back, so without this limit the transfers would never stop.
+     * The minimum time between two leadership transfers by a node that cannot reach most servers. A node that is configured as
+     * the preferred leader takes leadership back, so without this limit the transfers would never stop.
      */
     private static final Duration MIN_TRANSFER_INTERVAL = Duration.ofMinutes(5);
 
@@ -131,8 +131,8 @@ public final class Peers {
     }
 
     /**
-     * Describes the votes if the failure's recovery needs a vote and the nodes now report that the server is reachable;
-     * empty otherwise.
+     * A description of the votes that refute the failure, that is, that report the server as reachable. Empty if the
+     * failure is not refuted, or if its recovery needs no vote.
      */
     public Optional<String> refutation(FailureSummary failure) {
         return voting.tally(failure.key())

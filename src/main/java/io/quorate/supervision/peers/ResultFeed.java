@@ -29,8 +29,8 @@ final class ResultFeed {
     /**
      * A position in the feed.
      *
-     * @param feed the feed's ID, which changes when the node restarts, so that an older cursor starts again at the
-     *     beginning
+     * @param feed the feed's ID, which changes when the node restarts. For a cursor with another ID, reading starts
+     *     again at the beginning
      */
     record Cursor(String feed, long sequence) {
         static final Cursor START = new Cursor("", 0);

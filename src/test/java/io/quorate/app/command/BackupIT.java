@@ -154,7 +154,7 @@ class BackupIT {
                         () -> oldPrimary.queryOne("SELECT @@super_read_only").equals(Optional.of("1")));
             }
 
-            // The successor is lost, and the operator puts the old primary back into service.
+            // The successor dies, and the operator puts the old primary back into service.
             oldPrimary.execute("SET GLOBAL read_only = 0");
             for (SandboxServer replica : topology.replicas()) {
                 if (replica.queryOne("SELECT @@read_only").equals(Optional.of("0"))) {

@@ -25,9 +25,9 @@ class HooksCommandTest {
     void writeConfiguration() throws IOException {
         Files.writeString(folder.resolve("quorate.conf.json"), """
                 {"BackendDB": "sqlite", "SQLite3DataFile": "%s", "MySQLTopologyUser": "me", "MySQLTopologyPassword": "secret",
-                 "PreFailoverProcesses": ["echo everybody"],
-                 "PostFailoverProcesses": ["echo dba"],
-                 "HookSets": {"billing": {"PostFailoverProcesses": ["echo accounting"]}}}
+                 "PreFailoverProcesses": ["echo common-pre"],
+                 "PostFailoverProcesses": ["echo common-post"],
+                 "HookSets": {"billing": {"PostFailoverProcesses": ["echo billing-post"]}}}
                 """.formatted(folder.resolve("q.db")));
     }
 
@@ -46,13 +46,13 @@ class HooksCommandTest {
     @Test
     void runsAHookSetTogetherWithTheCommonHooksThatItDoesNotOverride() {
         assertThat(runHooksTest("--set", "billing")).isZero();
-        assertThat(out.toString()).contains("echo accounting", "echo everybody").doesNotContain("echo dba");
+        assertThat(out.toString()).contains("echo billing-post", "echo common-pre").doesNotContain("echo common-post");
     }
 
     @Test
     void runsTheCommonHooksWhenNoSetIsGiven() {
         assertThat(runHooksTest()).isZero();
-        assertThat(out.toString()).contains("echo dba", "echo everybody").doesNotContain("echo accounting");
+        assertThat(out.toString()).contains("echo common-post", "echo common-pre").doesNotContain("echo billing-post");
     }
 
     @Test

@@ -48,6 +48,7 @@ class ListenerCheckTest {
             assertThatThrownBy(() -> ListenerCheck.requireFree(configuration)).hasMessageContaining(key);
         }
         ListenerCheck.requireFree(configuration);
+        // The second check would fail if the first had left the port bound.
         ListenerCheck.requireFree(configuration);
     }
 

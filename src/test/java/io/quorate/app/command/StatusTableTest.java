@@ -23,7 +23,7 @@ class StatusTableTest {
                 """));
         assertThat(table.lines())
                 .containsExactly(
-                        "group g, term 3, leader n2",
+                        "Raft cluster g, term 3, leader n2",
                         "queried node n1: follower, applied 6 of 6, snapshot at 0",
                         "",
                         "NODE  ADDRESS  HTTP            ROLE   STATE   LAST_CONTACT  BEHIND  PRIORITY  VERSION  LABELS",

@@ -59,13 +59,13 @@ class JournalMonitorTest {
     @Test
     void aFailingDatabaseCausesALeadershipTransferAndThenStopsTheNode() {
         TestProbe<String> notifications = spawnMonitor(
-                () -> CompletableFuture.failedFuture(new IllegalStateException("The server at db:3306 is gone.")));
+                () -> CompletableFuture.failedFuture(new IllegalStateException("The server at db:3306 is unreachable.")));
         notifications.fishForMessage(
                 Duration.ofSeconds(60), line -> line.equals("transfer leadership") ? stopFishing() : keepFishing());
         notifications.fishForMessage(
                 Duration.ofSeconds(60),
                 line -> line.startsWith("stop node: ")
-                                && line.contains("1 s (RaftBackendGoneSeconds): The server at db:3306 is gone.")
+                                && line.contains("1 s (RaftBackendGoneSeconds): The server at db:3306 is unreachable.")
                         ? stopFishing()
                         : keepFishing());
     }
@@ -91,7 +91,7 @@ class JournalMonitorTest {
         CompletableFuture<String> logLoaded = new CompletableFuture<>();
         TestProbe<String> notifications = spawnMonitor(logLoaded, CompletableFuture::new, Duration.ofSeconds(1));
         notifications.expectNoMessage(Duration.ofSeconds(2));
-        logLoaded.complete("read");
+        logLoaded.complete("loaded");
         notifications.fishForMessage(
                 Duration.ofSeconds(60), line -> line.startsWith("stop node: ") ? stopFishing() : keepFishing());
     }
@@ -102,7 +102,7 @@ class JournalMonitorTest {
      */
     @Test
     void aHealthyDatabaseCausesNoNotification() {
-        CompletableFuture<String> logLoaded = CompletableFuture.completedFuture("read");
+        CompletableFuture<String> logLoaded = CompletableFuture.completedFuture("loaded");
         spawnMonitor(logLoaded, () -> CompletableFuture.completedFuture(null), Duration.ofSeconds(6))
                 .expectNoMessage(Duration.ofSeconds(2));
     }

@@ -98,9 +98,9 @@ class ImportTest {
         FailureSummary failure =
                 new FailureSummary(db1, "DeadMaster", "", List.of(), "db1:3306", "", "", true, false, List.of(), "");
         log.propose(new RecoveryChange.RegisterRecovery(
-                "own", RecoveryKind.PRIMARY, failure, "n1", 7, 0, false, sample.now, Duration.ofHours(1)));
+                "local-recovery", RecoveryKind.PRIMARY, failure, "n1", 7, 0, false, sample.now, Duration.ofHours(1)));
         log.propose(new RecoveryChange.ResolveRecovery(
-                "own",
+                "local-recovery",
                 new RecoveryRecord.Result(
                         true,
                         Optional.of(sample.servers.get(1)),
@@ -120,7 +120,7 @@ class ImportTest {
             assertThat(log.state().recoveries().running()).allMatch(recovery -> recovery.isImported());
         });
         assertThat(log.state().recoveries().recovery("second")).isPresent();
-        assertThat(blockingRecoveryUid(sample.servers.get(1))).contains("own");
+        assertThat(blockingRecoveryUid(sample.servers.get(1))).contains("local-recovery");
     }
 
     @Test

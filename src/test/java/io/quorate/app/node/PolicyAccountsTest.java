@@ -49,10 +49,10 @@ class PolicyAccountsTest {
                 .as("db3 was never probed, but db1 lists it as a replica")
                 .containsExactly(BILLING_ACCOUNT, COMMON_ACCOUNT);
         assertThat(accounts.forServer(key("pay1"))).containsExactly(COMMON_ACCOUNT);
-        assertThat(accounts.forServer(key("stranger"))).containsExactly(COMMON_ACCOUNT);
+        assertThat(accounts.forServer(key("unknown-host"))).containsExactly(COMMON_ACCOUNT);
 
         // This credential set is not defined in this node's configuration.
-        setCredentialSet("of another node");
+        setCredentialSet("undefined-set");
         assertThat(accounts.forServer(key("db1"))).containsExactly(COMMON_ACCOUNT);
     }
 }

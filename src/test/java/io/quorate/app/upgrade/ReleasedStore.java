@@ -21,7 +21,10 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 
-/** An archive with a node's data directory, a dump of its MySQL schema if it has one, and its state at shutdown. */
+/**
+ * An archive of the data that a node of an earlier release stored: the data directory, the node's state at shutdown
+ * and, with a MySQL backend, a dump of the schema.
+ */
 enum ReleasedStore {
     // Written by the first release, commit fbdd4340.
     SINGLE_SQLITE,
@@ -29,7 +32,7 @@ enum ReleasedStore {
     RAFT_SQLITE,
     RAFT_MYSQL,
 
-    // Written by commit ac28eb76. A shared backend is always MySQL.
+    // Written by commit ac28eb76. FORMAT3_SHARED has no SQLite variant, because a shared backend is always MySQL.
     FORMAT3_SINGLE_SQLITE,
     FORMAT3_SINGLE_MYSQL,
     FORMAT3_RAFT_SQLITE,

@@ -45,7 +45,7 @@ class ReleasedStoresTest {
     static void assertLoadsAndKeepsNewWrites(ReleasedStore store, Path folder, Optional<SandboxServer> backend)
             throws Exception {
 
-        // The audit record of the new write would change the state at an unknown time.
+        // Auditing is off, because the audit record of the write below would change the state at an unpredictable time.
         Path noAuditConfigFile = Files.writeString(folder.resolve("no-audit.json"), "{\"AuditToBackendDB\": false}");
         Configuration configuration = new ConfigurationLoader(ConfigEnvironment.ofProcess())
                 .load(List.of(store.configure(folder, backend), noAuditConfigFile))

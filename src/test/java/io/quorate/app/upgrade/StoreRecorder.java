@@ -73,6 +73,7 @@ public final class StoreRecorder {
         Thread.currentThread().setContextClassLoader(releaseClassLoader);
         Class.forName("org.sqlite.JDBC", true, releaseClassLoader);
         Class.forName("com.mysql.cj.jdbc.Driver", true, releaseClassLoader);
+        // Surroundings is the name of ConfigEnvironment in the released build.
         Object environment = invoke(releasedClass("config.Surroundings"), "ofProcess");
         Object loader =
                 releasedClass("config.ConfigurationLoader").getConstructors()[0].newInstance(environment);
@@ -139,6 +140,7 @@ public final class StoreRecorder {
                         node, "PUT", "/api/v2/clusters/" + cluster + "/policy", "{\"settings\": {" + settings + "}}"));
     }
 
+    /** Kills the primary once the node is ready to replace it ({@code isRepaired}), and waits for the recovery. */
     private static void failOver(InetSocketAddress node, SandboxServer primary, int expectedRecoveries) {
         await().atMost(Duration.ofSeconds(60))
                 .until(() -> readJson(node, "/api/v2/clusters/" + primary.key() + "/why")

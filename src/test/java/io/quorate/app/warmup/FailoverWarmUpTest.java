@@ -164,9 +164,9 @@ class FailoverWarmUpTest {
 
     @Test
     void theLogFilterSuppressesOnlyWarmUpEventsOnSharedThreads() {
-        try (LogSuppressionFilter logFilter = LogSuppressionFilter.install("secret-name")) {
+        try (LogSuppressionFilter logFilter = LogSuppressionFilter.install("simulated-cluster")) {
             logFilter.addIdentifier("uid-1");
-            logger.warn("step {}", new InstanceKey("db.secret-name.invalid", 3306));
+            logger.warn("step {}", new InstanceKey("db.simulated-cluster.invalid", 3306));
             try (MDC.MDCCloseable context = MDC.putCloseable("recoveryUid", "uid-1")) {
                 logger.warn("step {}", 1);
             }

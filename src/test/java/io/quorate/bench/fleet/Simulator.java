@@ -27,8 +27,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 
 /**
- * Serves clusters of a primary and three replicas on one thread. Each line of standard input is a command, answered with a
- * number on standard output. Exits when standard input is closed.
+ * Simulates MySQL clusters, each with a primary and three replicas, on one thread. Each line of standard input is a
+ * command, answered with a number on standard output. Exits when standard input is closed.
  *
  * <p>Arguments: port, number of the first cluster, number of clusters.
  */

@@ -35,7 +35,7 @@ class FrameLayoutTest {
                 Instant.EPOCH,
                 "node1:3000",
                 JsonTree.parse("""
-                        {"clusters": [%s], "recoveries": [{"alias": "repairing", "endedAt": null}]}""".formatted(String.join(",", clusters))),
+                        {"clusters": [%s], "recoveries": [{"alias": "recovering", "endedAt": null}]}""".formatted(String.join(",", clusters))),
                 JsonTree.parse("""
                         {"clusters": [{"cluster": "a-db:3306", "state": "ready"}, {"cluster": "b-db:3306", "state": "not_ready"}]}"""),
                 MissingNode.getInstance());
@@ -65,9 +65,9 @@ class FrameLayoutTest {
                 cluster("b", "healthy"),
                 cluster("c", "degraded"),
                 cluster("d", "failing"),
-                cluster("repairing", "healthy"));
+                cluster("recovering", "healthy"));
 
-        assertThat(aliases(frameAfterKeys(fleet))).containsExactly("repairing", "d", "c", "b", "a");
+        assertThat(aliases(frameAfterKeys(fleet))).containsExactly("recovering", "d", "c", "b", "a");
     }
 
     @Test

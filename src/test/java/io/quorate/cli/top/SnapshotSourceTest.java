@@ -42,17 +42,17 @@ class SnapshotSourceTest {
 
     @Test
     void followsALeadershipTransferAndKeepsReadingWithoutALeader() {
-        stubNode(firstNode, "g", false);
-        stubNode(secondNode, "g", true);
+        stubNode(firstNode, "raft-1", false);
+        stubNode(secondNode, "raft-1", true);
         SnapshotSource source = source(firstNode.address(), secondNode.address());
         assertThat(secondNode.address()).endsWith(source.read().address());
 
-        stubNode(firstNode, "g", true);
-        stubNode(secondNode, "g", false);
+        stubNode(firstNode, "raft-1", true);
+        stubNode(secondNode, "raft-1", false);
         assertThat(source.read().isFromLeader()).isFalse();
         assertThat(firstNode.address()).endsWith(source.read().address());
 
-        stubNode(firstNode, "g", false);
+        stubNode(firstNode, "raft-1", false);
         firstNode.answer("v2/fleet", Reply.droppedConnection());
         assertThat(secondNode.address())
                 .endsWith(source.read().address())
@@ -61,14 +61,14 @@ class SnapshotSourceTest {
 
     @Test
     void fallsBackToAnotherNodeOnlyWithinTheSameRaftCluster() {
-        stubNode(firstNode, "g", true);
-        stubNode(secondNode, "other", true);
+        stubNode(firstNode, "raft-1", true);
+        stubNode(secondNode, "raft-2", true);
         SnapshotSource source = source(firstNode.address());
         source.read();
         firstNode.answer("v2/fleet", Reply.droppedConnection());
         assertThatThrownBy(source::read).isInstanceOf(QuorateException.class);
 
-        stubNode(secondNode, "g", true);
+        stubNode(secondNode, "raft-1", true);
         assertThat(secondNode.address()).endsWith(source.read().address());
     }
 

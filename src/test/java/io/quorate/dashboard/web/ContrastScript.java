@@ -6,7 +6,8 @@ final class ContrastScript {
     private ContrastScript() {}
 
     /**
-     * A script that returns the lowest contrast ratio between a text colour and its background, followed by that pair.
+     * A script that returns the lowest contrast ratio between a text colour and its background, followed by the names
+     * of those two colours.
      */
     static final String LOWEST_CONTRAST = """
             (async () => {

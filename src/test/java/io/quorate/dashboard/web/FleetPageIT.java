@@ -28,7 +28,7 @@ import org.openqa.selenium.Keys;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FleetPageIT {
 
-    private static final String HTML_INJECTION = "<img src=x onerror=window.broken=1>\"'&";
+    private static final String HTML_INJECTION = "<img src=x onerror=window.injected=1>\"'&";
 
     private Browser browser;
     private WebUiNode node;
@@ -184,7 +184,7 @@ class FleetPageIT {
     void showsTimedRecoveryStepsAndAcknowledgesTheRecovery() {
         open("#/cluster/shop");
 
-        node.beginRecovery("all 2 replicas lost it");
+        node.beginRecovery("both replicas lost their connection");
         node.recordStep(12, "db2:3306: chosen, most advanced");
         eventually(() -> assertThat(browser.text(".verdict")).contains("Recovering", "db2:3306: chosen"));
         node.recordStep(340, "db2:3306: make it writable: 28 ms");
@@ -197,7 +197,7 @@ class FleetPageIT {
                 .containsExactly("db2:3306: chosen, most advanced", "db2:3306: make it writable: 28 ms");
         assertThat(browser.text(".lost")).contains("1 replica could not be repointed: db3:3306");
         browser.click(".recovery summary");
-        assertThat(browser.text(".recovery .bullets")).isEqualTo("all 2 replicas lost it");
+        assertThat(browser.text(".recovery .bullets")).isEqualTo("both replicas lost their connection");
 
         new WebUser(browser).click(".recovery-foot button");
         eventually(() ->
@@ -231,7 +231,7 @@ class FleetPageIT {
         assertThat(serverRowText("odd2:3306")).contains("downtime: " + HTML_INJECTION);
         browser.navigateTo(node.address() + "#/cluster/shop");
         eventually(() -> assertThat(browser.text(".step-message")).isEqualTo(HTML_INJECTION));
-        assertThat(browser.evaluate("window.broken")).isEqualTo("undefined");
+        assertThat(browser.evaluate("window.injected")).isEqualTo("undefined");
         assertThat(browser.evaluate("document.images.length")).isEqualTo("0");
         assertNoConsoleMessages();
     }

@@ -60,7 +60,7 @@ class PageModulesIT {
 
     @Test
     void drawsAServerWhoseSourceIsMissingAsARoot() {
-        assertThat(renderTree("a", "a r<a lost<gone", "")).isEqualTo("a +r lost");
+        assertThat(renderTree("a", "a r<a orphan<missing", "")).isEqualTo("a +r orphan");
     }
 
     @Test
@@ -83,14 +83,14 @@ class PageModulesIT {
         String results = evaluate("dom", """
                 const box = document.body.appendChild(document.createElement('div'));
                 const render = m.renderer(box);
-                const page = (hasNews) => m.h('div', null, m.h('section', null, 'verdict'), hasNews && m.h('section', null, 'news'),
+                const page = (hasNotice) => m.h('div', null, m.h('section', null, 'verdict'), hasNotice && m.h('section', null, 'notice'),
                   m.h('div', null, m.h('button', null, 'row')));
                 render(page(false));
                 const row = box.querySelector('button');
                 row.focus();
-                const results = [true, false, true].map((hasNews) => {
-                  render(page(hasNews));
-                  return document.activeElement === row && box.querySelectorAll('section').length === (hasNews ? 2 : 1);
+                const results = [true, false, true].map((hasNotice) => {
+                  render(page(hasNotice));
+                  return document.activeElement === row && box.querySelectorAll('section').length === (hasNotice ? 2 : 1);
                 });
                 box.remove();
                 return results.join(' ');

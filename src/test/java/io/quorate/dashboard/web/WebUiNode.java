@@ -119,7 +119,7 @@ final class WebUiNode implements AutoCloseable {
         FailureSummary failure = new FailureSummary(
                 SampleServers.key("db1"),
                 "DeadMaster",
-                "The primary is unreachable; all its replicas lost it",
+                "The primary is unreachable, and all its replicas have lost their connection to it",
                 List.of(evidence),
                 "db1:3306",
                 "shop",

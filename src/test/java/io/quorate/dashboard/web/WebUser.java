@@ -39,7 +39,7 @@ public record WebUser(Browser browser) {
             eventually(() -> {
                 var elementTexts = browser.texts(selector);
                 assertThat(elementTexts)
-                        .as(() -> selector + " on the page with this text: " + browser.text("body"))
+                        .as(() -> selector + " should match an element; the page text is: " + browser.text("body"))
                         .isNotEmpty();
                 for (String text : texts) {
                     assertThat(String.join("\n", elementTexts)).contains(text);
@@ -122,7 +122,10 @@ public record WebUser(Browser browser) {
                 "new Promise(requestAnimationFrame).then(() => Promise.allSettled(document.getAnimations().map(a => a.finished)))");
     }
 
-    /** Asserts that axe-core finds no serious violation and nothing overflows, in narrow dark and wide light mode. */
+    /**
+     * Asserts that axe-core finds no serious violation and that nothing overflows. Checks a narrow window with the
+     * dark theme and a wide window with the light theme.
+     */
     public void assertAccessible(String name) {
         seesNo(".loading");
         try (InputStream axe = Objects.requireNonNull(WebUser.class.getResourceAsStream("/axe.min.js"))) {

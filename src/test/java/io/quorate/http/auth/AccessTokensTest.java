@@ -99,7 +99,7 @@ class AccessTokensTest {
         assertThat(cookie(secondExchange)).isEmpty();
     }
 
-    /** The client never received the first token, so the retry must return a new, usable one. */
+    /** A client retries when it did not receive the first token, so the retry must return a new, usable token. */
     @Test
     void repeatedRequestReturnsAUsableToken() {
         for (int i = 0; i < 2; i++) {

@@ -61,6 +61,7 @@ class LeaderProxyTest {
 
     @BeforeEach
     void makeN2Leader() {
+        // Each fake calls its own node n1, so the leader is n1 in its own view and n2 in the follower's view.
         LEADER_RAFT_VIEW.ledBy("n1");
         leader.log.setLeadership(new Leadership(true, 7, Optional.of("n2")));
         setLeaderPort(leaderServer.address().getPort());
@@ -112,15 +113,15 @@ class LeaderProxyTest {
 
     @Test
     void newlyStartedNodeForwardsReadsUntilItHasProbedAllServers() {
-        leader.get("/api/tag/pay1/3306?tag=only=there");
+        leader.get("/api/tag/pay1/3306?tag=storedOn=leader");
         try (TestNode newlyStartedNode = TestNode.justStarted(FOLLOWER_RAFT_VIEW)) {
             InstanceKey unprobedServer = SampleServers.key("db9");
             newlyStartedNode.log.propose(
                     new FleetChange.Discover(new TreeSet<>(List.of(SampleServers.key("pay1"), unprobedServer))));
             newlyStartedNode.log.setLeadership(new Leadership(false, 7, Optional.of("n2")));
-            assertThat(newlyStartedNode.get("/api/tags/pay1/3306").body()).isEqualTo("[\"only=there\"]");
+            assertThat(newlyStartedNode.get("/api/tags/pay1/3306").body()).isEqualTo("[\"storedOn=leader\"]");
             assertThat(newlyStartedNode.get("/api/v2/instances/pay1:3306/tags").body())
-                    .contains("there");
+                    .contains("storedOn");
             assertThat(newlyStartedNode.get("/api/leader-check").status()).isEqualTo(404);
 
             setLeaderPort(unusedPort());
@@ -196,11 +197,11 @@ class LeaderProxyTest {
 
     @Test
     void forwardsAKeyReadWithLeaderConsistency() {
-        leader.send(HttpRequest.POST("/hraftd/key").withEntity("{\"only\":\"there\"}"));
-        assertThat(get("/hraftd/key/only")).startsWith("HTTP/1.1 404");
-        assertThat(get("/hraftd/key/only?consistency=leader"))
+        leader.send(HttpRequest.POST("/hraftd/key").withEntity("{\"storedOn\":\"leader\"}"));
+        assertThat(get("/hraftd/key/storedOn")).startsWith("HTTP/1.1 404");
+        assertThat(get("/hraftd/key/storedOn?consistency=leader"))
                 .startsWith("HTTP/1.1 200")
-                .endsWith("{\"only\":\"there\"}");
+                .endsWith("{\"storedOn\":\"leader\"}");
     }
 
     @Test

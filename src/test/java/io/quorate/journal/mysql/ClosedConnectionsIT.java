@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * If a node closes a connection during a network outage, the backend does not notice and keeps the connection's locks.
- * The node must therefore kill that connection on the server.
+ * If a node closes a connection during a network outage, the backend server does not notice and keeps the connection's
+ * locks. The node must therefore KILL that connection's server thread from another connection.
  */
 class ClosedConnectionsIT {
 
@@ -37,6 +37,7 @@ class ClosedConnectionsIT {
                     Runnable::run,
                     Duration.ofMinutes(1));
             detector.add(new BackendConnection(lockHolder, socket, Optional.of(thread)));
+            // The first kill attempt fails because it is made over this unusable connection.
             Connection closedConnection = server.connect();
             closedConnection.close();
 

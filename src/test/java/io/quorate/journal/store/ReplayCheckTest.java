@@ -6,13 +6,13 @@ import org.junit.jupiter.api.Test;
 
 class ReplayCheckTest {
 
-    private static ReplayCheck check(long highestSequenceNr, long deletedTo, long fromSequenceNr) {
+    private static ReplayCheck newCheck(long highestSequenceNr, long deletedTo, long fromSequenceNr) {
         return new ReplayCheck(StreamState.stored(1, highestSequenceNr, deletedTo), fromSequenceNr);
     }
 
     @Test
     void acceptsConsecutiveRows() {
-        ReplayCheck check = check(3, 0, 1);
+        ReplayCheck check = newCheck(3, 0, 1);
         assertThat(check.checkNext(1, 0)).isEmpty();
         assertThat(check.checkNext(2, 1)).isEmpty();
         assertThat(check.checkNext(3, 2)).isEmpty();
@@ -21,7 +21,7 @@ class ReplayCheckTest {
 
     @Test
     void acceptsAGapLeftByARejectedEvent() {
-        ReplayCheck check = check(4, 0, 1);
+        ReplayCheck check = newCheck(4, 0, 1);
         assertThat(check.checkNext(1, 0)).isEmpty();
         assertThat(check.checkNext(4, 1)).isEmpty();
         assertThat(check.checkEnd(4)).isEmpty();
@@ -29,31 +29,31 @@ class ReplayCheckTest {
 
     @Test
     void acceptsAReplayThatStartsInsideAGap() {
-        ReplayCheck check = check(4, 0, 3);
+        ReplayCheck check = newCheck(4, 0, 3);
         assertThat(check.checkNext(4, 1)).isEmpty();
     }
 
     @Test
     void acceptsAReplayThatStartsAfterDeletedRows() {
-        ReplayCheck check = check(9, 5, 6);
+        ReplayCheck check = newCheck(9, 5, 6);
         assertThat(check.checkNext(6, 5)).isEmpty();
     }
 
     @Test
     void acceptsAReplayThatEndsBeforeTheLastRow() {
-        ReplayCheck check = check(9, 0, 1);
+        ReplayCheck check = newCheck(9, 0, 1);
         assertThat(check.checkNext(1, 0)).isEmpty();
         assertThat(check.checkEnd(1)).isEmpty();
     }
 
     @Test
     void acceptsAnEmptyReplayWhenAllRowsAreDeleted() {
-        assertThat(check(9, 9, 10).checkEnd(Long.MAX_VALUE)).isEmpty();
+        assertThat(newCheck(9, 9, 10).checkEnd(Long.MAX_VALUE)).isEmpty();
     }
 
     @Test
     void detectsAMissingRow() {
-        ReplayCheck check = check(3, 0, 1);
+        ReplayCheck check = newCheck(3, 0, 1);
         assertThat(check.checkNext(1, 0)).isEmpty();
         assertThat(check.checkNext(3, 2))
                 .hasValueSatisfying(text -> assertThat(text).contains("number 2, is missing"));
@@ -61,12 +61,12 @@ class ReplayCheckTest {
 
     @Test
     void detectsAMissingFirstRow() {
-        assertThat(check(3, 0, 1).checkNext(2, 1)).isPresent();
+        assertThat(newCheck(3, 0, 1).checkNext(2, 1)).isPresent();
     }
 
     @Test
     void detectsAMissingLastRow() {
-        ReplayCheck check = check(3, 0, 1);
+        ReplayCheck check = newCheck(3, 0, 1);
         assertThat(check.checkNext(1, 0)).isEmpty();
         assertThat(check.checkNext(2, 1)).isEmpty();
         assertThat(check.checkEnd(3))

@@ -115,7 +115,7 @@ class BackendConnectionsIT {
             String thirdConnectionId = store.write(session -> session.queryText("SELECT CONNECTION_ID()"));
             assertThat(secondConnectionId).isNotEqualTo(firstConnectionId).isNotEqualTo(thirdConnectionId);
 
-            // The lock moves to a new connection too, and closing the store releases it.
+            // The journal also reacquires its lock on a new connection, and closing the store releases that lock.
             store.keepAlive();
             store.close();
             MysqlStore nextStore = new MysqlStore(logs.settings(server.port(), Map.of()));

@@ -69,7 +69,7 @@ class BackendGlobalsIT {
         }
     }
 
-    /** Without an {@code init_connect}, the driver does not check the autocommit setting. */
+    /** The JDBC driver checks the server's autocommit setting only if {@code init_connect} is set. Here it is not. */
     @Test
     void singleStatementsAreCommitted() throws SQLException {
         ServerDistribution distribution = ServerDistribution.MARIADB_11_4;
@@ -82,6 +82,7 @@ class BackendGlobalsIT {
             assertThat(server.queryOne("SELECT COUNT(*) FROM " + logs.schema + ".journal_lease"))
                     .contains("1");
 
+            // If the account has reached its connection limit, the error must suggest removing the limit.
             server.execute("ALTER USER " + SharedLogs.USER + " WITH MAX_USER_CONNECTIONS 1");
             try (Connection onlyAllowedConnection = Awaitility.await()
                     .atMost(Duration.ofMinutes(1))

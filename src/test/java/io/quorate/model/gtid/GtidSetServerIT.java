@@ -189,7 +189,7 @@ class GtidSetServerIT {
         assertThat(set.sourceUuids()).hasSize(1);
     }
 
-    /** A position with at most one GTID per domain. Avoids domain 0, which holds the server's own transactions. */
+    /** A position with at most one GTID per domain. Avoids domain 0, which the server uses for local writes. */
     private static MariaDbGtidSet randomPosition(Random random) {
         List<MariaDbGtid> gtids = new ArrayList<>();
         for (int domain = 5; domain <= 7; domain++) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class TallyTest {
 
-    /** A state in lower case is the vote of a learner, which does not count. */
+    /** Each word is one node's vote. A lower-case word is the vote of a non-voting member, and does not count. */
     @ParameterizedTest
     @CsvSource({
         "FAILED, CONFIRMED",

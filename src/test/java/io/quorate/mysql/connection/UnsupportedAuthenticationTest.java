@@ -19,7 +19,10 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests logins that need an unsupported authentication plugin. A fake server requests it, as no test server has it. */
+/**
+ * Tests logins that need an unsupported authentication plugin. The tests use a fake server, because the real test
+ * servers do not have these plugins.
+ */
 class UnsupportedAuthenticationTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -66,11 +66,11 @@ class ReconnectionIT {
             }
             replica.execute(
                     "SET SESSION sql_log_bin = 0",
-                    "CREATE USER 'humble'@'%' IDENTIFIED BY 'humble'",
+                    "CREATE USER 'restricted'@'%' IDENTIFIED BY 'restricted'",
                     distribution.isMariaDb()
-                            ? "GRANT REPLICATION SLAVE ADMIN, SLAVE MONITOR ON *.* TO 'humble'@'%'"
-                            : "GRANT REPLICATION_SLAVE_ADMIN, REPLICATION CLIENT ON *.* TO 'humble'@'%'");
-            try (ServerGateway gateway = gatewayAs("humble", replica.key())) {
+                            ? "GRANT REPLICATION SLAVE ADMIN, SLAVE MONITOR ON *.* TO 'restricted'@'%'"
+                            : "GRANT REPLICATION_SLAVE_ADMIN, REPLICATION CLIENT ON *.* TO 'restricted'@'%'");
+            try (ServerGateway gateway = gatewayAs("restricted", replica.key())) {
                 assertThat(gateway.reconnectReplication("", CONNECT_TIMEOUT)).isTrue();
             }
             Awaitility.await().atMost(TIMEOUT).until(() -> replica.replication().isRunning());

@@ -183,7 +183,7 @@ class InstanceReaderTest {
                 Map.of(),
                 true,
                 Optional.of(UserPattern.compile("\\.(dc[0-9]+)$")),
-                Optional.of(UserPattern.compile("no group")),
+                Optional.of(UserPattern.compile("no capturing group")),
                 Optional.empty());
         InstanceReader readerWithPatterns = new InstanceReader(settingsWithPatterns, host -> host);
         assertThat(readerWithPatterns

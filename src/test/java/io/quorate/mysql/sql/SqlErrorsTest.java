@@ -62,11 +62,11 @@ class SqlErrorsTest {
         "3169, SERVER_ERROR,  false",
     })
     void classifiesFailuresByErrorNumber(int number, Kind kind, boolean isConnectionUsable) {
-        SQLException error = new SQLException("whatever the language", "HY000", number);
+        SQLException error = new SQLException("localized error text", "HY000", number);
         ServerException exception = SqlErrors.toServerException(KEY, error, false);
         assertThat(exception.failure().kind()).isEqualTo(kind);
         assertThat(exception.errorNumber()).isEqualTo(number);
-        assertThat(exception.getMessage()).contains(Integer.toString(number)).contains("whatever the language");
+        assertThat(exception.getMessage()).contains(Integer.toString(number)).contains("localized error text");
         assertThat(SqlErrors.leavesConnectionUsable(error)).isEqualTo(isConnectionUsable);
     }
 

@@ -34,13 +34,13 @@ class HistoryResetTest {
         return new HistoryReset(KEY, server::status, server, new ManualTasks(), new StepStateStore() {
             @Override
             public Optional<String> storeGtidsToRestore(InstanceKey key, GtidSet gtidsToKeep) {
-                storeCalls.add(key + " keeps " + gtidsToKeep.toLine() + " of " + server.executed.toLine());
+                storeCalls.add(key + " stores " + gtidsToKeep.toLine() + " while gtid_executed is " + server.executed.toLine());
                 return storeFailure;
             }
 
             @Override
             public void markGtidsRestored(InstanceKey key) {
-                storeCalls.add(key + " is finished");
+                storeCalls.add(key + " is marked as restored");
             }
         });
     }
@@ -51,9 +51,9 @@ class HistoryResetTest {
         assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP);
         assertThat(storeCalls)
                 .containsExactly(
-                        "db2:3306 keeps " + GTIDS_TO_KEEP.toLine() + " of "
+                        "db2:3306 stores " + GTIDS_TO_KEEP.toLine() + " while gtid_executed is "
                                 + GTIDS_TO_KEEP.union(ERRANT_GTIDS).toLine(),
-                        "db2:3306 is finished");
+                        "db2:3306 is marked as restored");
     }
 
     @Test
@@ -75,7 +75,7 @@ class HistoryResetTest {
         server.setPurgedFailuresLeft = 0;
         assertThat(newHistoryReset().restore(GTIDS_TO_KEEP)).isEmpty();
         assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP);
-        assertThat(storeCalls).last().isEqualTo("db2:3306 is finished");
+        assertThat(storeCalls).last().isEqualTo("db2:3306 is marked as restored");
     }
 
     @Test

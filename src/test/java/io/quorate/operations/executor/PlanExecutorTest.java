@@ -69,6 +69,7 @@ class PlanExecutorTest {
         assertThat(progressLines.subList(0, 3)).allMatch(line -> line.startsWith("db2:3306: "));
     }
 
+    /** The fake server's original {@code slave_net_timeout} is 47 seconds. */
     @ParameterizedTest
     @CsvSource({"true,true,47 restored", "false,true,47", "false,false,47"})
     void storesTheOriginalNetTimeoutBeforeStartingARepointedReplica(
@@ -124,10 +125,10 @@ class PlanExecutorTest {
 
     @ParameterizedTest(name = "failing at {0}")
     @CsvSource(delimiter = '|', textBlock = """
-            stop        | SERVER_ERROR | db2:3306: stop replication: failed after 0 ms: db2:3306 was told to fail at stop; not done: reset replication, make it writable
-            reset       | SERVER_ERROR | db2:3306: reset replication: failed after 0 ms: db2:3306 was told to fail at reset; done before: stop replication; not done: make it writable
-            setReadOnly | SERVER_ERROR | db2:3306: make it writable: failed after 0 ms: db2:3306 was told to fail at setReadOnly; done before: stop replication, reset replication
-            setReadOnly | TIMEOUT      | db2:3306: make it writable: failed after 0 ms: db2:3306 was told to fail at setReadOnly; it may still have taken effect; done before: stop replication, reset replication
+            stop        | SERVER_ERROR | db2:3306: stop replication: failed after 0 ms: db2:3306 has an injected failure in stop; not done: reset replication, make it writable
+            reset       | SERVER_ERROR | db2:3306: reset replication: failed after 0 ms: db2:3306 has an injected failure in reset; done before: stop replication; not done: make it writable
+            setReadOnly | SERVER_ERROR | db2:3306: make it writable: failed after 0 ms: db2:3306 has an injected failure in setReadOnly; done before: stop replication, reset replication
+            setReadOnly | TIMEOUT      | db2:3306: make it writable: failed after 0 ms: db2:3306 has an injected failure in setReadOnly; it may still have taken effect; done before: stop replication, reset replication
             """)
     void aFailureThatAbortsThePlanReportsWhichStepsWereDone(String call, ProbeFailure.Kind kind, String expectedState) {
         servers.server("db2").failOn(call, kind);
@@ -158,14 +159,14 @@ class PlanExecutorTest {
     void checksTheGuardBeforeEachChangeAndStopsWhenItObjects() {
         AtomicInteger guardCalls = new AtomicInteger();
         StepGuard guardThatObjectsFromThirdCall =
-                () -> guardCalls.incrementAndGet() < 3 ? Optional.empty() : Optional.of("node n2 leads now");
+                () -> guardCalls.incrementAndGet() < 3 ? Optional.empty() : Optional.of("n2 is now the leader");
         PlanReport report = run(failoverPlan(), guardThatObjectsFromThirdCall);
-        assertThat(report.interruption()).contains("node n2 leads now");
+        assertThat(report.interruption()).contains("n2 is now the leader");
         assertThat(report.isDone()).isFalse();
         assertThat(servers.server("db2").isWritable()).isFalse();
         assertThat(servers.server("db2").calls()).containsExactly("stop BOTH", "reset");
         assertThat(servers.server("db3").calls()).isEmpty();
-        assertThat(progressLines).last().isEqualTo("db2:3306: make it writable: not started: node n2 leads now");
+        assertThat(progressLines).last().isEqualTo("db2:3306: make it writable: not started: n2 is now the leader");
     }
 
     @Test
@@ -176,7 +177,7 @@ class PlanExecutorTest {
             public Optional<String> rejectionReason() {
                 return guardCalls.incrementAndGet() % 3 == 0
                         ? Optional.empty()
-                        : Optional.of("nobody has answered yet");
+                        : Optional.of("a majority has not confirmed the leader yet");
             }
 
             @Override
@@ -193,7 +194,7 @@ class PlanExecutorTest {
     void theGuardDoesNotStopReads() {
         PlanReport report = run(
                 Plan.of(Stage.of("Read", ServerSteps.of(DB2, FailurePolicy.MARK_LOST, new Step.ReadPositions(DB2)))),
-                () -> Optional.of("closed"));
+                () -> Optional.of("all changes are rejected"));
         assertThat(report.statuses()).containsKey(DB2);
     }
 
@@ -205,7 +206,7 @@ class PlanExecutorTest {
                 new Step.SetReadOnly(Topologies.key("db1"), true, true, Duration.ofMillis(10));
         PlanReport report = run(
                 Plan.of(Stage.of(
-                        "Close", ServerSteps.of(setReadOnlyStep.key(), FailurePolicy.REPORT_ONLY, setReadOnlyStep))),
+                        "Set read-only", ServerSteps.of(setReadOnlyStep.key(), FailurePolicy.REPORT_ONLY, setReadOnlyStep))),
                 StepGuard.ALLOW_ALL);
         assertThat(report.failures())
                 .singleElement()
@@ -314,7 +315,7 @@ class PlanExecutorTest {
                                 new Step.StopReplication(DB2, "", Threads.BOTH),
                                 new Step.ResetReplication(DB2, ""),
                                 new Step.SetReadOnly(DB2, false, false, Step.STATEMENT_TIMEOUT))),
-                Stage.of("Let the others follow", repointToDb2Steps(DB3), repointToDb2Steps(DB4)));
+                Stage.of("Repoint the other replicas", repointToDb2Steps(DB3), repointToDb2Steps(DB4)));
     }
 
     private static ServerSteps repointToDb2Steps(InstanceKey key) {

@@ -25,7 +25,7 @@ class PlanTest {
                                 new Step.ResetReplication(DB2, ""),
                                 new Step.SetReadOnly(DB2, false, false, Step.STATEMENT_TIMEOUT))))
                 .then(Plan.of(Stage.of(
-                        "Let the others follow",
+                        "Repoint the other replicas",
                         ServerSteps.of(
                                 DB3,
                                 FailurePolicy.MARK_LOST,
@@ -36,7 +36,7 @@ class PlanTest {
                    db2:3306: stop replication
                    db2:3306: reset replication
                    db2:3306: make it writable
-                2. Let the others follow
+                2. Repoint the other replicas
                    db3:3306: replicate from db2:3306 on channel 'orders', by GTID
                    db3:3306: verify replication on channel 'orders' (at most 1500 ms)
                 """);

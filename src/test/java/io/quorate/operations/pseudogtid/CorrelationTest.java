@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** In these tests, the replica's binary logs are named {@code r.N} and the target's are named {@code d.N}. */
 class CorrelationTest {
 
     private static final InstanceKey REPLICA = new InstanceKey("db2", 3306);

@@ -32,7 +32,7 @@ class BinlogPurgeTest {
     void refusesAndListsTheHostsIfAnUnknownClientReadsTheBinlog() throws ServerException {
         assertThat(purge("bin.000002", OptionalInt.of(1)))
                 .contains(
-                        "2 connection(s) read its binary log, but it has only 1 known replica(s); the readers' hosts: [db2, backup]");
+                        "2 connection(s) are reading its binary log, but it has only 1 known replica(s); the readers' hosts: [db2, backup]");
         assertThat(logs.files).hasSize(3);
         assertThat(purge("bin.000002", OptionalInt.empty())).isEmpty();
     }
@@ -49,7 +49,7 @@ class BinlogPurgeTest {
         assertThat(purge("bin.000003", OptionalInt.of(2)))
                 .get()
                 .asString()
-                .startsWith("it kept bin.000001 and later files");
+                .startsWith("the server did not purge bin.000001 and later files");
     }
 
     private static final class FakeLogs implements EmptyLogs {

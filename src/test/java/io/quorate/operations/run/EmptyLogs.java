@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Empty, read-only binary logs; a base class for test doubles. */
+/** Empty, read-only binary logs; a base interface for test doubles. */
 public interface EmptyLogs extends BinaryLogs {
 
     @Override

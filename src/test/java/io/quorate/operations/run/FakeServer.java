@@ -109,7 +109,7 @@ public final class FakeServer {
 
     /** Makes every later call with this name fail. */
     public synchronized void failOn(String call, ProbeFailure.Kind kind) {
-        failuresByCall.put(call, error(kind, key + " was told to fail at " + call));
+        failuresByCall.put(call, error(kind, key + " has an injected failure in " + call));
     }
 
     /** Lets calls with this name succeed again. */

@@ -155,7 +155,7 @@ public final class FakeServers implements ServerGateways {
 
         @Override
         public Optional<BinlogCoordinates> readBinlogEnd() throws ServerException {
-            server.beginCall("readLogEnd");
+            server.beginCall("readBinlogEnd");
             return Optional.of(server.instance().binaryLog().coordinates())
                     .filter(coordinates -> !coordinates.isEmpty());
         }
@@ -316,7 +316,7 @@ public final class FakeServers implements ServerGateways {
 
                 @Override
                 public List<BusyClient> listBusyClients(Duration minAge) throws ServerException {
-                    server.beginCall("busy");
+                    server.beginCall("listBusyClients");
                     return server.busyClients();
                 }
 
@@ -334,13 +334,13 @@ public final class FakeServers implements ServerGateways {
 
                 @Override
                 public boolean isSetReadOnlyPending() throws ServerException {
-                    server.beginCall("isClosingAwaited");
+                    server.beginCall("isSetReadOnlyPending");
                     return false;
                 }
 
                 @Override
                 public Optional<Boolean> hasReplicationPrivilege(String user) throws ServerException {
-                    server.beginCall("mayReplicate");
+                    server.beginCall("hasReplicationPrivilege");
                     return Optional.empty();
                 }
             };
@@ -372,7 +372,7 @@ public final class FakeServers implements ServerGateways {
 
                 @Override
                 public void copyOptions(String channel, Map<ChannelOption, String> options) throws ServerException {
-                    server.beginCall("adoptOptions");
+                    server.beginCall("copyOptions");
                 }
             };
         }

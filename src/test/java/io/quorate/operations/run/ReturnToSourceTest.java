@@ -88,7 +88,7 @@ class ReturnToSourceTest {
                         start));
         return new PlanExecutor(
                         new ServerConnections(servers), new ThreadTasks(blockingExecutor, InstantSource.system()))
-                .run(Plan.of(Stage.of("Move it", serverSteps)), StepGuard.ALLOW_ALL, step -> {})
+                .run(Plan.of(Stage.of("Move the replica", serverSteps)), StepGuard.ALLOW_ALL, step -> {})
                 .servers()
                 .get(0);
     }

@@ -37,7 +37,10 @@ class PrimaryPublisherTest {
                 .orElseThrow();
     }
 
-    /** Otherwise, if a leader dies after a failover, external stores would learn of that failover a minute late. */
+    /**
+     * The previous leader may have died just after a failover. Without immediate publication, external stores would
+     * learn of that failover a minute late.
+     */
     @Test
     void aNewLeaderPublishesAsSoonAsItIsConfirmed() throws IOException {
         log.setLeadership(Leadership.NONE);

@@ -87,7 +87,7 @@ class PrimarySubmissionTest {
     @Test
     void replacesAPublishedServerThatIsNotMonitored() {
         readModel.publish(SampleServers.shop());
-        storePrimary("gone:3306");
+        storePrimary("unmonitored:3306");
 
         submission.submit();
 

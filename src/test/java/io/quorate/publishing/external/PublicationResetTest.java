@@ -9,6 +9,7 @@ import io.quorate.statemachine.ReplicatedState;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests publishing after a rollback of the Raft log. A new series ID makes earlier version stamps irrelevant. */
 class PublicationResetTest {
 
     @Test

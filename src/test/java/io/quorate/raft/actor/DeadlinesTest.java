@@ -32,7 +32,7 @@ class DeadlinesTest {
     void allPendingRequestsCanBeFailedWithAReason() {
         CompletableFuture<String> pendingRequest = new CompletableFuture<>();
         deadlines.add(pendingRequest, 0);
-        deadlines.failAll("the log has stopped");
-        assertThatThrownBy(pendingRequest::join).hasMessageContaining("the log has stopped");
+        deadlines.failAll("the Raft node has stopped");
+        assertThatThrownBy(pendingRequest::join).hasMessageContaining("the Raft node has stopped");
     }
 }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
  */
 class EarlyMessagesTest {
 
-    /** How often Akka would advertise compression tables. The production default is one minute. */
+    /** How often Akka advertises compression tables when compression is enabled. The default is one minute. */
     private static final Duration ADVERTISEMENT_INTERVAL = Duration.ofMillis(50);
 
     private static final Duration OBSERVATION_PERIOD = ADVERTISEMENT_INTERVAL.multipliedBy(20);
@@ -111,7 +111,7 @@ class EarlyMessagesTest {
                     }
                     return Behaviors.same();
                 }),
-                "early",
+                "dead-letter-counter",
                 Props.empty());
         system.eventStream().tell(new EventStream.Subscribe<>(DeadLetter.class, counter));
     }

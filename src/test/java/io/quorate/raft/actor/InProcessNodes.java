@@ -98,7 +98,10 @@ final class InProcessNodes implements AutoCloseable {
         return ArteryTransport.start(context);
     }
 
-    /** Starts all nodes and waits until each can vote. Until then, a majority may depend on the first leader. */
+    /**
+     * Starts all nodes and waits until each can vote. Before that point, the other nodes may be unable to form a
+     * majority without the first leader.
+     */
     void startAll() {
         addresses.forEach(this::start);
         waitUntil(

@@ -74,7 +74,7 @@ class MembershipPlannerTest {
                 .isTrue();
     }
 
-    /** Otherwise a restarted node could not tell whether its bootstrap entry was ever committed. */
+    /** Without the second configuration, a restarted node could not tell whether its bootstrap entry was committed. */
     @Test
     void aCommittedBootstrapIsConfirmedByASecondConfiguration() {
         RaftState bootstrappedState = bootstrappedState(
@@ -84,7 +84,10 @@ class MembershipPlannerTest {
                 .contains(new MembershipChange.Relabel(settings.node(), settings.labels()));
     }
 
-    /** One of the bootstrapping nodes may have died since, so the majority may depend on the missing node. */
+    /**
+     * One of the nodes that bootstrapped the cluster may have died. The node that was missing at bootstrap is then
+     * needed for a majority.
+     */
     @Test
     void theIncarnationOfANodeMissingAtBootstrapIsRecordedBeforeAnyOtherChange() {
         Configuration members = stateWithVoters(SELF, OTHER).configuration().orElseThrow();
@@ -100,8 +103,8 @@ class MembershipPlannerTest {
     }
 
     /**
-     * The unreachable member may only be restarting. A new bootstrap would then create a cluster without the existing
-     * data.
+     * A peer that has become unreachable may just be restarting. A new bootstrap would then create a cluster without
+     * the existing data.
      */
     @Test
     void aPeerInAnExistingClusterBlocksBootstrapUntilItReportsAnEmptyLog() {

@@ -156,7 +156,7 @@ class PeerRouterTest {
                 .isFalse();
     }
 
-    /** The cluster that the other nodes bootstrapped replaces the node's uncommitted bootstrap entry. */
+    /** The other nodes have bootstrapped a cluster, and their bootstrap entry replaces this node's entry. */
     @Test
     void aNodeWithAnUncommittedBootstrapAdoptsItsLeadersClusterId() {
         assertThat(accepts(Optional.of(OWN_CLUSTER), BOUND_VOTER, INCARNATION, APPEND_REQUEST))

@@ -58,11 +58,11 @@ class RaftActorTest {
     private static final SnapshotMeta SNAPSHOT =
             new SnapshotMeta(7, 1, 0, new Configuration(new RaftClusterId(new UUID(3, 3)), List.of()), 1);
 
-    /** The actor below starts with an empty log and has had no contact with its peers. */
     private final TestInbox<LogWriter.Command> logWriter = TestInbox.create();
 
     private final List<WireMessage> sentMessages = new ArrayList<>();
     private final PublishedState<List<String>> publishedState = new PublishedState<>(List.of());
+    /** The actor starts with an empty log and has had no contact with its peers. */
     private final BehaviorTestKit<RaftActor.Command> actor = BehaviorTestKit.create(Behaviors.setup(context -> {
         RaftNodeSettings settings = RaftNodeSettingsFixtures.defaults("127.0.0.1", 1, List.of(SELF, OTHER, THIRD))
                 .withRaft(InProcessNodes.FAST_SETTINGS);

@@ -369,7 +369,7 @@ class RaftNodeLifecycleIT {
             changeMembership(
                     nodes.leader(),
                     new MembershipChange.AddLearner(new Member(
-                            new NodeId("odd"),
+                            new NodeId("invalid-member"),
                             Optional.empty(),
                             Suffrage.LEARNER,
                             0,
@@ -430,16 +430,16 @@ class RaftNodeLifecycleIT {
         try (InProcessNodes nodes = new InProcessNodes(folder, 1)) {
             nodes.startAll();
             for (int i = 0; i < 50; i++) {
-                InProcessNodes.propose(nodes.leader(), "a word that can be found again " + i);
+                InProcessNodes.propose(nodes.leader(), "searchable entry " + i);
             }
             String address = nodes.addresses().get(0);
             nodes.stop(address);
             byte[] bytes = Files.readAllBytes(nodes.database(address));
             String text = new String(bytes, StandardCharsets.ISO_8859_1);
-            // Free SQLite pages may hold copies of the text.
-            for (int offset = text.indexOf("found again 7");
+            // Corrupt every occurrence, because unused SQLite pages may hold copies of the entry.
+            for (int offset = text.indexOf("searchable entry 7");
                     offset >= 0;
-                    offset = text.indexOf("found again 7", offset + 1)) {
+                    offset = text.indexOf("searchable entry 7", offset + 1)) {
                 bytes[offset] ^= 1;
             }
             Files.write(nodes.database(address), bytes);

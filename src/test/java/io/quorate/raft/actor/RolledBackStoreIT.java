@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RolledBackStoreIT {
 
     private static final List<String> KEYS =
-            IntStream.range(0, 20).mapToObj(i -> "key" + i).toList();
+            IntStream.range(0, 20).mapToObj(i -> "entry" + i).toList();
 
     @TempDir
     Path folder;
@@ -60,7 +60,7 @@ class RolledBackStoreIT {
         }
     }
 
-    /** The only node that still has the keys can send but not receive, so it cannot be elected. */
+    /** The only node that still has the entries can send but not receive, so it cannot be elected. */
     @Test
     void aRolledBackLeaderDoesNotHelpElectALaggingNode() throws IOException {
         try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
@@ -93,7 +93,7 @@ class RolledBackStoreIT {
             nodes.faults.heal();
             awaitReady(nodes, rolledBackNode);
             InProcessNodes.waitUntil(
-                    "every node has the keys",
+                    "every node has the entries",
                     () -> nodes.allNodes().stream()
                             .allMatch(node -> node.state().containsAll(KEYS)));
         }
@@ -127,10 +127,10 @@ class RolledBackStoreIT {
     }
 
     private static RaftState writeKeysUntilAcknowledgedBy(InProcessNodes nodes, String address) {
-        KEYS.forEach(key -> InProcessNodes.propose(nodes.leader(), key));
+        KEYS.forEach(entry -> InProcessNodes.propose(nodes.leader(), entry));
         RaftState leaderState = state(nodes, address(nodes.leader()));
         InProcessNodes.waitUntil(
-                "the node has the keys", () -> nodes.node(address).state().containsAll(KEYS));
+                "the node has the entries", () -> nodes.node(address).state().containsAll(KEYS));
         return leaderState;
     }
 

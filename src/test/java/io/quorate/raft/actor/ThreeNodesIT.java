@@ -187,7 +187,7 @@ class ThreeNodesIT {
                     "another node is the leader",
                     () -> nodes.allNodes().stream().anyMatch(n -> n != leader && n.holdsLeaderLease()));
             InProcessNodes.waitUntil(
-                    "the other nodes have both acknowledged entries",
+                    "the other nodes have applied the two committed entries",
                     () -> nodes.allNodes().stream()
                             .filter(n -> n != leader)
                             .allMatch(n -> n.state().equals(List.of("one", "two"))));

@@ -21,8 +21,8 @@ class UnreadableSnapshotTest {
     Path folder;
 
     /**
-     * Uses a marker file as in production, to show that starting from an older snapshot is not mistaken for a restored
-     * backup.
+     * Also sets the data folder, as in production. The node keeps a file there to detect a restored backup, and must
+     * not mistake a start from an older snapshot for such a restore.
      */
     private UnaryOperator<RaftNodeSettings> withRetainedEntries(int entries) {
         RaftSettings defaults = InProcessNodes.FAST_SETTINGS;
@@ -43,7 +43,7 @@ class UnreadableSnapshotTest {
                         entries));
     }
 
-    /** Writes words, and takes a snapshot after each third of them. */
+    /** Proposes 30 commands of one word each, and takes a snapshot after every ten. */
     private static void writeWordsAndSnapshots(RaftNode<List<String>> node) {
         for (int i = 1; i <= WORD_COUNT; i++) {
             InProcessNodes.propose(node, "word " + i);

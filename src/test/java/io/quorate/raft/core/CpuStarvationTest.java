@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Three nodes on an overloaded machine. Each runs briefly, waits for up to an election timeout, and then syncs its disk
- * and receives all queued messages. Such a cluster may be slow, but must make progress.
+ * Three nodes on an overloaded machine. Each node waits up to an election timeout for the CPU, and then syncs its disk
+ * and processes all queued messages. Such a cluster may be slow, but must make progress.
  */
 class CpuStarvationTest {
 

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A leader that fails its health checks transfers leadership to a healthy member, without needing its own disk. */
+/**
+ * A leader that fails its health checks transfers leadership to a healthy member, even if its own disk hangs. An
+ * avoided member is one that the leader was told not to choose as a transfer target.
+ */
 class HandOverTest {
 
     private final ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");

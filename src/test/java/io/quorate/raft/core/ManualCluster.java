@@ -135,8 +135,8 @@ final class ManualCluster {
     }
 
     /**
-     * A disk whose log has entries of the given terms, starting with the configuration. The current term is the last
-     * entry's.
+     * A disk whose log has one entry for each given term. The first entry holds the configuration, and the node's
+     * current term is the term of the last entry.
      */
     static DurableState disk(Configuration configuration, long... terms) {
         List<Entry> entries = new ArrayList<>();

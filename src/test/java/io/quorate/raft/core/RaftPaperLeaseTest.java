@@ -116,8 +116,8 @@ class RaftPaperLeaseTest {
     }
 
     /**
-     * The removal that leaves a single voter may be uncommitted, so that voter must wait after a restart like any other
-     * node.
+     * Even the only remaining voter must wait after a restart, because the removal of the other voter may not be
+     * committed yet.
      */
     @Test
     void theLastVoterDoesNotLeadWhileTheDepartingLeaderHoldsALease() {
@@ -160,7 +160,7 @@ class RaftPaperLeaseTest {
         assertThat(leader.state.term()).isEqualTo(1);
     }
 
-    /** The network delayed a request from the same leader's earlier term, which had different heartbeat round numbers. */
+    /** The network delayed a request that the leader sent in an earlier term, with a higher heartbeat round number. */
     @Test
     void aResponseToARequestOfAnEarlierTermDoesNotExtendTheLease() {
         ManualNode leader = cluster.elect();

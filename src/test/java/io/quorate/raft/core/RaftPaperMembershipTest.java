@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests membership changes (Raft thesis §4) and storage identities. */
+/** Tests membership changes (Raft thesis §4) and incarnations, which messages call storage identities. */
 class RaftPaperMembershipTest {
 
     private final ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
@@ -114,8 +114,8 @@ class RaftPaperMembershipTest {
     }
 
     /**
-     * The actor repeats its request until the change starts. A repetition must not get {@code Deferred} while the commit
-     * is slow.
+     * The actor repeats its request until the change starts. A repeated request must not be answered with
+     * {@code Deferred} just because the change is not committed yet.
      */
     @Test
     void aRepeatedRequestForAPendingChangeGetsOneAnswer() {

@@ -91,7 +91,7 @@ class RaftPaperVoteTest {
         assertThat(voter.state.votedFor()).isEmpty();
     }
 
-    /** Both senders must learn the higher term, or they would be stuck forever. */
+    /** The stale candidate and the stale leader must learn the higher term, or they would be stuck forever. */
     @Test
     void stalePreVotesAndHeartbeatsAreAnsweredWithTheCurrentTerm() {
         voter(1, 7);

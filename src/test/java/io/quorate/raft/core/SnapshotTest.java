@@ -77,7 +77,7 @@ class SnapshotTest {
             byteLimitedCluster.deliverAll();
         }
         leader.snapshot();
-        assertThat(logBytes(leader)).as("while c catches up").isBetween(158_000L, 160_000L);
+        assertThat(logBytes(leader)).as("log size while c catches up").isBetween(158_000L, 160_000L);
     }
 
     private static long logBytes(ManualNode node) {

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  */
 public final class LinearizabilityChecker {
 
-    /** Ample for a history within the limits above. A history beyond them reaches this limit in a few seconds. */
+    /** Ample for the concurrency that the class comment recommends. A search takes a few seconds to reach it. */
     private static final long DEFAULT_MAX_STEPS = 20_000_000;
 
     private final long maxSteps;

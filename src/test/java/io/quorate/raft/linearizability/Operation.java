@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param node the node of the last attempt
  * @param key the register
  * @param value the new value of a write or compare-and-set
- * @param expected the value that a compare-and-set expects; empty if it expects none
+ * @param expected the value that a compare-and-set expects; empty if it expects the key to have no value
  * @param callTime the start, in nanoseconds on the test's monotonic clock
  * @param returnTime when the response arrived or the client gave up, on the same clock
  * @param readValue the result of an answered read; empty if the key had no value
@@ -100,7 +100,7 @@ public record Operation(
                 "cas " + expected.orElse("nothing") + " to " + value.orElse("nothing")
                         + (isAnswered() && !applied ? " -> saw another value" : "");
         };
-        return "[" + callTime + ", " + (isAnswered() ? String.valueOf(returnTime) : "open") + "] " + client + "@" + node
+        return "[" + callTime + ", " + (isAnswered() ? String.valueOf(returnTime) : "no response") + "] " + client + "@" + node
                 + " #" + id + " " + key + ": " + description + (isAnswered() ? "" : " " + result);
     }
 }

@@ -93,7 +93,7 @@ final class WingGongSearch {
             long returnTime = operation.isAnswered() ? operation.returnTime() : Long.MAX_VALUE;
             timedEvents.add(new TimedEvent(returnTime, operationIndex, true, returnEvent));
         }
-        // Calls sort before returns of the same time, because intervals are closed.
+        // At equal times, calls sort before returns, so that the two operations count as concurrent.
         timedEvents.sort(Comparator.comparingLong(TimedEvent::time)
                 .thenComparing(TimedEvent::isReturn)
                 .thenComparingInt(TimedEvent::operationIndex));

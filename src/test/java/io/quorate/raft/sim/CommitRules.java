@@ -15,7 +15,7 @@ import java.util.TreeMap;
 
 /**
  * Checks that a committed entry is durable on a majority, identical on all nodes, and in every later leader's log
- * (§5.4).
+ * (Raft paper §5.4).
  */
 final class CommitRules {
 
@@ -104,7 +104,7 @@ final class CommitRules {
     private void checkFirstCommit(SimulatedMachine machine, RaftState state, boolean wasLeader) {
         SimulationFailure.check(
                 wasLeader,
-                "only a leader commits first",
+                "only a leader commits new entries",
                 () -> machine.id() + " is not a leader, but is the first to commit " + state.commitIndex());
         Entry entry = entry(state.commitIndex());
         Configuration configuration = state.configuration().orElseThrow();

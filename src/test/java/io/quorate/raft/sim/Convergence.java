@@ -65,7 +65,7 @@ final class Convergence {
                         .flatMap(configuration -> configuration.members().stream())
                         .map(member -> member.id()
                                 + (member.isVoter() ? "" : " learner")
-                                + (member.incarnation().isEmpty() ? " unbound" : ""))
+                                + (member.incarnation().isEmpty() ? " (incarnation unknown)" : ""))
                         .toList();
     }
 }

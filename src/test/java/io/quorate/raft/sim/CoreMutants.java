@@ -156,7 +156,7 @@ final class CoreMutants {
                     "return until.isPresent() && nowNanos - until.getAsLong() < 0;",
                     "return state.role == Role.LEADER;"),
             new Mutant.Core(
-                    "lease kept while leadership is handed over",
+                    "lease kept during a leadership transfer",
                     "Heartbeats",
                     "rounds.leaseStart();\n        if (leaseStart.isEmpty() || Transfers.isTimeoutNowSent(state) || ",
                     "rounds.confirmedRoundStartedAt();\n        if (leaseStart.isEmpty() || "),

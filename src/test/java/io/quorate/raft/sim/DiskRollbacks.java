@@ -15,7 +15,10 @@ final class DiskRollbacks {
 
     private static final long READMISSION_TIMEOUT = 30 * SimulationPlan.ELECTION_TIMEOUT.toNanos();
 
-    /** Measured from the start of the rolled-back node. Shorter than the time that this node waits for log reports. */
+    /**
+     * The longest time from the start of a rolled-back node until it can reach a peer. It is shorter than the time for
+     * which a starting node waits for log reports.
+     */
     private static final long MAX_CONTACT_DELAY = 2_500 * Schedule.MILLI;
 
     private final World world;
@@ -107,7 +110,7 @@ final class DiskRollbacks {
         });
     }
 
-    /** The leader's configuration, if it is committed and every member is a voter with its current incarnation. */
+    /** The leader's configuration, if it is committed, has at least three voters and needs no repair. */
     private Optional<Configuration> stableConfiguration() {
         return world.machines().stream()
                 .filter(SimulatedMachine::isRunning)

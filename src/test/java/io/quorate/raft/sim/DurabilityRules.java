@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * Checks that votes and acknowledgements are durable before they are sent, and that durable state never regresses
- * (§5.1, figure 2).
+ * (Raft paper §5.1, figure 2).
  */
 final class DurabilityRules {
 

@@ -13,7 +13,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks that each term has at most one leader (§5.2), and that each voter votes once per term, even across restarts.
+ * Checks that each term has at most one leader (Raft paper §5.2), and that each voter votes once per term, even
+ * across restarts.
  */
 final class ElectionRules {
 

@@ -12,6 +12,7 @@ import java.util.Optional;
 /** Injects faults and ends them. */
 final class FaultInjector {
 
+    /** A fault that is listed twice is chosen twice as often. */
     private static final List<Fault> INJECTABLE_FAULTS = List.of(
             Fault.SLOW_LINK,
             Fault.PARTITION,
@@ -205,7 +206,7 @@ final class FaultInjector {
         }
     }
 
-    /** Isolates a minority first, so that the rolled-back node's vote could elect a leader that lacks entries. */
+    /** Isolates a minority first. A node of that minority then lacks entries, and the rolled-back node might elect it. */
     private void scheduleNextRollback() {
         world.schedule().runAfter(random.exponential(Schedule.SECOND), "chaos", "prepares a rollback", () -> {
             if (world.isHealed()) {

@@ -24,6 +24,7 @@ final class InitialBootstrap {
 
     InitialBootstrap(World world) {
         this.world = world;
+        // The stream name is arbitrary, but changing it would change the run of every seed.
         this.random = new SeededRandom(world.plan().seed(), "foundation");
     }
 

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** Checks the Log Matching and Leader Append-Only properties (§5.3) across all logs of the run. */
+/** Checks the Log Matching and Leader Append-Only properties (Raft paper §5.3) across all logs of the run. */
 final class LogRules {
 
     private record IndexAndTerm(long index, long term) {}

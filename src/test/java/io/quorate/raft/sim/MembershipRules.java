@@ -12,7 +12,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Checks that membership changes by one voter at a time, so that old and new majorities overlap (thesis §4.1). */
+/** Checks that each change adds or removes at most one voter, so that majorities overlap (Raft thesis §4.1). */
 final class MembershipRules {
 
     void onStep(SimulatedMachine machine, RaftState before, RaftState after, Output output) {

@@ -14,8 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Changes the membership: adds, promotes, removes and replaces nodes. It follows the one rule that Raft cannot enforce:
- * no second disk is lost and no voter is removed until the first loss is repaired.
+ * Changes the membership: adds, promotes, removes and replaces nodes. It also follows a rule that Raft cannot enforce:
+ * after a disk is lost, it allows no further disk loss and removes no voter until the wiped node is a voter again.
  */
 final class Operator {
 

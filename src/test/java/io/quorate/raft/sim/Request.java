@@ -10,7 +10,7 @@ record Request(RegisterCommand command, Optional<RequestId> id, Consumer<Answer>
 
     sealed interface Answer {}
 
-    /** The request succeeded. The value is set only for a read. */
+    /** The request was executed. A write returns the state machine's result, and a read returns the value. */
     record Done(String text, Optional<String> value) implements Answer {}
 
     /** This attempt certainly has no effect. */

@@ -9,7 +9,7 @@ final class Schedule {
      * A scheduled event.
      *
      * @param timeNanos nanoseconds of virtual time, without clock drift, since the simulation began
-     * @param component the machine, link or client
+     * @param component the machine, link or client that the event belongs to
      * @param detail printed if the run fails; must be immutable
      */
     record Event(

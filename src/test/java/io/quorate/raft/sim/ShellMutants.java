@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
 
-/** Deliberate bugs in the code around the core: in disk writes, in the timing of messages, and in applying entries. */
+/**
+ * Deliberate bugs in the shell, which is the I/O code around the Raft core. They affect disk writes, the timing of
+ * messages, and how entries are applied.
+ */
 final class ShellMutants {
 
     static final List<Mutant.Shell> ALL = List.of(

@@ -66,9 +66,9 @@ final class SimulatedDisk {
     }
 
     /**
-     * Discards the pending writes.
+     * Simulates a crash, in which pending writes may be lost.
      *
-     * @param survivingBatches how many pending batches reach the disk anyway: 0, 1 (the batch being synced) or 2
+     * @param survivingBatches how many pending batches become durable: 0, 1 (the batch being synced) or 2 (all)
      */
     void crash(int survivingBatches) {
         if (survivingBatches > 0) {

@@ -24,7 +24,7 @@ final class SimulatedMachine {
     /** A copy of everything on the disk. */
     record DiskCopy(Incarnation incarnation, DurableState durable, NavigableMap<Long, StoredSnapshot> snapshots) {}
 
-    /** What a disk held when it was wiped, rolled back or given a new incarnation. */
+    /** A disk's content and incarnation. It is saved before a wipe, a rollback or a change of incarnation. */
     private record FormerDisk(Incarnation incarnation, DurableState durable) {}
 
     private final World world;

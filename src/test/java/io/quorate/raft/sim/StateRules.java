@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks State Machine Safety (§5.4.3), that each request takes effect once, and that acknowledged requests were
- * applied.
+ * Checks State Machine Safety (Raft paper §5.4.3), that each request takes effect once, and that acknowledged
+ * requests were applied.
  */
 final class StateRules {
 
@@ -40,7 +40,7 @@ final class StateRules {
         SimulationFailure.check(
                 entry.index() <= commitRules.lastCommittedIndex()
                         && commitRules.entry(entry.index()).equals(entry),
-                "only what is committed is applied",
+                "only committed entries are applied",
                 () -> machine.id() + " applies " + entry + "; committed up to " + commitRules.lastCommittedIndex());
         if (hashes.size() < entry.index()) {
             hashes.add(store.hash());
@@ -76,7 +76,7 @@ final class StateRules {
     void onRestore(SimulatedMachine machine, SnapshotMeta meta, RegisterStore store) {
         SimulationFailure.check(
                 meta.index() <= hashes.size(),
-                "only what is committed is applied",
+                "only committed entries are applied",
                 () -> machine.id() + " restores " + meta + ", which no node has applied");
         checkSameState(machine, meta.index(), store);
         SimulationFailure.check(

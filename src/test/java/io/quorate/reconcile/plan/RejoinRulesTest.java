@@ -56,7 +56,8 @@ class RejoinRulesTest {
     void aRejoinDecisionAppliesOnlyToItsOwnRecovery() {
         String firstUid = pastRecoveries.addCompleted("db1", "db2", "db3");
         recordStep(firstUid, "db1:3306 rejoined: it replicates from db2:3306");
-        recordStep(firstUid, "db3:3306 does not rejoin by itself: it has transactions of its own");
+        // Earlier releases recorded a refused rejoin in these words, and StatusMigration still parses them.
+        recordStep(firstUid, "db3:3306 does not rejoin by itself: it has errant transactions");
         recordStep(firstUid, "db33:3306 rejoined: it replicates from db2:3306");
         assertThat(pendingRejoins()).isEmpty();
         pastRecoveries.addCompleted("db2", "db1");

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests how a restarted primary is made writable again, with its earlier semi-sync settings and scheduled events. */
 class RoleRestorationTest {
 
     private static final InstanceKey DB1 = Topologies.key("db1");

@@ -139,7 +139,7 @@ class CompleteSuccessorIT {
         }
     }
 
-    /** No lock explains the stall, so only the lack of progress reveals it. */
+    /** The applier waits for no lock, so Quorate can detect the stall only from the lack of progress. */
     @Test
     void promotesAnotherReplicaIfTheCandidateMakesNoProgress() throws Exception {
         try (SandboxTopology servers = TestServers.topology(ServerDistribution.MARIADB_11_4)
@@ -168,7 +168,7 @@ class CompleteSuccessorIT {
         }
     }
 
-    /** When the candidate stalls, it already replicates from the replica that it has to catch up with. */
+    /** The candidate stalls after it was repointed to the replica that it has to catch up with. */
     @Tag("long")
     @Test
     void promotesTheCatchUpSourceIfTheCandidateStalls() throws Exception {
@@ -182,7 +182,7 @@ class CompleteSuccessorIT {
             stuckReplica.execute("STOP REPLICA IO_THREAD");
             insert(servers.primary(), 3);
             SandboxTopology.awaitCaughtUp(catchUpSource, servers.primary(), TIMEOUT);
-            // Row locks are invisible until the applier waits for them.
+            // Quorate cannot detect row locks until the applier waits for them.
             try (Connection lockHolder = stuckReplica.connect();
                     Statement statement = lockHolder.createStatement()) {
                 statement.execute("BEGIN");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A failover that cannot continue either undoes its changes or stays open for the next attempt. */
+/** A failover that cannot continue either undoes its changes or stays unfinished, to be resumed later. */
 class FailoverUndoTest {
 
     private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
@@ -78,7 +78,7 @@ class FailoverUndoTest {
 
     @Test
     void anInternalErrorAfterThePromotionLeavesTheFailoverToBeResumed() {
-        server("db2").beforeCall("readLogEnd", FailoverUndoTest::throwInternalError);
+        server("db2").beforeCall("readBinlogEnd", FailoverUndoTest::throwInternalError);
 
         assertThat(incident.recover()).isInstanceOf(RecoveryOutcome.Interrupted.class);
 
@@ -110,7 +110,7 @@ class FailoverUndoTest {
         assertThat(server("db1").calls()).doesNotContain("setOfflineMode true");
     }
 
-    /** Clients may have written to the published successor. */
+    /** The successor was already published as the new primary, so clients may have written to it. */
     @Test
     void aFencedPrimaryIsNotMadeWritableAgain() {
         useUnwritablePrimary();

@@ -61,6 +61,7 @@ public final class Incident {
     HookSettings hooks = HookSettingsFixtures.none();
     public String clusterDomain = "";
     String alias = "orders";
+    /** The reason why other nodes dispute the failure; empty if they do not. */
     volatile Optional<String> refutation = Optional.empty();
     private final ExecutorService executor;
     private final Topology topology;

@@ -42,7 +42,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** Probes real servers and runs one failover on them, without a node. */
+/** Probes real servers and runs one failover on them, without starting a Quorate node. */
 final class RealRecovery implements AutoCloseable {
 
     static final Duration TIMEOUT = Duration.ofSeconds(90);

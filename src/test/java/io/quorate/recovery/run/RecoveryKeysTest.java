@@ -83,7 +83,7 @@ class RecoveryKeysTest {
         assertThat(incident.servers.server("db2").isWritable()).isFalse();
     }
 
-    /** The best replica applies too slowly. It is not lost, and no replica with fewer transactions is promoted. */
+    /** The best replica applies too slowly. It is not reported as lost, and no less advanced replica is promoted. */
     @Test
     void aSlowReplicaIsNotLostIfUnappliedRelayLogsAreForbidden() {
         Incident incident = incident("""

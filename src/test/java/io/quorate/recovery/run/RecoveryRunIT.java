@@ -68,7 +68,7 @@ class RecoveryRunIT {
         executor.shutdownNow();
     }
 
-    /** Adds MySQL 8.4 to the versions of the whole-node tests, because the recovery's statements differ by version. */
+    /** MySQL 8.4 plus the versions of the other failover tests, because the recovery's statements differ by version. */
     static List<ServerDistribution> versions() {
         return Stream.concat(Stream.of(ServerDistribution.MYSQL_8_4), TestServers.failoverVersions().stream())
                 .toList();
@@ -124,16 +124,16 @@ class RecoveryRunIT {
         try (SandboxTopology servers = TestServers.topology(version)
                 .replica(ReplicaSpec.named("replica1"))
                 .replica(ReplicaSpec.named("delayed").delayedBy(Duration.ofHours(1)))
-                .replica(ReplicaSpec.named("written").with("read-only=OFF", "loose-super-read-only=OFF"))
+                .replica(ReplicaSpec.named("errant").with("read-only=OFF", "loose-super-read-only=OFF"))
                 .start()) {
             prepareTable(servers);
             boolean hasErrantGtids = !version.isMariaDb();
             if (hasErrantGtids) {
-                servers.server("written").execute("CREATE DATABASE errant");
+                servers.server("errant").execute("CREATE DATABASE errant");
             }
             servers.primary().execute("INSERT INTO work.t (who) VALUES ('last')");
             SandboxTopology.awaitCaughtUp(servers.server("replica1"), servers.primary(), TIMEOUT);
-            SandboxTopology.awaitCaughtUp(servers.server("written"), servers.primary(), TIMEOUT);
+            SandboxTopology.awaitCaughtUp(servers.server("errant"), servers.primary(), TIMEOUT);
             Topology topology = observe(servers);
             servers.primary().kill();
             RecoveryRecord.Result result =
@@ -183,7 +183,7 @@ class RecoveryRunIT {
         }
     }
 
-    /** Restarts the I/O threads, as an emergency reconnect does; the replicas report an error a second later. */
+    /** Restarts the I/O threads, as a forced reconnect does; the replicas report an error a second later. */
     private void restartIoThreads(List<SandboxServer> replicas) throws ServerException {
         for (SandboxServer replica : replicas) {
             try (ServerGateway gateway = gateways.forOperations(replica.key())) {

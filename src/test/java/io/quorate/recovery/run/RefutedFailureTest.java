@@ -27,15 +27,15 @@ class RefutedFailureTest {
     @ParameterizedTest
     @EnumSource(names = {"PRE_FAILOVER", "FENCING"})
     void noReplicaIsPromotedIfOtherNodesRefuteTheFailureDuringAHook(HookPoint hookPoint) {
-        incident.hookPointActions.put(hookPoint, () -> incident.refutation = Optional.of("the-votes"));
+        incident.hookPointActions.put(hookPoint, () -> incident.refutation = Optional.of("other nodes reach the primary"));
         RecoveryRecord.Result result = Incident.result(incident.recover());
         assertThat(result.successor()).isEmpty();
-        assertThat(result.errors()).anyMatch(error -> error.contains("the-votes"));
+        assertThat(result.errors()).anyMatch(error -> error.contains("other nodes reach the primary"));
     }
 
     @Test
     void aManualRecoveryProceedsEvenIfOtherNodesRefuteTheFailure() {
-        incident.refutation = Optional.of("the-votes");
+        incident.refutation = Optional.of("other nodes reach the primary");
         assertThat(Incident.result(incident.recover(incident.forcedRequest(Optional.empty())))
                         .successor())
                 .isPresent();

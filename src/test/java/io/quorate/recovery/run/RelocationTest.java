@@ -182,7 +182,7 @@ class RelocationTest {
     void theNextLeaderCompletesInterruptedMoves() {
         for (String call : new String[] {"stop", "changeSource", "start"}) {
             Incident interruptedIncident = incident(TOPOLOGY);
-            // A leader that dies after its last statement leaves no work for the next one.
+            // "start" is the last statement, so only a lost quorum keeps the recovery from finishing there.
             interruptedIncident
                     .servers
                     .server("db5")

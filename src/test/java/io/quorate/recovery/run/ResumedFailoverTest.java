@@ -80,8 +80,8 @@ class ResumedFailoverTest {
     }
 
     /**
-     * The next leader has not yet seen that the replicas were repointed. A client writes after the leader has probed
-     * the successor but before it reads a replica's status, so the replica seems to be ahead.
+     * The next leader has not yet seen that the replicas were repointed. A client writes between the leader's
+     * probe of the successor and its read of a replica's status, so the replica seems to be ahead.
      */
     @Test
     void aRepointedReplicaIsNotLostIfItHasNewWritesFromTheSuccessor() {
@@ -98,7 +98,7 @@ class ResumedFailoverTest {
         assertThat(replica.isReplicating()).isTrue();
     }
 
-    /** {@code WaitingCommitsProbeIT} shows on a real server that only the first probe is blocked. */
+    /** Commits that wait for semi-sync block only the first probe, as {@code WaitingCommitsProbeIT} shows. */
     @Test
     void aPromotedCandidateIsProbedAgainIfItStillAnswersPings() {
         killLeaderBefore("db4", "start");
@@ -167,7 +167,7 @@ class ResumedFailoverTest {
         }
     }
 
-    /** The unreachable candidate may be writable, so the cluster is not as it was before. */
+    /** The unreachable candidate may be writable, so the recovery must list it as a server that it changed. */
     @Test
     void anUnreachableCandidateRemainsAParticipantIfThePrimaryIsBack() {
         killLeaderBefore("db2", "setReadOnly");

@@ -147,7 +147,7 @@ class ReturnedPrimaryTest {
                 .singleElement()
                 .asString()
                 .isEqualTo("the primary came back while the replicas' I/O threads were stopped: db1:3306 is"
-                        + " reachable again; restarting them; no replica is promoted");
+                        + " reachable again; restarting the I/O threads; no replica is promoted");
         for (String replica : List.of("db2", "db3", "db4")) {
             assertThat(incident.servers.server(replica).isReplicating()).isTrue();
             assertThat(incident.servers.server(replica).source()).contains(Topologies.key("db1"));
@@ -224,7 +224,7 @@ class ReturnedPrimaryTest {
         return blockedFailover;
     }
 
-    /** A recovery that lists no participating servers blocks the next failover only briefly. */
+    /** Also asserts that the result lists no participants, so that it blocks the next failover only briefly. */
     private static void assertAbandoned(Incident blockedFailover, RecoveryRecord.Result result) {
         assertThat(result.successor()).isEmpty();
         assertThat(result.participants()).as("%s", blockedFailover.timeline()).isEmpty();

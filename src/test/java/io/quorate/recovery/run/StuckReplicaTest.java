@@ -173,7 +173,7 @@ class StuckReplicaTest {
         assertThat(server("db3").isIoThreadRunning()).isFalse();
     }
 
-    /** In the topology text, db1 has the server ID 1 and db3 has 3. */
+    /** In the topology text, db1 has server ID 1 and db3 has server ID 3. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             0-1-905,7-3-1 | true

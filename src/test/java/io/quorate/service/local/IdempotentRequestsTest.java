@@ -73,7 +73,7 @@ class IdempotentRequestsTest {
 
     private static String describe(RecoveryOutcome outcome) {
         if (outcome instanceof RecoveryOutcome.Completed completed) {
-            return "remembered " + completed.uid() + " "
+            return "completed " + completed.uid() + " "
                     + completed.result().successor().orElseThrow();
         }
         return outcome instanceof RecoveryOutcome.NotAttempted notAttempted
@@ -122,7 +122,7 @@ class IdempotentRequestsTest {
         recordRecoveryEnd("u1");
         awaitResult(submit(firstNode, REQUEST, CompletableFuture.completedFuture("u1")));
         assertThat(awaitResult(submit(secondNode, REQUEST, CompletableFuture.completedFuture("u2"))))
-                .isEqualTo("remembered u1 db2:3306");
+                .isEqualTo("completed u1 db2:3306");
         assertThat(startCount.get()).isOne();
     }
 

@@ -83,7 +83,7 @@ class ReadinessQueriesTest {
         assertThat(statements).contains("db2:3306 SET GLOBAL read_only = 0");
     }
 
-    /** The response must reflect the last acknowledged change. */
+    /** The response must reflect a change as soon as the request for that change has returned. */
     @Test
     void reportsDisabledGlobalRecoveriesImmediately() {
         node.get("/api/disable-global-recoveries");
@@ -148,7 +148,7 @@ class ReadinessQueriesTest {
         assertThat(whyResponse.path("lastRecovery").isNull()).isTrue();
     }
 
-    /** A read-only primary is not a failure without RecoverNonWriteableMaster, or while it is in maintenance. */
+    /** A read-only primary counts as a failure only if RecoverNonWriteableMaster is set and it is not in maintenance. */
     @ParameterizedTest
     @ValueSource(strings = {"", " maintenance"})
     void whyEndpointReportsAReadOnlyPrimary(String extraKeywords) {

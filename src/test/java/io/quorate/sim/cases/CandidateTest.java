@@ -15,7 +15,7 @@ class CandidateTest {
 
     private static final String[] REPLICAS = {"replica1", "replica2", "replica3"};
 
-    /** The replica ranks last only if it lacks rows that a probe has seen on the primary. */
+    /** Waits for a probe before the kill: the replica ranks last only if Quorate has seen the rows that it lacks. */
     private static void killPrimaryFarAheadOf(Simulation sim, SimCluster cluster, String replica) {
         cluster.writeRowsNotReplicatedTo(replica);
         cluster.await(

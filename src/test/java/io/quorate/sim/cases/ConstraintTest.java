@@ -44,15 +44,15 @@ class ConstraintTest {
         });
     }
 
-    /** Without the preferred replica, the ranking alone would choose the primary's data center. */
+    /** replica1 is marked as preferred, because otherwise replica3 would win even without the constraint. */
     @Test
     void theOnlyReplicaInTheDataCenterOfThePrimaryIsPromoted() {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, REPLICAS);
             setLocations(
                     sim,
-                    new ServerLocation("here", "", ""),
-                    new ServerLocation("there", "", ""),
+                    new ServerLocation("east", "", ""),
+                    new ServerLocation("west", "", ""),
                     "primary",
                     "replica3");
             sim.configure(RecoveryKeys.PREVENT_CROSS_DATA_CENTER_MASTER_FAILOVER, true);
@@ -67,7 +67,7 @@ class ConstraintTest {
     void refusesAFailoverWhenAllReplicasAreInAnotherDataCenter() {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, REPLICAS);
-            setLocations(sim, new ServerLocation("here", "", ""), new ServerLocation("there", "", ""), "primary");
+            setLocations(sim, new ServerLocation("east", "", ""), new ServerLocation("west", "", ""), "primary");
             sim.configure(RecoveryKeys.PREVENT_CROSS_DATA_CENTER_MASTER_FAILOVER, true);
             sim.start();
 
@@ -83,8 +83,8 @@ class ConstraintTest {
             SimCluster cluster = new SimCluster(sim, REPLICAS);
             setLocations(
                     sim,
-                    new ServerLocation("", "here", ""),
-                    new ServerLocation("", "there", ""),
+                    new ServerLocation("", "east", ""),
+                    new ServerLocation("", "west", ""),
                     "primary",
                     "replica2");
             sim.configure(RecoveryKeys.PREVENT_CROSS_REGION_MASTER_FAILOVER, true);

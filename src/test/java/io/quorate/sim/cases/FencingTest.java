@@ -45,7 +45,7 @@ class FencingTest {
         return cluster;
     }
 
-    /** The simulation has no {@code PrimaryPublisher}, so only a failover writes the key of the alias. */
+    /** The simulation has no {@code PrimaryPublisher}, so only a failover writes {@code mysql/master/<alias>}. */
     private static boolean isPrimary(Simulation sim, SimCluster cluster, String name) {
         Optional<String> key = Optional.of(sim.key(name).toString());
         return cluster.view().clusterByAlias(ALIAS).map(ClusterView::name).equals(key)
@@ -87,7 +87,7 @@ class FencingTest {
             sim.faults().kill("primary");
             cluster.awaitFailingFor("primary", Duration.ofSeconds(4));
             assertThat(sim.recoveries())
-                    .as("no failover onto the old primary's replica")
+                    .as("recoveries; the old primary's second failure must not start a failover")
                     .hasSize(1);
 
             sim.nodeNames().forEach(node -> sim.faults().crash(node, Duration.ofMillis(100)));
@@ -132,12 +132,12 @@ class FencingTest {
 
                 recovery = cluster.awaitRecovery();
                 assertThat(recovery.successor())
-                        .as("successor after seeing %s", observedChanges)
+                        .as("successor when the leader has probed %s", observedChanges)
                         .contains(sim.key("replica2"));
                 assertThat(recovery.kind()).isEqualTo(RecoveryKind.PRIMARY);
                 awaitPrimary(sim, cluster, "replica2");
                 assertThat(sim.server("replica1").source())
-                        .as("source after seeing %s", observedChanges)
+                        .as("source of replica1 when the leader has probed %s", observedChanges)
                         .contains(sim.key("replica2"));
             }
         });

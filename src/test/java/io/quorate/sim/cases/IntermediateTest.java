@@ -55,7 +55,7 @@ class IntermediateTest {
         });
     }
 
-    /** The delayed replica's name sorts first, so that the order of the names cannot explain the result. */
+    /** The delayed replica's name sorts first, so the test fails if replicas are simply moved in name order. */
     @Test
     void aReplicaThatIsFarBehindMovesLast() {
         Simulation.run(sim -> {

@@ -90,7 +90,7 @@ class LostCandidateTest {
         });
     }
 
-    /** The reset candidate and its replica are no longer in the failed primary's cluster. */
+    /** Once its replication is reset, the candidate and its replica no longer belong to the failed primary's cluster. */
     @ParameterizedTest
     @EnumSource(Flavor.class)
     void aResumedFailoverChecksTheCandidateThatThePreviousLeaderReset(Flavor flavor) {

@@ -60,7 +60,7 @@ class RepeatedFailureTest {
         });
     }
 
-    /** The node has not probed the new primary since its source was removed. */
+    /** The new primary hangs before the leader has probed it as a primary. */
     @Test
     void aServerThatHangsRightAfterItsPromotionIsReplacedToo() {
         Simulation.run(sim -> {

@@ -34,7 +34,7 @@ class ReplacedPrimaryTest {
             SimServer successor = cluster.successorOf(cluster.awaitRecovery());
             sim.sleep(Duration.ofSeconds(3));
 
-            // The target's replication was not reset, so it returns as a replica of the dead former primary.
+            // The target's replication was not reset, so the target restarts as a replica of the dead former primary.
             sim.faults().restart("target", false, 0);
 
             sim.sleep(SimCluster.OBSERVATION_PERIOD);

@@ -60,7 +60,7 @@ final class SimCluster {
                 .isTrue();
     }
 
-    /** Returns the next recovery, once it has ended and run its hooks. */
+    /** Waits until the next recovery has ended and run its hooks, and returns that recovery. */
     RecoveryRecord awaitRecovery() {
         int index = awaitedRecoveryCount++;
         await(
@@ -176,7 +176,7 @@ final class SimCluster {
         sim.commit(new Acknowledge(
                 new Acknowledge.Scope(Acknowledge.Scope.Kind.ALL, ""),
                 "tester",
-                "seen",
+                "acknowledged by the test",
                 sim.clock().instant()));
     }
 
@@ -224,7 +224,7 @@ final class SimCluster {
         return sim.network().server(recovery.successor().orElseThrow());
     }
 
-    /** Asserts that the successor is the only writable server and has no source, and that the others follow it. */
+    /** Asserts that the successor is the only writable server and has no source, and that the replicas get its rows. */
     void assertReplicasFollowSuccessor(RecoveryRecord recovery, String... replicas) {
         SimServer newPrimary = successorOf(recovery);
         assertThat(newPrimary.isWritable())

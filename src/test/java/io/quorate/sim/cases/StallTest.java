@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A primary that stalls keeps its role, and its replicas do not have to wait out their connect retry. */
+/** A primary that stalls briefly stays the primary. Its replicas reconnect before their retry interval ends. */
 class StallTest {
 
     private static final String[] REPLICAS = {"replica1", "replica2"};

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * Injects one bug at a time into the product. A generated scenario must violate the expected invariant with the bug, and
- * none without it.
+ * Injects one bug at a time into the product. A generated scenario must violate the expected invariant with the bug,
+ * and must pass without the bug.
  *
  * <p>A change to the scenarios or to the product's timing changes what a seed does, so if the recorded seed fails to
  * catch the bug, the test searches from seed 1. To keep the test fast, copy the seeds that it prints into {@link Mutants}.

@@ -14,7 +14,7 @@ final class Applier {
     private final Channel channel;
     private boolean isRunning;
     private boolean isApplying;
-    /** Whether the thread's commit waits for semi-sync. It cannot be stopped meanwhile. */
+    /** Whether the thread's commit is waiting for semi-sync. The thread cannot be stopped during that wait. */
     private boolean isCommitting;
     /** Increased to cancel the transaction that is being applied. */
     private int generation;
@@ -78,7 +78,7 @@ final class Applier {
         generation++;
     }
 
-    /** Starts on the next transaction of the relay log, unless the thread is busy or stopped. */
+    /** Starts applying the next transaction of the relay log, unless the thread is busy or stopped. */
     void wake() {
         if (!isRunning || isApplying) {
             return;

@@ -55,7 +55,7 @@ final class Binlog {
         return Optional.of(last);
     }
 
-    /** Deletes the files before the given file, but keeps any that hold the first needed entry or later ones. */
+    /** Deletes the files before the given file, except those with an entry at or after {@code firstNeededIndex}. */
     void purgeTo(File file, int firstNeededIndex) {
         while (!files.get(0).name().equals(file.name()) && files.get(1).firstIndex() <= firstNeededIndex) {
             files.remove(0);
@@ -93,7 +93,7 @@ final class Binlog {
         return entries.get(index);
     }
 
-    /** The GTID of the entry before this index, which may be purged; null if there is none. */
+    /** The GTID of the entry before this index, even if that entry was purged; null if there is no such entry. */
     @Nullable
     TransactionId idBefore(int index) {
         return index == 0 ? null : entries.get(index - 1).transaction().id();

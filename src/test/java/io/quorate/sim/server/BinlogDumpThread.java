@@ -16,7 +16,10 @@ final class BinlogDumpThread {
     private final Gtids excludedGtids;
 
     private int nextEntryIndex;
-    /** The position that the replica acknowledges. An acknowledgement lost in a partition is sent again later. */
+    /**
+     * The index up to which a semi-sync replica has received entries, and which it must acknowledge. An
+     * acknowledgement that is lost in a partition is sent again later.
+     */
     private int sentUpToIndex;
 
     private int acknowledgedUpToIndex;
@@ -51,7 +54,10 @@ final class BinlogDumpThread {
         return !isClosedBySource && source.isUp() && isNetworkUp();
     }
 
-    /** Whether the replica's host has received a TCP reset. A source that lost power never sends one, because the replica only reads. */
+    /**
+     * Whether the replica's host has received a TCP reset. After a power loss the source never sends a reset,
+     * because the replica only reads and so sends no packet that would trigger one.
+     */
     boolean hasReceivedTcpReset() {
         return isClosedBySource && !hasLostPower && isNetworkUp() && source.hasPower();
     }

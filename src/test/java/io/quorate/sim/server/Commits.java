@@ -67,7 +67,7 @@ final class Commits {
         return storage.rows.containsKey(row);
     }
 
-    /** Logs the transaction, and commits it once semi-sync allows. The SQL thread waits like any client. */
+    /** Logs the transaction, and commits it once semi-sync allows. The SQL thread waits for semi-sync too. */
     void commit(Transaction transaction, boolean isReplicated, Runnable onCommit) {
         WaitingCommit commit =
                 new WaitingCommit(transaction, storage.binlog.size(), server.now(), isReplicated, onCommit);
@@ -253,7 +253,7 @@ final class Commits {
         return killedCount;
     }
 
-    /** Crash recovery commits every transaction that is in the binary log, although no replica may have it. */
+    /** Crash recovery commits every transaction that is in the binary log, even if no replica has received it. */
     void crash() {
         pendingReadOnly.clear();
         blockedWrites.forEach(write -> write.end(Write.State.UNKNOWN));

@@ -54,7 +54,7 @@ final class Connection {
     private CompletableFuture<Boolean> cancellation = new CompletableFuture<>();
     private long deadline;
     private long waitingSince;
-    /** Reused, because a node pings a dead server ten times a second. */
+    /** The exception is reused to save allocations, because a node pings a dead server ten times a second. */
     private @Nullable ServerException lastFailure;
 
     Connection(SimGateways gateways, InstanceKey key, Duration callTimeout, Duration connectTimeout) {
@@ -67,7 +67,7 @@ final class Connection {
         this.server = network.find(key).orElse(null);
     }
 
-    // Whole calls.
+    // Methods that each perform one complete gateway call.
 
     <T> T call(Duration timeout, CallBody<T> body) throws ServerException {
         eventQueue.advance();
@@ -129,7 +129,7 @@ final class Connection {
         return new Reply<>(query.apply(server), null, elapsed);
     }
 
-    // The steps of a call.
+    // Methods that each perform one step inside a call.
 
     <T> T query(Query<T> query) throws ServerException {
         return query.runOn(sendRequest());
@@ -173,7 +173,7 @@ final class Connection {
             throw target.error(1105, "injected failure of " + text);
         }
         StatementExecution execution = new StatementExecution();
-        // The listener may have killed the server or made it hang.
+        // The StatementListener may have killed the server or made it hang.
         if (outcome != StatementOutcome.LOSE_REQUEST && target.incarnation() == sessionServerIncarnation) {
             eventQueue.applyChange(() -> target.runOrDefer(() -> change.begin(target, execution)));
         }
@@ -277,7 +277,10 @@ final class Connection {
         return sessionServerIncarnation != CLOSED;
     }
 
-    /** A probe reads this once on each connection, and forgets it while the server is a read-only replica. */
+    /**
+     * The start of the server's current binary log file, as a probe reports it: read once and then cached for this
+     * connection. The cached value is cleared while the server is a read-only replica.
+     */
     Optional<BinlogStart> binlogStart(SimServer target) {
         if (binlogStart.isEmpty() || target.view.binlogStart().isEmpty()) {
             binlogStart = target.view.binlogStart();

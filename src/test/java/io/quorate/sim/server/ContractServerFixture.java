@@ -44,7 +44,7 @@ interface ContractServerFixture extends AutoCloseable {
 
     void kill(int server);
 
-    /** Starts a killed server as writable. Its replication starts too. */
+    /** Restarts a killed server with {@code read_only} off. Its replication threads start too. */
     void start(int server);
 
     void hang(int server);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** A replica's I/O thread. */
 final class Receiver {
 
-    /** MySQL interrupts a thread that is connecting after this time. MariaDB waits for the attempt to end. */
+    /** How long MySQL takes to stop an I/O thread that is connecting. MariaDB instead waits for the attempt to end. */
     private static final long MYSQL_STOP_DELAY_NANOS = Duration.ofSeconds(2).toNanos();
 
     private enum Phase {
@@ -154,7 +154,7 @@ final class Receiver {
         }
     }
 
-    /** The thread stays "running" until no event or heartbeat has arrived within its timeout. */
+    /** Reconnects when the read timeout expires without an event or heartbeat. Until then the thread reports "running". */
     private void awaitReadTimeout() {
         long silenceStart = server.now();
         silentSince = silenceStart;

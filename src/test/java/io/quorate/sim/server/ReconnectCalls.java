@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The gateway calls that start an I/O thread with a lowered {@code replica_net_timeout}. They send the same sequence of
- * statements as the JDBC gateway, so that a node can crash between any two.
+ * statements as the JDBC gateway, so that a node can crash between any two statements.
  */
 final class ReconnectCalls {
 
@@ -54,7 +54,7 @@ final class ReconnectCalls {
         return isConnected;
     }
 
-    /** Runs the test login that a takeover makes, with a lowered timeout. */
+    /** Runs a takeover's check of the replication login, with a lowered timeout. */
     <T> T runTrialLogin(Connection.CallBody<T> login) throws ServerException {
         lowerNetTimeout(ServerGateway.TRIAL_CONNECT_TIMEOUT_SECONDS);
         return runAndRestoreTimeout(login);

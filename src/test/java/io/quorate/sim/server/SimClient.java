@@ -29,7 +29,7 @@ public final class SimClient {
     }
 
     /**
-     * Inserts this row. A replica that already has the row stops with error 1062. Pass a negative row
+     * Inserts the given row. A replica that already has the row stops with error 1062. Pass a negative row
      * number, which cannot collide with a generated row.
      */
     public Write write(SimServer target, long row) {

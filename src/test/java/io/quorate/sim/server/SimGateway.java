@@ -127,7 +127,7 @@ public final class SimGateway implements ServerGateway {
         return connection.call(connection.callTimeout, () -> reconnectCalls.reconnect(timeout));
     }
 
-    /** Every simulated channel has a stored account. */
+    /** Never refuses, because every simulated channel has a stored replication account. */
     @Override
     public void requireRestartable(String channel) throws ServerException {
         connection.requireDefaultChannel(channel);
@@ -146,7 +146,7 @@ public final class SimGateway implements ServerGateway {
         connection.run(() -> reconnectCalls.undo(new ReconnectCalls.LoweredTimeout(original, lowered)));
     }
 
-    /** The temporary channel is not modelled, only the lowered timeout and the outcome. */
+    /** Models only the lowered timeout and the outcome of the login, not the real gateway's temporary channel. */
     @Override
     public Optional<String> tryConnecting(
             InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options)

@@ -139,7 +139,7 @@ record SimHistory(Connection connection, ReconnectCalls reconnectCalls) implemen
         }
     }
 
-    /** Pauses a running channel, as the JDBC gateway does. The restart deletes the relay log. */
+    /** Stops a running channel and restarts it afterwards, as the JDBC gateway does. This deletes the relay log. */
     private void writeSlavePos(PositionReader positionReader) throws ServerException {
         Optional<ReplicationThreads> threadsToRestart = connection.query(SimHistory::runningThreads);
         if (threadsToRestart.isPresent()) {

@@ -34,7 +34,7 @@ public final class SimNetwork {
     private Consumer<Statement> lateStatementListener = statement -> {};
     private @Nullable Consumer<String> trace;
 
-    /** @param tasks provides the time and timers; the timers' tasks never block */
+    /** @param tasks provides the clock and the timers; the timer callbacks never block */
     public SimNetwork(Tasks tasks, long seed) {
         this.eventQueue = new ModelEventQueue(tasks);
         this.random = new SplittableRandom(seed);

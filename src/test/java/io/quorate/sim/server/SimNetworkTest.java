@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The parts of the model that {@link ServerContract} cannot produce on real servers: partitions, power losses and injected faults. */
+/** Tests the simulated faults that {@link ServerContract} cannot cause on real servers, such as partitions and power loss. */
 class SimNetworkTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);

@@ -176,7 +176,7 @@ public final class SimServer {
         });
     }
 
-    /** Does not enable semi-sync. The default is ten seconds. */
+    /** Sets the semi-sync timeout, which is ten seconds by default. Does not enable semi-sync. */
     public void setSemiSyncTimeout(Duration timeout) {
         network.eventQueue.applyChange(() -> {
             configuredSemiSync = new SemiSyncSettings(timeout, 1, true, true);
@@ -296,7 +296,7 @@ public final class SimServer {
         network.changeReachability(() -> status = isUp() ? Status.HUNG : status);
     }
 
-    /** Does nothing unless the server hangs. */
+    /** Resumes a hung process. Does nothing if the process is not hung. */
     public void resume() {
         network.changeReachability(() -> {
             if (isHung()) {
@@ -355,7 +355,7 @@ public final class SimServer {
 
     // State.
 
-    /** Whether the process runs and does not hang. */
+    /** Whether the process exists and is not hung. */
     public boolean isUp() {
         return status == Status.RUNNING;
     }
@@ -364,7 +364,7 @@ public final class SimServer {
         return status == Status.HUNG;
     }
 
-    /** Whether the process exists; it may hang. */
+    /** Whether the process exists, even if it is hung. */
     public boolean isRunning() {
         return isUp() || isHung();
     }
@@ -394,13 +394,13 @@ public final class SimServer {
         return commits.waitingCount();
     }
 
-    /** Whether {@code SET read_only} waits for commits. */
+    /** Whether a {@code SET read_only} is currently waiting for commits. */
     public boolean isSetReadOnlyPending() {
         network.eventQueue.advance();
         return commits.isReadOnlyPending();
     }
 
-    /** The configured source, which may be detached; empty if the server is not a replica. */
+    /** The configured source, including a detached source ({@code //host}); empty if the server is not a replica. */
     public Optional<InstanceKey> source() {
         network.eventQueue.advance();
         return (channel.exists() && !channel.source().host().equals("_"))

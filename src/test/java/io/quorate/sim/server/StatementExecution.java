@@ -9,7 +9,7 @@ final class StatementExecution {
     private boolean isDone;
     private @Nullable ServerException error;
 
-    /** A change that takes no time. */
+    /** An action that may fail with a server error. */
     interface Effect {
         void apply() throws ServerException;
     }

@@ -17,7 +17,7 @@ final class Storage {
     private final Gtids committedGtids;
     /** MariaDB's {@code gtid_slave_pos}. */
     private @Nullable TransactionId slavePos;
-    /** MariaDB's next sequence number is higher than this value and than every number in its binary log. */
+    /** MariaDB's next sequence number must exceed both this value and every sequence number in the binary log. */
     private int sequenceFloor;
 
     Storage(Flavor flavor, int serverId) {
@@ -47,7 +47,7 @@ final class Storage {
         }
     }
 
-    /** Removes the last transactions from the binary log and the table. Returns whether any had been replicated. */
+    /** Removes the last transactions from the binary log and the table. Returns whether any came from a source. */
     boolean loseLastTransactions(int count) {
         boolean wasReplicated = false;
         for (int i = 0; i < count; i++) {

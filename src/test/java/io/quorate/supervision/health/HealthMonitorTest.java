@@ -151,7 +151,7 @@ class HealthMonitorTest implements HealthMonitor.Host, MemberReports {
     }
 
     private void setLocalProblem(Code code) {
-        localProblem = Optional.of(new HealthProblem(code, "why"));
+        localProblem = Optional.of(new HealthProblem(code, "injected problem"));
     }
 
     private void setReport(String id, Code... codes) {

@@ -143,9 +143,9 @@ class IsolationFencingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"failover", "promotion by SQL", "not the leader", "read-only before", "damaged file"})
+    @CsvSource({"failover", "promotion by SQL", "not the leader", "already read-only", "damaged file"})
     void thePrimaryStaysReadOnlyIfReleasingTheFenceIsUnsafe(String cause) throws Exception {
-        if (cause.equals("read-only before")) {
+        if (cause.equals("already read-only")) {
             servers.forOperations(PRIMARY).setReadOnly(true, true);
         }
         isolate();

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Orchestrator's Raft status and membership endpoints. Any node accepts them, because the Raft layer forwards changes
+ * Orchestrator's Raft status and membership endpoints. Any node serves them, because the Raft layer forwards changes
  * to the leader.
  */
 public record RaftRoutes(Optional<LocalMember> localMember, ReadModel readModel) {

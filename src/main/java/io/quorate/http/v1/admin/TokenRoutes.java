@@ -9,7 +9,7 @@ import io.quorate.service.Changes;
 import io.quorate.statemachine.RegistrationChange.GenerateAccessToken;
 import java.util.concurrent.CompletionStage;
 
-/** Creates access tokens. Orchestrator offers this only on the server's command line. */
+/** Creates access tokens. In orchestrator, tokens can be created only from the command line. */
 public record TokenRoutes(AccessTokens tokens, Changes changes) {
 
     public void addTo(EndpointTable table) {

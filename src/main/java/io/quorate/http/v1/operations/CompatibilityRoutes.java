@@ -19,7 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reports, from the last probes, whether one server can replicate from another and which replica is the best candidate.
+ * Reports whether one server can replicate from another, and which replica is the best promotion candidate. The
+ * answers are based on the latest probes.
  */
 public record CompatibilityRoutes(PathLookup lookup) {
 

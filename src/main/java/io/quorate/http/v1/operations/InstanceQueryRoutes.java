@@ -64,7 +64,7 @@ public record InstanceQueryRoutes(Ports ports, PathLookup lookup, HttpSettings s
         Map<InstanceKey, String> unresolvedHostnames =
                 new TreeMap<>(ports.log().state().metadata().hostnameOverrides());
         return ApiResponse.ok(
-                "Unresolved host names are registered for " + unresolvedHostnames.size() + " instances", json -> {
+                "Advertised host names are registered for " + unresolvedHostnames.size() + " instances", json -> {
                     json.writeStartArray();
                     for (Map.Entry<InstanceKey, String> entry : unresolvedHostnames.entrySet()) {
                         json.writeStartObject();

@@ -72,8 +72,8 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
     }
 
     /**
-     * Builds the operation from the request. Options are read from query parameters that are named as in the
-     * {@code OperationCatalog}, except for the operations where API v1 has its own parameter names and defaults.
+     * Builds the operation from the request. The listed operations have their own parameter names and defaults in API
+     * v1. For all other operations, the query parameters are named after the options in the {@code OperationCatalog}.
      */
     private Operation parse(
             ApiRequest request, OperationKind kind, Command command, PathLookup.InstanceAndTarget keys) {
@@ -132,7 +132,7 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
                     ? new ForgetErrant(key)
                     : new RestoreHistory(key, OracleGtidSet.parse(gtidsToKeep));
         } catch (GtidSyntaxException e) {
-            throw new BadRequest("Invalid keep: " + e.getMessage());
+            throw new BadRequest("Invalid value of the parameter keep: " + e.getMessage());
         }
     }
 

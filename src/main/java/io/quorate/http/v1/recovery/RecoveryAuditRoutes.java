@@ -124,7 +124,7 @@ public final class RecoveryAuditRoutes {
 
                     /**
                      * Finds the current policy of a recovery's cluster. The alias is tried first, because the recorded
-                     * cluster name is the address of the primary at that time, which may since have been replaced.
+                     * cluster name is the address of the primary at that time, and the primary may have changed since.
                      */
                     private ClusterPolicy policy(String clusterName, String clusterAlias) {
                         Map<String, String> overrides = view.clusterByAlias(clusterAlias)
@@ -144,7 +144,7 @@ public final class RecoveryAuditRoutes {
                 .toList();
     }
 
-    /** An ID that is not a positive number lists all recoveries, as in orchestrator. */
+    /** Lists all recoveries if the ID is not a positive number, as orchestrator does. */
     private ApiResponse recoveryById(ApiRequest request) {
         long id = request.asInteger(request.path("id")).orElse(0L);
         return recoveries(request, recovery -> id <= 0 || recovery.id() == id);

@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Host attributes, and the server recorded for a cluster's domain. Orchestrator serves host attributes on its agent
- * port.
+ * Routes for host attributes, and for the server that is associated with a cluster's domain name. Orchestrator serves
+ * the host attribute routes on its separate agent port.
  */
 public record AttributeRoutes(PathLookup lookup, InstanceMetadata instances, Clusters clusters) {
 

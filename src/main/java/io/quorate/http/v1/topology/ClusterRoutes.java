@@ -27,12 +27,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Serves replication clusters: their names, members, primaries and topology as text. */
+/** Serves the names, members and primaries of replication clusters, and draws their topologies as text. */
 public record ClusterRoutes(
         PathLookup lookup, TopologyRenderer topologyRenderer, Clusters clusters, HttpSettings settings) {
 
     /**
-     * The upper limit of {@code ?at=}, which is in the year 5138. Later times are not useful, and the largest numbers
+     * The upper limit of {@code ?at=}: a Unix time in the year 5138. Later times are not useful, and the largest numbers
      * do not fit into an {@code Instant}.
      */
     private static final long MAX_EPOCH_SECONDS = 100_000_000_000L;
@@ -77,7 +77,7 @@ public record ClusterRoutes(
                 .map(Instant::ofEpochSecond)
                 .map(WallTime::toNodeTime)
                 .orElseThrow(() ->
-                        new BadRequest("Invalid parameter at: '" + request.query("at") + "' is not a Unix timestamp"));
+                        new BadRequest("Invalid parameter 'at': '" + request.query("at") + "' is not a Unix timestamp"));
         String hint = lookup.clusterHint(request);
         Optional<ClusterView> currentCluster = lookup.findCluster(hint);
         String name = currentCluster.map(ClusterView::name).orElse(hint);

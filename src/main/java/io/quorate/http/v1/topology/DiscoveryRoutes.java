@@ -37,7 +37,7 @@ public record DiscoveryRoutes(PathLookup lookup, TopologyRenderer topologyRender
                         observation -> ApiResponse.ok("Instance discovered: " + observation.key(), body(observation)));
     }
 
-    /** Renders the server within its cluster if the read model already has it, and otherwise from the probe alone. */
+    /** Renders the server as a member of its cluster. If it is not in the read model yet, uses only the probe result. */
     private Json.Body body(Observation observation) {
         InstanceKey key = observation.key();
         return lookup.view()

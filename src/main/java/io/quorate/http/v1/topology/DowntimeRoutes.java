@@ -76,8 +76,8 @@ public record DowntimeRoutes(PathLookup lookup, Downtimes downtimes, InstanceMet
         return lookup.applyChange(
                 request,
                 key -> downtimes.beginMaintenance(request, key, period).exceptionally(failure -> {
-                    // As in orchestrator, the details of this error are the number 0, which orchestrator's clients
-                    // print.
+                    // As in orchestrator, the Details field of this error response is the number 0. Orchestrator's
+                    // clients print that field.
                     throw Failures.cause(failure) instanceof Rejected
                             ? new BadRequest(
                                     "Cannot begin maintenance for instance: " + key + "; "

@@ -147,7 +147,7 @@ public final class BackupRoutes {
                 : restore.run(backup, call.isSet("replace"));
         ApiResponse apiResponse = ApiResponse.json(
                         DocumentCodec.toBytes(report),
-                        "Restored the backup of " + report.takenAt() + ": wrote " + report.restored() + ", removed "
+                        "Restored the backup taken at " + report.takenAt() + ": wrote " + report.restored() + ", removed "
                                 + report.removed())
                 .withHeader(RawHeader.create(RequestIds.HEADER, call.id()));
         return call.isDryRun() ? apiResponse.withHeader(RawHeader.create(Reply.DRY_RUN_HEADER, "true")) : apiResponse;

@@ -85,8 +85,8 @@ public final class EventStream implements FleetEvent.Listener {
     }
 
     /**
-     * The web UI uses heartbeats to detect a lost connection. They are events because browsers hide SSE comments from
-     * scripts.
+     * The web UI uses heartbeats to detect a lost connection. Heartbeats are sent as events, not as SSE comments,
+     * because browsers hide such comments from scripts.
      */
     private ByteString heartbeat() {
         return formatEvent(
@@ -141,9 +141,9 @@ public final class EventStream implements FleetEvent.Listener {
     }
 
     /**
-     * Whether the cluster differs from the one last sent. Identity is enough, because the fleet view reuses the objects
-     * of unchanged clusters. Rendering every cluster again would be too slow, because the replicated log waits for this
-     * listener.
+     * Whether the cluster differs from the one last sent. Comparing references is enough, because the fleet view
+     * reuses the objects of unchanged clusters. Rendering every cluster again would be too slow, because the replicated
+     * log waits for this listener.
      */
     @SuppressWarnings("ReferenceEquality")
     private boolean hasChanged(ClusterView cluster) {

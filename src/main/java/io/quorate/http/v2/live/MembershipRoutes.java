@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The Raft status and membership endpoints of API v2, for {@code bin/quorate raft} and scripts. Any node accepts them.
+ * The Raft status and membership endpoints of API v2, for {@code bin/quorate raft} and scripts. Any node serves them.
  */
 public record MembershipRoutes(
         LocalMember localMember, ReadModel readModel, LeaderChangeTracker leaderChangeTracker, ActorSystem<?> system) {
@@ -102,7 +102,7 @@ public record MembershipRoutes(
                     RequestBodies.discard(request.http(), system);
                     throw new Rejected(
                             ProblemCode.INVALID_PARAMETER,
-                            "Raft membership changes take no parameters and have no dry run; got '" + query
+                            "This Raft endpoint takes no query parameters and has no dry run; got '" + query
                                     + "', and nothing was done");
                 });
     }

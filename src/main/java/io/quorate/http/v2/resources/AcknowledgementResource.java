@@ -30,7 +30,7 @@ record AcknowledgementResource(FleetLookup fleet, Acknowledgements acknowledgeme
                 Endpoint.get("recoveries/settings", "The global recovery switch")
                         .returns(RecoverySettings.class)
                         .handledBy(call -> Reply.of(settings(fleet.state()))),
-                Endpoint.put("recoveries/settings", "Turns automatic recoveries off or on, everywhere")
+                Endpoint.put("recoveries/settings", "Turns automatic recoveries on or off for all clusters")
                         .takes(RecoverySettings.class)
                         .returns(RecoverySettings.class)
                         .supportsDryRun()

@@ -30,8 +30,8 @@ final class BinlogResource {
 
     private static final Query TEXT = Query.text("text", "The whole text of the event.");
     private static final Query OTHER_SERVER = Query.text("with", "host:port of the other server.");
-    private static final Query FILE = Query.text("file", "A log file; the end of the log if omitted.");
-    private static final Query POSITION = Query.number("position", "A position in that file.");
+    private static final Query FILE = Query.text("file", "The log file of the coordinates; if omitted, the end of the log is used.");
+    private static final Query POSITION = Query.number("position", "The position in the file given by 'file'.");
     private static final Query RELAY = Query.flag("relay", "Correlates the relay logs of two replicas of one source.");
 
     private final FleetLookup fleet;

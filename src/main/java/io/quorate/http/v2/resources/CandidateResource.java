@@ -32,7 +32,10 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** Promotion candidates, control replicas, registered rules and host names, and a replica's executed position. */
+/**
+ * Lists promotion candidates, control replicas, promotion rules and advertised host names. Also waits until a replica
+ * has executed up to given binlog coordinates.
+ */
 final class CandidateResource {
 
     private static final Query PURPOSE = Query.oneOf(
@@ -41,7 +44,7 @@ final class CandidateResource {
             "lag",
             "rows");
     private static final Query FILE = Query.text("file", "A binary log file of the replica's source.");
-    private static final Query POSITION = Query.number("position", "A position in that file.");
+    private static final Query POSITION = Query.number("position", "The position in the file given by 'file'.");
     private static final Query SECONDS = Query.number("seconds", "The timeout; 60 by default, at most 600.");
 
     private static final long DEFAULT_TIMEOUT_SECONDS = 60;

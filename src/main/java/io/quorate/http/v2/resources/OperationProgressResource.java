@@ -9,13 +9,13 @@ import io.quorate.service.port.OperationCommands;
 import java.util.List;
 import java.util.Optional;
 
-/** Reports the steps of an operation while its request is still open. */
+/** Reports the steps of an operation while the operation is still running. */
 record OperationProgressResource(OperationCommands operations) {
 
     List<Endpoint> endpoints() {
         return List.of(Endpoint.get(
                         "operations/:id/progress",
-                        "The finished steps of the operation with this request ID; use consistency=leader")
+                        "The finished steps of the operation with this request ID; request it with consistency=leader")
                 .returns(OperationProgressDocument.class)
                 .handledAsyncBy(call -> operations
                         .progress(call.path("id"))

@@ -64,7 +64,7 @@ record PolicyResource(FleetLookup fleet, Clusters clusters) {
                         .orElse(new TreeMap<>()));
     }
 
-    /** Maps null to an empty string, which removes the override. */
+    /** Returns the requested settings. A JSON null becomes an empty string, which removes the override. */
     private static Map<String, String> values(PolicyChange change) {
         Map<String, String> values = new TreeMap<>();
         change.settings().forEach((name, value) -> values.put(name, value.orElse("")));

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Servers that returned after a recovery with errant transactions, and the export of those transactions. */
+/** Lists the servers that came back with errant transactions after a recovery, and exports those transactions. */
 final class QuarantineResource {
 
     private final FleetLookup fleet;
@@ -38,7 +38,7 @@ final class QuarantineResource {
 
     List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.get("quarantined", "Servers that returned with errant transactions")
+                Endpoint.get("quarantined", "Servers that came back online with errant transactions")
                         .returnsPage(QuarantinedDocument.class)
                         .handledBy(this::listQuarantined),
                 Endpoint.get(

@@ -44,7 +44,7 @@ final class ReadinessResource {
                         .returns(RecoveryExplanationDocument.class)
                         .mayFailWith(UNKNOWN_CLUSTER)
                         .handledBy(call -> queryCluster(call, ReadinessQueries::explainRecovery)),
-                Endpoint.get("nodes", "Each node's status and share of the probed servers")
+                Endpoint.get("nodes", "Each node's status, and its share of the servers to probe")
                         .returns(NodesDocument.class)
                         .handledBy(call -> Reply.of(NodesDocument.of(
                                 ports.recovery().readinessQueries().nodes()))),

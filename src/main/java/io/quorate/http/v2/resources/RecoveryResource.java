@@ -40,7 +40,7 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
     private static final Query CLUSTER =
             Query.text("cluster", "Filters by a cluster's current or former name or alias.");
     private static final Query INSTANCE = Query.text("instance", "Filters by the failed or promoted server.");
-    private static final Query ACKNOWLEDGED = Query.flag("acknowledged", "Whether the recovery is acknowledged.");
+    private static final Query ACKNOWLEDGED = Query.flag("acknowledged", "Filters by whether the recovery is acknowledged.");
     private static final Query STATE = Query.oneOf(
             "state",
             "Filters by state. An active recovery is one that currently blocks other recoveries.",
@@ -77,7 +77,7 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
                         .returnsPage(RecoveryDocument.class)
                         .mayFailWith(UNKNOWN_CLUSTER)
                         .handledBy(this::listForCluster),
-                Endpoint.get("detections", "Failures that were registered, newest first")
+                Endpoint.get("detections", "Detected failures, newest first")
                         .takes(CLUSTER, INSTANCE)
                         .returnsPage(DetectionDocument.class)
                         .handledBy(this::detections),

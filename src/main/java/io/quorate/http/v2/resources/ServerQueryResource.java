@@ -22,11 +22,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Queries that help to prepare an operation: replication compatibility, errant binary logs and restart statements. */
+/** Queries that help to prepare an operation, such as whether one server can replicate from another. */
 final class ServerQueryResource {
 
     private static final Query SOURCE = Query.text("source", "host:port of the server to replicate from.");
-    private static final Query BY_GTID = Query.flag("byGtid", "Requires GTID auto-positioning.");
+    private static final Query BY_GTID = Query.flag("byGtid", "Also checks that GTID auto-positioning is possible.");
     private static final Query STATEMENT =
             Query.text("statement", "The statement to run while replication is stopped.");
 

@@ -91,7 +91,7 @@ record TakeoverResource(FleetLookup fleet, Recoveries recoveries) {
         if (!ended.result().isSuccessful()) {
             String promotionPrefix = ended.result()
                     .successor()
-                    .map(key -> key + " is the new primary, but: ")
+                    .map(key -> key + " is the new primary, but errors occurred: ")
                     .orElse("");
             throw new Rejected(
                     NOT_RECOVERED,

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Switches a replica from GTID positioning to its current binlog coordinates on the same source. */
+/** Switches a replica from GTID positioning to file and position. It keeps its source and its current position. */
 public record DisableGtid(InstanceKey key) implements Operation {
 
     @Override

@@ -30,7 +30,7 @@ import java.util.TreeSet;
  */
 public record ForgetErrant(InstanceKey key) implements Operation {
 
-    /** The tag that stores the GTIDs to keep, from before the reset until {@code gtid_purged} has been restored. */
+    /** The server tag that holds the GTIDs to keep. It is set before the reset and removed after the restore. */
     public static final String RETAINED_GTIDS_TAG = "gtid-kept";
 
     @Override

@@ -40,7 +40,7 @@ public record InjectErrant(InstanceKey key, int limit) implements Operation {
 
     @Override
     public String describe() {
-        return "commit the errant transactions of " + key + " as empty ones on its primary";
+        return "commit the errant transactions of " + key + " as empty transactions on its primary";
     }
 
     @Override

@@ -31,9 +31,9 @@ import java.util.stream.Stream;
 
 /**
  * Plans a {@link Rejoin} that first replaces all data of the rejoining server with MySQL's clone plugin. The successor
- * is the server that it will replicate from. The preferred donor is a replica of the successor, because a replica
- * serves no writes; the fallback is the successor itself. All possible checks run first, because the clone cannot be
- * undone.
+ * is the rejoining server's new source. The preferred donor is a replica of the successor, because a replica
+ * serves no writes; the fallback is the successor itself. Everything that can be checked is checked before the clone,
+ * because a clone cannot be undone.
  */
 record CloneRejoin(Rejoin rejoin) {
 
@@ -75,7 +75,7 @@ record CloneRejoin(Rejoin rejoin) {
      */
     static Optional<String> versionMismatch(ServerVersion recipient, ServerVersion donor) {
         if (!recipient.isAtLeast(8, 0, 17)) {
-            return Optional.of("cloning needs MySQL 8.0.17 or later, and this is " + recipient);
+            return Optional.of("cloning needs MySQL 8.0.17 or later, and the server runs " + recipient);
         }
         boolean isSameSeries = recipient.series().equals(donor.series());
         boolean isSameVersion = isSameSeries && recipient.patch() == donor.patch();
@@ -83,7 +83,7 @@ record CloneRejoin(Rejoin rejoin) {
         return isSameVersion || (isSameSeries && allowsPatchDifference)
                 ? Optional.empty()
                 : Optional.of(recipient + " cannot clone " + donor
-                        + ": the versions must match up to 8.0.36, and the release series after that");
+                        + ": MySQL 8.0.36 and older need identical versions, and newer versions need the same release series");
     }
 
     PlanningResult plan(Checked<RejoinServers> pair, PlanContext planContext) {
@@ -190,8 +190,8 @@ record CloneRejoin(Rejoin rejoin) {
         steps.add(new CloneStep.CloneInstance(server, donor.key()));
         List<Stage> stages = new ArrayList<>();
         stages.add(Stage.of("Replace all data of " + server, new ServerSteps(server, FailurePolicy.ABORT, steps)));
-        // After the clone, the server has the donor's channel and the same credentials as the successor. The successor
-        // therefore stands in for the cloned server in afterClone.
+        // After the clone, the server has the donor's channel and the same credentials as the successor. The remaining
+        // stages are therefore planned with the successor's probed state in place of the cloned server's.
         Optional<Replica> accountSource = rejoin.accountSource(planContext);
         String channel = Replica.of(donor)
                 .value()

@@ -27,8 +27,8 @@ import java.util.Optional;
 
 /**
  * Makes the primary replicate from one of its replicas, so that the two become co-primaries. The replica stays
- * read-only. Its replication keeps running: any event that it logs after its binlog coordinates were read came from the
- * primary, which already has that event.
+ * read-only. It need not stop replicating while its binlog coordinates are read, because every event that it logs
+ * afterwards comes from the primary, which already has that event.
  */
 public record MakeCoPrimary(InstanceKey replica) implements Operation {
 
@@ -143,7 +143,7 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
     }
 
     /**
-     * Whether the primary will replicate by GTID, which is done only on MySQL. MariaDB uses binlog coordinates, because
+     * Whether the primary will replicate by GTID. Only MySQL servers do. MariaDB uses binlog coordinates, because
      * a lagging MariaDB replica would reject the primary's GTID position, and under load the replica always lags.
      */
     private static boolean isByGtid(ReplicaAndPrimary pair) {

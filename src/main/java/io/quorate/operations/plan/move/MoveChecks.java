@@ -21,7 +21,7 @@ final class MoveChecks {
 
     private MoveChecks() {}
 
-    /** A group's primary cannot be placed below a member of the same group. */
+    /** A Group Replication member cannot be placed below another member of the same group. */
     static Optional<Refusal> checkDifferentGroup(Instance replica, Instance source) {
         boolean isSameGroup = replica.group().isPresent()
                 && source.group().isPresent()
@@ -116,7 +116,7 @@ final class MoveChecks {
                         .because(Cause.PURGED_GTIDS.of(source.key(), replica.key())));
     }
 
-    /** Refuses to move a replica that uses GTIDs to a source without compatible GTIDs. */
+    /** Refuses if the replica uses GTIDs. Called only when the new source is known to have no compatible GTIDs. */
     static Optional<Refusal> checkKeepsGtid(Replica replica, InstanceKey source) {
         return replica.channel().usesGtid()
                 ? Optional.of(new Refusal(
@@ -148,7 +148,7 @@ final class MoveChecks {
             return Optional.of(new Refusal(
                             RefusalCode.WRONG_STATE,
                             replica.key() + " does not replicate: its I/O thread is "
-                                    + replica.channel().ioThread() + ", its SQL thread "
+                                    + replica.channel().ioThread() + " and its SQL thread is "
                                     + replica.channel().sqlThread(),
                             "a move by position needs both threads running")
                     .because(Cause.NOT_REPLICATING.of(replica.key())));

@@ -35,7 +35,7 @@ final class MoveMethods {
                 || sharesCoordinatesViaBinlogServer(topology, replica, target);
     }
 
-    /** Whether the replica does not use GTIDs and both servers report Pseudo-GTID. */
+    /** Whether the replica uses binlog coordinates and both servers have Pseudo-GTID entries in their logs. */
     private static boolean isByPseudoGtid(Topology topology, InstanceKey replica, InstanceKey target) {
         Optional<Replica> knownReplica = topology.member(replica)
                 .flatMap(Member::instance)

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Moves the replicas of a server below that server's source. Replicas that use GTIDs are moved by GTID. For the others,
- * replication on the server is stopped and each replica first runs to the end of the server's binary log.
+ * Moves the replicas of a server below that server's source. Replicas that use GTIDs are moved by GTID. To move the
+ * others, replication on the server is stopped, and each of them first applies the rest of the server's binary log.
  *
  * @param pattern a regular expression that selects replicas; empty for all
  */

@@ -150,6 +150,6 @@ public record MoveUp(InstanceKey replica) implements Operation {
     static List<String> risks(Replica source) {
         return source.instance().isReadOnly()
                 ? List.of()
-                : List.of(source.key() + " is writable: its own writes do not exist on its source");
+                : List.of(source.key() + " is writable: transactions written directly to it are missing on its source");
     }
 }

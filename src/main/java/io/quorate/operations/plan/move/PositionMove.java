@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Builds the steps of moves by binlog coordinates. The coordinates on the new source are known only when two servers
- * are stopped at the same event. So one server is stopped, its executed position and binary log end are read, and the
- * other runs to exactly that point.
+ * Builds the steps of moves by binlog coordinates. A replica's coordinates on its new source can be determined only
+ * while two servers have stopped replicating at the same event. So replication is stopped on one server, its executed
+ * position and binary log end are read, and the other server replicates up to exactly that point.
  */
 final class PositionMove {
 

@@ -42,7 +42,7 @@ record PseudoGtidMove(Replica replica, Instance source) {
                 .check(move -> checkNotInMaintenance(planContext, source.key()));
     }
 
-    /** Whether the replica does not use GTIDs and both servers report Pseudo-GTID. */
+    /** Whether the replica uses binlog coordinates and both servers have Pseudo-GTID entries in their logs. */
     static boolean isPossible(Replica replica, Instance source) {
         return !replica.channel().usesGtid() && replica.instance().usesPseudoGtid() && source.usesPseudoGtid();
     }
@@ -64,7 +64,7 @@ record PseudoGtidMove(Replica replica, Instance source) {
                                 RefusalCode.CANNOT_REPLICATE,
                                 source.key()
                                         + " is a binlog server: it relays its source's binary log and has none of its own",
-                                "use relocate, which matches against its source")
+                                "use relocate, which matches against the binlog server's source")
                         .because(Cause.MATCH_WITH_BINLOG_SERVER.of(source.key())))
                 : Optional.empty();
     }
@@ -125,7 +125,7 @@ record PseudoGtidMove(Replica replica, Instance source) {
                                         > 0,
                                 () -> true);
         if (isSourceLagging) {
-            risks.add(source.key() + " is lagging or not replicating: the move fails if it is behind " + replica.key());
+            risks.add(source.key() + " is lagging or not replicating: the move fails if that server is behind " + replica.key());
         }
         if (Correlate.of(replica, source, planContext.policy(), PRECHECK_TIMEOUT, true)
                         .logKinds()

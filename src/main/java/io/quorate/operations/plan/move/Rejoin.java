@@ -43,11 +43,11 @@ import java.util.Set;
  * Makes a former primary replicate from its successor.
  *
  * <p>The former primary is set read-only and its executed GTIDs are read again. It is attached only if the successor
- * has all of those GTIDs, because errant transactions would spread to all servers if it were promoted again. The former
+ * has all of those GTIDs, because its errant transactions would spread to all servers after a later promotion. The former
  * primary keeps its own replicas. If a recovery enabled {@code offline_mode} on it, the mode is disabled once it
  * replicates.
  *
- * @param isCloned whether to replace all data with a clone first; see {@link CloneRejoin}
+ * @param isCloned whether to replace all the server's data with a clone first; see {@link CloneRejoin}
  */
 public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) implements Operation {
 
@@ -359,8 +359,8 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         boolean isExcluded = successorSemiSync.priority() > 0 && serverSemiSync.priority() == 0;
         boolean hasEnoughReplicas =
                 planContext.policy().semiSync() == SemiSyncRule.EXACT && !successorSemiSync.hasTooFewReplicas();
-        // Never after a clone, which restarts the server and replaces its plugin table, so the probed semi-sync state
-        // no longer applies.
+        // Semi-sync is not enabled after a clone. The clone restarts the server and replaces its plugin table, so the
+        // probed semi-sync state no longer applies.
         return !isCloned
                 && successorSemiSync.sourceEnabled()
                 && serverSemiSync.isAvailable()
@@ -369,7 +369,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
                 && !hasEnoughReplicas;
     }
 
-    /** Returns a running replica of the successor, whose replication account is therefore known to work. */
+    /** Returns a replica of the successor that is replicating, which proves that its replication account works. */
     Optional<Replica> accountSource(PlanContext planContext) {
         return planContext.replicasOf(below).stream()
                 .filter(Member::isLastCheckValid)

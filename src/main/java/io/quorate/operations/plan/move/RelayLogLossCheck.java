@@ -30,7 +30,7 @@ public final class RelayLogLossCheck {
         return check(topology, replica, newSource, "changing the source of ");
     }
 
-    /** Returns the plan of an operation that keeps the replica's source, or a refusal if the plan would lose data. */
+    /** Checks an operation that does not change the source. Returns its plan, or a refusal if it would lose data. */
     public static PlanningResult refuseIfDataLoss(
             Topology topology, Replica replica, List<Step> steps, PlanningResult plan) {
         return actionThatDeletesRelayLogs(replica, steps)
@@ -39,8 +39,9 @@ public final class RelayLogLossCheck {
     }
 
     /**
-     * Describes the first step that deletes the relay logs. While both threads are stopped, any {@code CHANGE
-     * REPLICATION SOURCE} deletes them, and so does starting a thread on MariaDB with GTIDs.
+     * Describes the first step that deletes the relay logs, as a message prefix to which the caller appends the server
+     * name. While both threads are stopped, any {@code CHANGE REPLICATION SOURCE} deletes the relay logs, and so does
+     * starting a thread on MariaDB with GTIDs.
      */
     private static Optional<String> actionThatDeletesRelayLogs(Replica replica, List<Step> steps) {
         boolean isIoRunning = replica.channel().ioThread() != ThreadState.STOPPED;

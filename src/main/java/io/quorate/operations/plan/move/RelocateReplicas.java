@@ -68,8 +68,8 @@ public record RelocateReplicas(InstanceKey source, InstanceKey below, String pat
     }
 
     /**
-     * Whether the method is a move up by binlog coordinates, which needs the current source, and that source is
-     * unreachable.
+     * Whether the method cannot be used because the current source is unreachable. Only {@link MoveUp} needs that
+     * source.
      */
     private boolean needsUnreachableSource(Operation method, PlanContext planContext) {
         return method instanceof MoveUp

@@ -9,8 +9,9 @@ import io.quorate.operations.plan.RefusalCode;
 import java.util.Optional;
 
 /**
- * Refuses to rejoin a former primary that has reused GTIDs. A server that loses transactions in a restart gives their
- * GTIDs to new transactions, so the same GTIDs identify different transactions on its successor.
+ * Refuses to rejoin a former primary that has reused GTIDs. A server that loses transactions in a restart assigns
+ * their GTIDs to new transactions. The same GTID then identifies one transaction on that server and another on its
+ * successor.
  */
 final class ReusedGtidCheck {
 
@@ -23,9 +24,9 @@ final class ReusedGtidCheck {
                         LostTransactions.gtidsReusedByFormerPrimary(member, successor, planContext.failedAt()))
                 .map(reusedGtids -> new Refusal(
                         RefusalCode.ERRANT_TRANSACTIONS,
-                        server + " lost transactions in a restart and gave their GTIDs to new ones, which "
+                        server + " lost transactions in a restart and reused their GTIDs for new transactions, which "
                                 + successor.key() + " never had: " + reusedGtids.toLine(),
-                        "keep it read-only and save them from its binary log. Then rejoin it with --clone, which deletes"
+                        "keep it read-only and save the new transactions from its binary log. Then rejoin it with --clone, which deletes"
                                 + " all its data, or restore it from a backup and remove its tag "
                                 + LostTransactions.REUSED_TAG));
     }

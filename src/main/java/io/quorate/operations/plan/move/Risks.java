@@ -24,7 +24,7 @@ final class Risks {
                 !channel.sqlThread().isRunning() && channel.sqlError().isPresent();
         Optional<String> errorWarning = hasFailed
                 ? Optional.of("the SQL thread of " + replica.key() + " has stopped with error " + channel.sqlError()
-                        + "; it stays stopped, and the server will not show this error any more")
+                        + "; the thread stays stopped, and changing the source clears this error message")
                 : Optional.empty();
         return Stream.concat(stoppedWarning.stream(), errorWarning.stream()).toList();
     }

@@ -48,7 +48,7 @@ public final class LogComparison {
         this.matcher = matcher;
     }
 
-    /** The events must not extend past the replica's executed position. */
+    /** Adds events of the replica's log. They must all lie before the replica's executed position. */
     public void addReplicaEvents(List<LoggedEvent> events) {
         replicaEvents.addAll(events);
     }
@@ -118,7 +118,7 @@ public final class LogComparison {
      */
     private State conclude() {
         if (isInsideTransaction) {
-            difference = Optional.of("its log ends inside a transaction");
+            difference = Optional.of("because the replica's log ends inside a transaction");
             return State.DIFFERENT;
         }
         skipSameEventsOnTarget();

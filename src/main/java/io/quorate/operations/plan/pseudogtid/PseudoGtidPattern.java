@@ -10,8 +10,8 @@ import java.util.function.Predicate;
  * Recognizes Pseudo-GTID entries: unique no-op statements that appear in the logs of all servers of a cluster.
  *
  * @param isEntry tests whether the text of an event is a Pseudo-GTID entry
- * @param monotonicHint text that marks entries as ordered: from this text onward, a later entry sorts after an earlier
- *     entry. Empty if entries are not ordered.
+ * @param monotonicHint the text at which an entry's sort key begins. The sort keys of later entries are
+ *     lexicographically greater. Empty if entries are not ordered.
  * @param description the pattern for display; empty if Pseudo-GTID is not configured
  */
 public record PseudoGtidPattern(Predicate<String> isEntry, String monotonicHint, String description) {

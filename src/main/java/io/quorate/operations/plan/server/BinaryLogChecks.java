@@ -38,7 +38,7 @@ final class BinaryLogChecks {
         return file.substring(0, Math.max(0, file.lastIndexOf('.')));
     }
 
-    /** Returns why the replica may still need the binary logs before the file; empty if it does not. */
+    /** Returns why the replica may still need the binary logs that precede the given file; empty if it does not. */
     static Optional<String> reasonStillNeeded(Member replica, InstanceKey source, String file) {
         Optional<ReplicationChannel> channel = replica.instance().stream()
                 .flatMap(instance -> instance.channels().stream())

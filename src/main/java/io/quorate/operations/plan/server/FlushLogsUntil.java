@@ -11,7 +11,8 @@ import io.quorate.operations.plan.RefusalCode;
 import java.util.List;
 
 /**
- * Rotates a server's binary log until the given file is current, so that two servers have matching file names.
+ * Rotates a server's binary log until the given file is current, for example to match the file name of another
+ * server.
  *
  * @param file a name such as {@code mysql-bin.000017}
  */

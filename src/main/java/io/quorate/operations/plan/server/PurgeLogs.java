@@ -20,7 +20,7 @@ import java.util.OptionalInt;
 /**
  * Deletes a server's binary logs before the given file.
  *
- * @param file empty for the current file
+ * @param file the oldest file to keep; if empty, only the current file is kept
  * @param isForced whether to purge even if replicas still need the logs or unknown clients are reading them
  */
 public record PurgeLogs(InstanceKey key, Optional<String> file, boolean isForced) implements Operation {
@@ -101,7 +101,7 @@ public record PurgeLogs(InstanceKey key, Optional<String> file, boolean isForced
                         "Purge the binary logs of " + key,
                         key,
                         new BinlogStep.PurgeBinaryLogs(key, firstRetainedFile, maxReaders)),
-                List.of("Replicas that have not read up to " + firstRetainedFile + " can no longer replicate from "
+                List.of("Replicas that have not read up to " + firstRetainedFile + " will no longer be able to replicate from "
                         + key));
     }
 }

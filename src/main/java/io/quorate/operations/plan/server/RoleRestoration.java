@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The steps that restore the settings that a primary had before it restarted; see {@link PrimaryRole}.
+ * Restores the semi-sync settings and scheduled events that a primary had before it restarted;
+ * see {@link PrimaryRole}.
  *
  * @param semiSyncSteps the steps that restore semi-sync; they must succeed before the server is made writable
  * @param scheduledEventsPlan the plan that enables scheduled events. It runs after the server is writable, because an event that

@@ -95,8 +95,9 @@ public record SemiSyncBalance(List<Candidate> eligible, List<Candidate> asynchro
     }
 
     /**
-     * Returns how many semi-sync replicas the primary has. The primary's own count includes a dead replica for a while.
-     * So while commits are waiting, the result is capped at the number of semi-sync replicas that probes found running.
+     * Returns how many semi-sync replicas the primary has. The primary keeps counting a replica for some time after
+     * that replica has died. If commits are waiting for an acknowledgement, the result is therefore capped at the
+     * number of semi-sync replicas that probes found running.
      */
     public int countSemiSyncReplicas(SemiSync primary) {
         if (primary.waitingCommits() == 0) {
@@ -108,7 +109,7 @@ public record SemiSyncBalance(List<Candidate> eligible, List<Candidate> asynchro
         return (int) Math.min(primary.sourceClients(), probedCount);
     }
 
-    /** Enables semi-sync on as many replicas as the primary lacks, and disables it on none. */
+    /** Returns the changes that enable semi-sync on enough additional replicas to reach {@code requiredReplicas}. */
     public List<SemiSyncChange> changesToEnableAtLeast(int requiredReplicas, int connectedReplicas) {
         int missing = Math.max(0, requiredReplicas - connectedReplicas);
         return eligible.stream()

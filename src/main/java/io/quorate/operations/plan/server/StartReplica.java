@@ -16,7 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Applies the replica's semi-sync priority, starts both threads and verifies that they run.
+ * Enables or disables semi-sync according to the replica's semi-sync priority, starts both threads and verifies that
+ * they run.
  *
  * @param isRestart whether to stop the threads first
  */

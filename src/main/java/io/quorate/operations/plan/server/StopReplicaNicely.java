@@ -58,7 +58,7 @@ public record StopReplicaNicely(InstanceKey key, Duration limit) implements Oper
                         RefusalCode.WRONG_STATE,
                         "The SQL thread of " + key + " stopped with error "
                                 + replica.channel().sqlError() + ": it cannot apply its relay logs",
-                        "repair it first, or stop it at once with stop-replica"))
+                        "fix the error first, or stop replication immediately with stop-replica"))
                 : Optional.empty();
     }
 

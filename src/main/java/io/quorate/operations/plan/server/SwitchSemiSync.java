@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Enables or disables one side of semi-sync. The replica side takes effect when the I/O thread connects, so a running
- * I/O thread is restarted.
+ * Enables or disables semi-sync on the source side or the replica side. A replica-side change takes effect when the I/O
+ * thread connects, so a running I/O thread is restarted.
  */
 public record SwitchSemiSync(InstanceKey key, Side side, boolean on) implements Operation {
 
@@ -68,10 +68,10 @@ public record SwitchSemiSync(InstanceKey key, Side side, boolean on) implements 
         });
         steps.addAll(restartSteps);
         PlanningResult plan = SingleServerPlans.withRisks(
-                SingleServerPlans.ready("Switch semi-sync on " + key, key, steps, restartSteps),
+                SingleServerPlans.ready("Change the semi-sync setting of " + key, key, steps, restartSteps),
                 instance.semiSync().isAvailable()
                         ? List.of()
-                        : List.of(key + " has not loaded both semi-sync plugins: the operation fails without the "
+                        : List.of(key + " lacks at least one of the two semi-sync plugins: the operation fails without the "
                                 + (side == Side.SOURCE ? "source" : "replica") + " plugin"));
         return runningChannel
                 .map(channel -> RelayLogLossCheck.refuseIfDataLoss(

@@ -34,8 +34,8 @@ public record AkkaMember(String status, Optional<String> dataCenter, Optional<Bo
 
     private static AkkaMember of(Member member, boolean isReachable) {
         String status = member.status().toString().toLowerCase(Locale.ROOT);
-        // The former process of a restarted node stays listed until gossip converges, and gossip cannot converge while
-        // any member is dead.
+        // Report only the status of a process that is being removed. The former process of a restarted node stays
+        // listed until gossip converges, and gossip cannot converge while any member is dead.
         if (member.status().equals(MemberStatus.down()) || member.status().equals(MemberStatus.exiting())) {
             return new AkkaMember(status, Optional.empty(), Optional.empty());
         }

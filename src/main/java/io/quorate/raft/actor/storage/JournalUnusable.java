@@ -1,6 +1,6 @@
 package io.quorate.raft.actor.storage;
 
-/** The journal's events do not form a valid Raft state. The message gives the remedy. */
+/** The journal's events do not form a valid Raft state. The message tells the operator what to do. */
 public final class JournalUnusable extends RuntimeException {
 
     JournalUnusable(String problem) {

@@ -35,7 +35,7 @@ public class LogWriter extends AbstractPersistentActor {
 
     public sealed interface Command {}
 
-    /** Writes to store atomically, acknowledged with the token. Send only after the previous batch was acknowledged. */
+    /** A batch to store atomically; {@link Written} repeats its token. Send only after the previous acknowledgement. */
     public record Append(long token, List<Write> writes) implements Command {
         public Append {
             writes = List.copyOf(writes);
@@ -243,7 +243,7 @@ public class LogWriter extends AbstractPersistentActor {
         });
     }
 
-    /** Writes the marker first, because a marker that is ahead of the journal looks like a restored backup. */
+    /** Updates the marker file first: if it stayed ahead of the journal, the journal would look like a backup. */
     private void onRebase(Rebase rebase) {
         durableState = rebase.fallbackState();
         writeMarker();

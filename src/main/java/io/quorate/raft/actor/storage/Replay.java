@@ -13,9 +13,9 @@ import java.util.Optional;
 /**
  * Rebuilds the durable state from the journal's remaining events. Old events are deleted, so the replay may start
  * anywhere in the log, and early events may refer to deleted entries. Gaps are therefore tolerated until the replay
- * reaches a {@link JournalEvent.Checkpoint}, a summary of all earlier events, that matches the replayed entries. After that,
- * any inconsistency throws {@link JournalUnusable}. A matching summary always exists, because it is written before any
- * event is deleted. Not thread-safe.
+ * reaches a {@link JournalEvent.Checkpoint} that matches the replayed entries. After that, any inconsistency throws
+ * {@link JournalUnusable}. A checkpoint summarizes all earlier events. A matching checkpoint always exists, because it
+ * is written before any event is deleted. Not thread-safe.
  */
 final class Replay {
 

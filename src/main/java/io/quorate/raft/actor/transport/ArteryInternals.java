@@ -143,8 +143,8 @@ final class ArteryInternals {
     }
 
     /**
-     * Restarts all outbound streams under a new UID, which ends every quarantine of this node at its peers. The listener,
-     * the inbound connections and the Akka Cluster membership stay as they are.
+     * Restarts all outbound streams under a new UID, so that peers that have quarantined this node accept it again. The
+     * listening socket, the inbound connections and the Akka Cluster membership stay as they are.
      */
     void restartWithNewUid() {
         localAddress.setVolatile(

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 public final class ArteryTransport implements RaftTransport {
 
     /** The name of the receiving actor. Its parent must be {@code /user/raft} on every node. */
-    private static final String RECEIVER_NAME = "gate";
+    private static final String RECEIVER_NAME = "gate"; // Other nodes send to this name, so never change it.
 
     private static final String PATH = "/user/raft/" + RECEIVER_NAME;
 

@@ -22,8 +22,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * Encodes messages without log entries as CBOR. Types have explicit names, so classes can be renamed. Unknown fields
- * are skipped, so a newer node can add fields.
+ * Uses CBOR to encode the messages that carry no log entries. Each type has a fixed name on the wire, so classes can be
+ * renamed. In those names, {@code ?} marks a request and {@code !} a response. Unknown fields are skipped, so a newer
+ * node can add fields.
  */
 final class ControlCodec {
 

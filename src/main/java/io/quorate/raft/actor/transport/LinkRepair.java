@@ -46,15 +46,15 @@ final class LinkRepair {
      */
     private static final int RECENT_NOTICE_TICKS = 2;
 
-    /** Artery sends to this path over the control connection. */
+    /** Artery uses the control connection for messages to this path. */
     private static final String CONTROL_PATH = "/system/cluster/heartbeatReceiver";
 
     private static final String MESSAGE_PATH = "/system";
     private static final String CLUSTER_DAEMON = "/system/cluster/core/daemon";
 
     /**
-     * The prefix of a control ping's ID. A message ping uses the number of bytes sent before it as the prefix. In both
-     * cases a space and the peer's address follow.
+     * A ping's ID consists of a prefix, a space and the peer's address. Pings on the control connection use this
+     * prefix. For pings on the message connection, the prefix is the number of bytes sent before the ping.
      */
     private static final String CONTROL_PING_PREFIX = "control";
 

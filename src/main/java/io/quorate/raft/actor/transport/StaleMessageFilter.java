@@ -8,10 +8,10 @@ import java.time.Duration;
  * is stale if it took more than three election timeouts longer than the fastest one. This margin tolerates nodes that
  * are short of CPU. A message that arrives after a later message is stale too.
  *
- * <p>The offset is measured over a window of the last two to four election timeouts, and a backlog drains much faster
- * than that. The window is short because two other cases look like a backlog at first: a sender whose clock paused with
- * its machine, and a link that became permanently slower. Their messages must not be ignored for long. A stale message
- * that gets through does no harm. Not thread-safe.
+ * <p>The offset is measured over the last two to four election timeouts. This window is long enough, because TCP
+ * delivers its queued messages in much less time. It must not be longer, because messages also look stale after the
+ * sender's machine and clock were paused, or after the link became permanently slower. Such messages must not be
+ * ignored for long. A stale message that gets through does no harm. Not thread-safe.
  */
 public final class StaleMessageFilter {
 

@@ -13,9 +13,9 @@ public record WireMessage(Header header, Payload payload) {
      *
      * @param clusterId empty while the sender belongs to no Raft cluster
      * @param address the sender's {@code host:port}
-     * @param to the intended recipient; any other node at that address ignores the message
+     * @param to the intended recipient; if a different node receives the message, that node ignores it
      * @param connectionId a random number that changes each time the sender starts
-     * @param sequence increases with each message of that connection
+     * @param sequence increases with each message that has the same {@code connectionId}
      * @param sentNanos the sender's monotonic clock; only differences are meaningful
      */
     public record Header(

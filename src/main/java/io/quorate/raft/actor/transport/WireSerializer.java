@@ -12,8 +12,8 @@ import io.quorate.raft.core.message.AppendRequest;
 import io.quorate.raft.core.message.SnapshotChunk;
 
 /**
- * Encodes a message between nodes as a version, the header, the payload and a CRC-32C of all three. Entries, forwarded
- * proposals and snapshot chunks use a binary format; other payloads use CBOR.
+ * Encodes a {@link WireMessage} as a version, the header, the payload and a CRC-32C of all three. Entries, forwarded
+ * proposals and snapshot chunks use a custom binary format; other payloads use CBOR.
  */
 public final class WireSerializer extends SerializerWithStringManifest {
 

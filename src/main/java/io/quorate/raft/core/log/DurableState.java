@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param term the highest term seen; 0 on a new node
  * @param votedFor the vote in that term
- * @param snapshot the newest snapshot; the log continues or overlaps it
+ * @param snapshot the newest snapshot; the log starts right after the snapshot's last entry, or earlier
  * @param log the entries that are kept
  */
 public record DurableState(long term, Optional<NodeId> votedFor, Optional<SnapshotMeta> snapshot, Log log) {
@@ -25,7 +25,7 @@ public record DurableState(long term, Optional<NodeId> votedFor, Optional<Snapsh
         }
     }
 
-    /** Applies a write. Throws if no correct node could have made it. */
+    /** Applies a write. Throws if the write would violate a Raft invariant. */
     public DurableState with(Write write) {
         if (write instanceof Write.HardState hardState) {
             return withHardState(hardState);

@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 public record Entry(long index, long term, long stampMillis, Content content) {
 
-    /** The bytes that each entry counts towards size limits in addition to its data. */
+    /** A fixed overhead that is added to each entry's size when size limits are checked. */
     public static final int OVERHEAD_BYTES = 48;
 
     public Entry {

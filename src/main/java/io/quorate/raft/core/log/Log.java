@@ -6,9 +6,9 @@ import java.util.OptionalLong;
 
 /**
  * A sequence of entries with consecutive indexes and non-decreasing terms. It starts after a base entry
- * ({@link #baseIndex}), of which only the index and term are kept. The log is immutable to its users, but an appended
- * log shares the array of the original, so an append does not copy the existing entries. Use it on one thread, or
- * publish it safely.
+ * ({@link #baseIndex}), of which only the index and term are kept. A log is immutable to its users: {@link #append}
+ * returns a new log, which shares the original's array to avoid copying the existing entries. Use a log on one thread,
+ * or publish it safely.
  */
 public final class Log {
 

@@ -26,8 +26,8 @@ public sealed interface Write {
     }
 
     /**
-     * Replaces the log up to a leader's snapshot. Later entries are kept if the log has the snapshot's last entry with
-     * the same term; otherwise the log becomes empty (§7).
+     * Installs a leader's snapshot in place of the entries that it covers. Later entries are kept if the log has the
+     * snapshot's last entry with the same term; otherwise the log becomes empty (§7).
      */
     record Install(SnapshotMeta snapshot) implements Write {}
 

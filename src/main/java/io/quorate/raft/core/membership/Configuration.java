@@ -20,8 +20,7 @@ public record Configuration(RaftClusterId clusterId, List<Member> members) {
         members = List.copyOf(membersById.values());
     }
 
-    // Called several times per message. Streams here would account for a tenth of a leader's allocations, so loops are
-    // used.
+    // Called several times per message. Uses a loop, because streams would cause a tenth of a leader's allocations.
 
     public Optional<Member> member(NodeId id) {
         for (Member member : members) {

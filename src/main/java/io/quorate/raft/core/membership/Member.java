@@ -8,9 +8,9 @@ import java.util.TreeMap;
 /**
  * One node of a Raft cluster.
  *
- * @param incarnation the identity of the node's storage, as the cluster has admitted it; empty until the node makes
- *     first contact. Until then a voter counts towards the size of the quorum, but its votes and acknowledgements are
- *     ignored
+ * @param incarnation the storage identity that the cluster has admitted for this node; empty until the node first
+ *     contacts the cluster. While it is empty, a voter still raises the number of votes needed for a majority, but its
+ *     own votes and acknowledgements are ignored
  * @param priority 0 to 100, set by the operator. A leader transfers leadership to a caught-up voter with a higher
  *     priority. Priorities do not affect safety and never delay an election
  * @param labels values that the core does not read, such as addresses and the data center

@@ -30,8 +30,8 @@ public sealed interface MembershipChange {
     record ReplaceIncarnation(NodeId node, Incarnation incarnation) implements MembershipChange {}
 
     /**
-     * Sets the incarnation of a member that makes first contact. The cluster has never relied on this member's votes or
-     * acknowledgements, so the member counts at once, in its existing role.
+     * Sets the incarnation of a member that contacts the cluster for the first time. Unlike {@link ReplaceIncarnation},
+     * this does not demote a voter, because the cluster has never relied on the member's votes or acknowledgements.
      */
     record BindIncarnation(NodeId node, Incarnation incarnation) implements MembershipChange {}
 

@@ -17,7 +17,8 @@ import org.pcollections.PMap;
 import org.pcollections.PQueue;
 
 /**
- * An immutable table of results by request ID. The oldest results are evicted by count and by age. Age is measured in
+ * Raft's client sessions (thesis §6.3), which detect repeated requests: an immutable table of results by request ID.
+ * The oldest results are evicted by count and by age. Age is measured in
  * log time, that is, by the timestamps of the log entries. The newest few thousand results are never evicted by age,
  * because a leader whose clock is hours ahead would otherwise clear the whole table. Adding a result takes logarithmic
  * time.
@@ -27,7 +28,7 @@ import org.pcollections.PQueue;
  */
 public final class Sessions {
 
-    /** The capacity until the table is {@link #extended}. */
+    /** The maximum number of requests in a table whose limits have not been raised by {@link #extended}. */
     public static final int MAX_REQUESTS = 10_000;
 
     /** Measured in log time. */

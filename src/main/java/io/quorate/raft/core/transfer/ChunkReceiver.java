@@ -13,11 +13,11 @@ import java.util.TreeMap;
  *
  * <ul>
  *   <li>a newer snapshot,
- *   <li>any other snapshot that a later leader sends, or
+ *   <li>a different snapshot, even an older one, that the leader of a later term sends, or
  *   <li>the same snapshot with a different size or checksum.
  * </ul>
  *
- * <p>Chunks of older snapshots are ignored. Not thread-safe.
+ * <p>Chunks of any other snapshot are ignored. Not thread-safe.
  */
 public final class ChunkReceiver {
 
@@ -58,8 +58,8 @@ public final class ChunkReceiver {
         }
 
         /**
-         * Whether this snapshot takes precedence over the chunk's snapshot. A later leader's snapshot always does.
-         * Between snapshots of the same leader, the newer one does.
+         * Whether this snapshot takes precedence over the chunk's snapshot. The snapshot that was sent in the later
+         * term wins. Within the same term, the snapshot with the higher index wins.
          */
         boolean isAheadOf(SnapshotChunk chunk) {
             return term > chunk.term()

@@ -40,7 +40,8 @@ public final class ChunkSender {
     /** All bytes before this offset were sent. */
     private long sentOffset;
 
-    /** Whether any chunk has been sent. An empty snapshot is one empty chunk, so the offsets cannot show this. */
+    /** Whether a chunk was sent since the start or the last resend timeout. The offsets cannot show this for an empty
+     * snapshot, which is sent as one empty chunk. */
     private boolean hasStarted;
 
     private long lastProgressNanos;
@@ -67,7 +68,7 @@ public final class ChunkSender {
     /**
      * The chunks to send now.
      *
-     * @param maxBytes the caller's rate budget, which is rounded up to whole chunks
+     * @param maxBytes how many bytes the caller's rate limit allows now; rounded up to whole chunks
      * @param term the leader's term
      * @param round the leader's heartbeat round, which the receiver echoes
      */

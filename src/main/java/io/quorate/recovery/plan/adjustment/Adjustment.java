@@ -34,7 +34,7 @@ public sealed interface Adjustment permits SemiSyncAdjustment, WritabilityAdjust
 
     /**
      * The rule for starting a recovery of this kind. If the recovery is an adjustment that would change nothing, the
-     * rule carries an objection, so that the recovery does not start.
+     * rule has a rejection reason, so that the recovery does not start.
      */
     static RecoveryKindRule startRule(
             RecoveryKind kind, FailureSummary failure, Topology topology, RecoveryPolicy policy, Instant now) {

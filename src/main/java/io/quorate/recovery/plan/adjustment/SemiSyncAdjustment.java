@@ -29,10 +29,11 @@ import java.util.Optional;
 /**
  * Enables semi-sync on as many replicas as the primary needs acknowledgements from. With
  * {@code EnforceExactSemiSyncReplicas}, exactly that many of the best replicas end up with semi-sync. With
- * {@code RecoverLockedSemiSyncMaster}, replicas are only added until the number is reached.
+ * {@code RecoverLockedSemiSyncMaster}, semi-sync is enabled on further replicas until that number is reached, and any
+ * surplus semi-sync replicas are left as they are.
  *
- * <p>The plan enables replicas before it disables others, so that it never blocks the primary. It also disables the
- * source side of semi-sync on replicas, because that setting would block their appliers.
+ * <p>The plan enables semi-sync on the chosen replicas before it disables semi-sync on the others, so that the primary
+ * never blocks. It also disables the source side of semi-sync on replicas, where that setting would block the applier.
  *
  * @param key the primary
  */

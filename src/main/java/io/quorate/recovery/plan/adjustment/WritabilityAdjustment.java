@@ -24,9 +24,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Makes a read-only primary writable, unless another primary of the cluster is writable, or the server has become a
- * replica or has lost transactions. Also restores the semi-sync and event scheduler settings that a primary lost in a
- * restart, even if the server is already writable.
+ * Makes a read-only primary writable. Refuses if another primary of the cluster is writable, or if the server has
+ * become a replica or has lost transactions. Also restores the semi-sync and event scheduler settings that a primary
+ * lost in a restart, even if the server is already writable.
  */
 public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
 
@@ -68,8 +68,8 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
             return refusal(key + " is now a replica of "
                     + instance.channel().map(c -> c.source().toString()).orElse(""));
         }
-        // Skip this check while commits wait for a semi-sync acknowledgement. Such a commit reaches a replica before it
-        // appears in the primary's executed GTIDs, and would look like a lost transaction.
+        // Do not look for lost transactions while commits wait for a semi-sync acknowledgement. Such a commit reaches a
+        // replica before it appears in the primary's executed GTIDs, and would look like a lost transaction.
         if (instance.isReadOnly() && instance.semiSync().waitingCommits() == 0) {
             for (Member replica : planContext.replicasOf(key)) {
                 if (replica.instance()

@@ -21,14 +21,14 @@ import java.util.stream.Collectors;
  * A reachable replica of the failed primary, and what it has received.
  *
  * @param instance the replica's state at its last probe
- * @param channel the channel from the failed primary, as last measured
+ * @param channel the channel from the failed primary, as most recently read from the replica
  * @param wasStoppedByOperator whether an operator had stopped the replica before the failure; it is then repointed but not
  *     started
  * @param executed the executed GTID set; empty without GTIDs
  * @param errant executed transactions that the primary never had
  * @param binlogOwner the server whose binary log the replica reads, if replicas are compared by binlog coordinates;
  *     empty if they are compared by GTID
- * @param blockage what would delay the replica's promotion
+ * @param blockage a condition, such as a backup's lock, that would delay the replica's promotion
  * @param incompleteDataReason why the replica may lack rows of transactions that are in its GTID set
  * @param gap transactions that the replica lacks and cannot get by continuing to replicate
  */
@@ -131,8 +131,9 @@ record Candidate(
 
     /**
      * The GTIDs in the relay logs. Empty on MariaDB if the SQL thread was stopped without an error, because MariaDB
-     * discards the relay logs when GTID replication starts with both threads stopped. If the SQL thread has failed, the
-     * GTIDs count as received but, as on MySQL, cannot be copied by other replicas.
+     * discards the relay logs when GTID replication starts with both threads stopped. If the SQL thread stopped with an
+     * error, the GTIDs count as received, although other replicas cannot copy those transactions. The same holds on
+     * MySQL.
      */
     private Optional<GtidSet> relayLogGtids() {
         boolean areDiscarded = instance.version().isMariaDb()

@@ -43,8 +43,8 @@ final class CandidateGaps {
     }
 
     /**
-     * The member with its measured channel and GTID set instead of the probed values. A MySQL replica may have read
-     * past a gap since its probe.
+     * The member with the channel status and GTID set that the failover has just read, instead of those from its last
+     * probe. A MySQL replica may have read past a gap since that probe.
      */
     private static Member withMeasuredState(Candidate candidate) {
         Member member = candidate.member();

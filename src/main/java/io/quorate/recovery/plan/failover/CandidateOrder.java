@@ -8,13 +8,13 @@ import java.util.Optional;
 
 /**
  * Orders candidates before objections and operator preferences apply. Replicas that kept up with the primary count as
- * equally advanced, because it is a matter of chance which of them received the very last transactions, and the
- * readiness report could not predict the successor otherwise. The remaining replicas follow, ordered by how much they
- * received.
+ * equally advanced. It is a matter of chance which of them received the very last transactions, so ranking them by
+ * those transactions would keep the readiness report from predicting the successor. The remaining replicas follow,
+ * ordered by how much they received.
  */
 final class CandidateOrder {
 
-    /** Fewer transactions than this are applied or copied quickly, and do not affect the order. */
+    /** A backlog below this number of transactions is applied or copied quickly, and does not affect the order. */
     static final long LARGE_BACKLOG = 1_000;
 
     private CandidateOrder() {}

@@ -18,9 +18,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The measured replicas of a dead primary, and their combined progress. If any replica uses GTIDs, all are compared by
- * GTIDs of one flavor, and the others count as having none. Otherwise they are compared by their coordinates in the
- * primary's binary log.
+ * The replicas of a dead primary whose positions have been read, and their combined progress. If any replica uses
+ * GTIDs, all replicas are compared by the more common GTID flavor (MySQL or MariaDB), and replicas of the other flavor
+ * count as having no GTIDs. If no replica uses GTIDs, all are compared by their coordinates in the primary's binary
+ * log.
  */
 final class CandidateSet {
 

@@ -15,9 +15,9 @@ import java.util.Optional;
  * that donor has further transactions.
  *
  * <p>Orchestrator instead promotes the most advanced replica and then lets the better candidate take over. That moves
- * the clients twice, needs a second promotion that can fail, and drops the better candidate unless it already
- * replicates from the first. The cost of catching up first is that no server takes writes until the candidate has
- * caught up. A candidate that cannot catch up in time is excluded, and the plan is made again.
+ * the clients twice, needs a second promotion that can fail, and works only if the better candidate already replicates
+ * from the replica that was promoted first. The cost of catching up first is that no server takes writes until the
+ * candidate has caught up. A candidate that cannot catch up in time is excluded, and the plan is made again.
  *
  * @param donors in order of use; empty if the candidate lacks nothing that can be copied
  * @param reachedProgress the candidate's progress after the catch-up; empty if unknown
@@ -89,7 +89,7 @@ record CatchUp(List<Candidate> donors, Optional<ReplicationProgress> reachedProg
                 .orElse(0L);
     }
 
-    /** How much of the target is missing; at least 1 if the two cannot be compared. */
+    /** How much of {@code target} is missing from {@code reachedProgress}; at least 1 if they cannot be compared. */
     private static long missingAmount(ReplicationProgress reachedProgress, ReplicationProgress target) {
         return reachedProgress.covers(target) ? 0 : Math.max(1, target.amountBeyond(reachedProgress));
     }

@@ -33,8 +33,9 @@ public final class CompletionPlanner {
     }
 
     /**
-     * Whether the server replicates from neither the dead primary nor another server of the topology. A co-primary
-     * keeps its source, so it counts as promoted once it is writable.
+     * Whether the successor has already been promoted, meaning that it no longer replicates from the dead primary or
+     * from any other server of the topology. A co-primary keeps its source, so it counts as promoted once it is
+     * writable.
      */
     public static boolean isPromoted(Instance successor, PrimaryFailure failure) {
         if (failure.isOtherCoPrimary(successor.key())) {

@@ -33,12 +33,12 @@ import java.util.function.Predicate;
  * steps that stop the I/O threads and read the replicas' positions (the "freeze"). {@link #decide} makes the plan from
  * those positions, and is called again if a candidate fails.
  *
- * <p>The overriding rule is that no transaction received by a reachable replica is lost. The planner first selects the
+ * <p>The main goal is to keep every transaction that a reachable replica has received. The planner first selects the
  * replicas whose promotion loses the fewest transactions, then among them those with the mildest {@link Drawback}, and
  * orders these by {@link CandidateOrder} and {@link PreferredCandidate}. The winner catches up before its promotion
  * ({@link CatchUp}). Transactions that cannot be copied from a replica (filtered, delayed, no binary log) stay there
- * and are reported. The plan is refused instead if they may be acknowledged semi-sync commits, or if the policy says
- * so.
+ * and are reported. The failover is refused instead if those transactions may be acknowledged semi-sync commits, or if
+ * the policy forbids a known loss.
  *
  * <p>Replicas are compared by GTIDs or, without GTIDs, by their coordinates in the dead primary's binary log
  * ({@link ReplicationProgress}). That also determines how they are repointed ({@link PositioningMethod}).
@@ -98,8 +98,8 @@ public final class DeadPrimaryPlanner {
     }
 
     /**
-     * The replicas that are eligible by their latest probes, including those excluded only because an operator named
-     * another.
+     * The replicas that may be promoted according to their latest probes. If an operator has named a successor, the
+     * result also includes the replicas that would be eligible without that request.
      */
     public List<InstanceKey> promotableReplicas(PrimaryFailure failure) {
         CandidateSet candidateSet = CandidateSet.of(failure, latestPositions(failure));

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 /**
  * The objections against each candidate.
  *
- * @param designatedSuccessor the replica that an operator named; then no other replica may be promoted, and its overridable
- *     objections are ignored
+ * @param designatedSuccessor the replica that an operator named. If present, only that replica may be promoted, and the
+ *     overridable objections against it are ignored
  */
 record Eligibility(Map<InstanceKey, List<Objection>> objections, Optional<InstanceKey> designatedSuccessor) {
 

@@ -50,7 +50,7 @@ final class EligibilityRules {
         this.majority = ReplicaMajority.of(candidateSet.instances(), candidates);
     }
 
-    /** All objections against a replica that has been measured. */
+    /** All objections against a replica whose position was read after its I/O thread had been stopped. */
     List<Objection> objections(Candidate candidate) {
         List<Objection> objections = staticObjections(candidate);
         addBacklogObjection(candidate, objections);
@@ -74,7 +74,7 @@ final class EligibilityRules {
         return objections;
     }
 
-    /** An operator may accept a gap only if the primary is unreachable and no complete replica can be promoted. */
+    /** An operator may accept a gap only if the primary is unreachable and no replica without a gap is eligible. */
     private Objection gapObjection(ReplicationGap gap) {
         if (!gap.isPermanent()) {
             return new Objection(gap.describe(), Drawback.MINOR_FLAW);

@@ -18,7 +18,8 @@ final class FormerCoPrimary {
     private FormerCoPrimary() {}
 
     /**
-     * Whether the member is unreachable and the latest failover between the two replaced it.
+     * Whether the member is unreachable, and the latest failover between the two co-primaries replaced it with
+     * {@code currentPrimary}.
      *
      * @param currentPrimary the other co-primary
      * @param recoveries the whole recovery history

@@ -22,7 +22,7 @@ final class FreezeSteps {
     private final boolean waitsForAllReplicas;
 
     /**
-     * Sets how long replicas are waited for.
+     * Creates a builder for the steps.
      *
      * @param applyTimeout how long a replica may take to apply its relay logs
      * @param waitsForAllReplicas whether to wait for every replica, or only for those that do not report the GTIDs they

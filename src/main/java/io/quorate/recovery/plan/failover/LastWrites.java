@@ -9,8 +9,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The transactions that a primary had written at a given time. If read after the primary was set read-only, this includes every
- * commit that it acknowledged.
+ * The transactions that a primary had written by the time {@code readAt}. If the primary was already read-only at that
+ * time, they include every commit that it acknowledged.
  *
  * @param executed empty without GTIDs
  * @param binlogEnd the end of its binary log; empty if it has none

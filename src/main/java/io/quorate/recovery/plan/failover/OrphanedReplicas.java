@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Finds the servers that lost their source when a server failed: its replicas and, recursively, the replicas of those
- * that are unreachable too. The replicas of a reachable replica keep their source, unless that source is a binlog
- * server, which only relays the failed server's log.
+ * Finds the servers that need a new source after a server has failed. These are the failed server's replicas and,
+ * recursively, the replicas of any such server that is unreachable or is a binlog server. A binlog server only relays
+ * the failed server's log. The replicas of any other reachable replica keep their source.
  */
 final class OrphanedReplicas {
 

@@ -16,11 +16,11 @@ import java.util.Optional;
 enum PositioningMethod {
     /** By the replica's GTIDs. */
     GTID,
-    /** The replica starts where the new source's binary log ended when both had executed the same transactions. */
+    /** The replica starts at the end of the new source's binary log, as read while both had the same transactions. */
     LOG_END,
     /** The new source is a binlog server for the log that the replica has read, so the coordinates stay the same. */
     SAME_LOG,
-    /** Both binary logs hold Pseudo-GTID entries, and are compared event by event from the last one. */
+    /** Both binary logs hold Pseudo-GTID entries, and are compared event by event from the replica's last entry. */
     PSEUDO_GTID;
 
     /** The method by which the replica can catch up from the donor; empty if none applies. */

@@ -79,8 +79,8 @@ public record PrimaryFailure(
     }
 
     /**
-     * A copy in which the topology's probes of the replicas count as made after the failure. Use this only for a real
-     * failure, not for a simulated one.
+     * A copy whose {@code reprobedPositions} are taken from the topology, so that the replicas count as probed after
+     * the failure. Use this only for a real failure, not for a simulated one.
      */
     public PrimaryFailure withTopologyAsReprobed() {
         Map<InstanceKey, ReplicaPosition> positions = new HashMap<>();
@@ -102,8 +102,9 @@ public record PrimaryFailure(
     }
 
     /**
-     * A copy that treats the failed server as a co-primary. Unless an operator named a successor, the other co-primary
-     * is the only possible successor if the policy says so or if it is already writable.
+     * A copy that treats the failed server as a co-primary. The other co-primary becomes the designated successor if
+     * it is already writable, or if the policy requires its promotion. A successor that an operator named takes
+     * precedence.
      *
      * <p>That rule does not apply if the other co-primary failed earlier, was replaced and has not returned. The failed
      * server was then the only primary, and the best replica is promoted.

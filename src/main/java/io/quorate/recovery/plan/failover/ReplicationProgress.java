@@ -15,7 +15,7 @@ sealed interface ReplicationProgress {
     /** Whether this progress includes all of the other. */
     boolean covers(ReplicationProgress other);
 
-    /** Returns {@code other} if the two cannot be compared. */
+    /** The combined progress of both, or {@code other} if the two cannot be compared. */
     ReplicationProgress union(ReplicationProgress other);
 
     /**

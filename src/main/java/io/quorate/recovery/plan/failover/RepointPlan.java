@@ -23,9 +23,9 @@ final class RepointPlan {
      * The server to which the replicas are repointed.
      *
      * @param progress the failed primary's transactions that this server has; empty if unknown
-     * @param canStartAtBinlogEnd whether a replica with the same progress can start where this server's binary log ended
-     *     before it took writes. That requires this server to have executed all of {@code progress}, and its log to hold
-     *     nothing that such a replica lacks
+     * @param canStartAtBinlogEnd whether a replica with the same progress can start at the position that this server's
+     *     binary log had reached at the promotion. This server must have executed all of {@code progress}, and its
+     *     binary log must hold nothing that such a replica lacks
      */
     record NewPrimary(Instance instance, Optional<ReplicationProgress> progress, boolean canStartAtBinlogEnd) {
 
@@ -51,7 +51,7 @@ final class RepointPlan {
     /**
      * Classifies the replicas.
      *
-     * @param unmeasuredReplicas replicas that could not be measured, each with the reason
+     * @param unmeasuredReplicas replicas whose position could not be read, each with the reason
      */
     RepointPlan(
             NewPrimary newPrimary,
@@ -75,7 +75,7 @@ final class RepointPlan {
         return lostReplicas;
     }
 
-    /** Whether the replica is lost and holds transactions of the failed primary that the new primary lacks. */
+    /** Whether the replica is listed as lost, and has received transactions that the new primary lacks. */
     boolean isAhead(Candidate replica) {
         return lostReplicas.containsKey(replica.key())
                 && replica.isProgressFreeOfErrant()

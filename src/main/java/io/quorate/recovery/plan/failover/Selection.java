@@ -126,7 +126,7 @@ final class Selection {
                 .toList();
     }
 
-    /** Whether these replicas alone can give all the semi-sync acknowledgements that a commit needs. */
+    /** Whether acknowledgements from these replicas are enough for a semi-sync commit. */
     boolean canAcknowledgeCommit(List<Candidate> replicas) {
         SemiSync primarySemiSync =
                 failure.failedMember().instance().map(Instance::semiSync).orElse(SemiSync.NONE);

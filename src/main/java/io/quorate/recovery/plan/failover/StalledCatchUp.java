@@ -22,7 +22,7 @@ public record StalledCatchUp(DeadPrimaryPlanner planner, PrimaryFailure failure,
      * Returns a measurement in which the candidate is marked as stalled, if the planner then chooses a better
      * candidate. Returns empty if the recovery has to keep waiting.
      *
-     * @param currentMeasurement the replicas' fresh positions, including what blocks each replica
+     * @param currentMeasurement the replicas' fresh positions, including any blockage of each replica
      * @param threadState describes the stalled candidate's replication threads
      */
     public Optional<Measurement> measurementForAlternative(Measurement currentMeasurement, String threadState) {

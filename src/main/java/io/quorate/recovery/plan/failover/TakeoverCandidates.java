@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  */
 public final class TakeoverCandidates {
 
-    /** A replica with less lag catches up while the other replicas are moved. */
+    /** Replicas with less lag than this are preferred, because they catch up while the other replicas are moved. */
     private static final Duration MAX_PREFERRED_LAG = Duration.ofSeconds(10);
 
     private final CandidateSet candidateSet;

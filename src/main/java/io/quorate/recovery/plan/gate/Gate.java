@@ -3,7 +3,7 @@ package io.quorate.recovery.plan.gate;
 import java.util.Locale;
 
 /**
- * The conditions that can block a recovery, in the order in which they are checked. {@code docs/troubleshooting.md} has
+ * The conditions that a recovery must meet, in the order in which they are checked. {@code docs/troubleshooting.md} has
  * a section for each.
  */
 public enum Gate {

@@ -35,7 +35,7 @@ public final class RecoveryGate {
             Gate.GLOBAL_SWITCH,
             "this node is in observe-only mode and changes nothing",
             "ObserveOnly",
-            "stop orchestrator, remove ObserveOnly on every node and restart them");
+            "stop orchestrator, then remove ObserveOnly from every Quorate node and restart the nodes");
 
     private static final String BYPASSED_MESSAGE = "bypassed by an operator's command";
 
@@ -84,7 +84,7 @@ public final class RecoveryGate {
     /** Whether the recovery may start, or why not. */
     public record Decision(Optional<String> rejectionReason) {
 
-        /** The objection is the message of the first failed check. */
+        /** The rejection reason is the message of the first failed check. */
         public static Decision of(List<Check> checks) {
             return new Decision(Check.firstFailed(checks).map(Check::message));
         }
@@ -285,8 +285,8 @@ public final class RecoveryGate {
 
     /**
      * Whether a takeover demoted the failed server but could not attach it to the new primary. Such a server looks like
-     * the primary of the replicas that stayed below it. If it has been writable since, an operator has put it back into
-     * service.
+     * the primary of the replicas that stayed below it. Returns false if a probe has found the server writable since the
+     * takeover, because an operator has then put it back into service.
      */
     private boolean isDemotedButNotAttached(ServerStatus status) {
         boolean wasWritableSince = failedMember()
@@ -334,7 +334,7 @@ public final class RecoveryGate {
     }
 
     /**
-     * Whether the running failover may be changing the failed server. The cluster name does not show that, because a
+     * Whether the running failover may be changing the failed server. Comparing cluster names is not enough, because a
      * candidate whose replication is reset forms a cluster of its own with the replicas that already follow it.
      */
     private boolean isAffectedBy(RecoveryRecord runningRecovery) {

@@ -10,9 +10,9 @@ import java.util.Optional;
 /**
  * The settings that allow one kind of recovery to start.
  *
- * @param filter the clusters in which the recovery starts automatically; empty for all
- * @param settingName the configuration key or cluster policy setting that decides; empty if there is none
- * @param rejectionReason why the recovery never starts, not even on an operator's command; empty if it may
+ * @param filter the clusters in which the recovery starts automatically; empty if this kind needs no cluster filter
+ * @param settingName the configuration key or cluster policy setting that enables the recovery; empty if there is none
+ * @param rejectionReason why the recovery never starts, not even on an operator's command; empty if it may start
  * @param isObserveOnly whether this node starts no recovery of any kind
  */
 public record RecoveryKindRule(

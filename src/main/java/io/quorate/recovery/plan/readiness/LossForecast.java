@@ -108,7 +108,7 @@ record LossForecast(MaxLoss bound, String sentence) {
                 .isPresent();
     }
 
-    /** Changes that can be missing on the successor however many replicas acknowledge each commit. */
+    /** Changes that can be missing on the successor, regardless of how many replicas acknowledge each commit. */
     private static List<String> unprotectedChanges(
             Topology topology, ReadinessForecast primaryForecast, List<Instance> acknowledgingReplicas) {
         List<String> changes = new ArrayList<>();

@@ -2,9 +2,9 @@ package io.quorate.recovery.plan.readiness;
 
 /** The worst-case loss, in a failover, of commits that were acknowledged to clients. */
 public enum MaxLoss {
-    /** Nothing: every commit waits for a replica that the failover reads. */
+    /** No loss: every commit waits for an acknowledgement from a replica whose transactions the failover keeps. */
     NONE,
-    /** Nothing, unless semi-sync falls back to asynchronous replication first. */
+    /** No loss while semi-sync is active, but commits can be lost after a fallback to asynchronous replication. */
     SEMI_SYNC_FALLBACK,
     /** Transactions that no reachable replica received. */
     UNRECEIVED,

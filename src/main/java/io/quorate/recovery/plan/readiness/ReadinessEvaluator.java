@@ -97,7 +97,7 @@ public final class ReadinessEvaluator {
         return snapshot;
     }
 
-    /** One forecast per current diagnosis, omitting those that have only warnings. */
+    /** One forecast per current diagnosis, omitting diagnoses that contain only warnings. */
     public List<ReadinessForecast> currentFailures() {
         return snapshot.diagnoses().stream()
                 .filter(diagnosis -> diagnosis.code() != DiagnosisCode.NO_PROBLEM)
@@ -269,7 +269,7 @@ public final class ReadinessEvaluator {
         return (replicaCount == 1
                         ? "its replica"
                         : facts.confirmingReplicaCount() + " of its " + replicaCount + " replicas")
-                + " would confirm the failure; required if it stops responding: "
+                + " would confirm the failure; if the server hangs, confirmation requires: "
                 + rules.analysis().confirmation().describeForTimeout(facts.reachableReplicaCount());
     }
 
@@ -321,7 +321,7 @@ public final class ReadinessEvaluator {
     }
 
     /**
-     * The failed downtime check for a diagnosis that describes the server's replicas when all of them are downtimed.
+     * The downtime check that fails because the diagnosis is about the server's replicas, and all are downtimed.
      */
     private static Check replicasDowntimedCheck() {
         return Check.fail(

@@ -169,9 +169,9 @@ final class ReadinessWarnings {
                     "only " + reachableCount + (reachableCount == 1 ? " replica of " : " replicas of ")
                             + readinessForecast.server()
                             + (reachableCount == 1 ? " answers" : " answer")
-                            + ", and FailureConfirmationReplicas requires "
-                            + requiredCount + ": " + (reachableCount == 1 ? "its" : "their")
-                            + " confirmation alone would trigger a failover");
+                            + ", but FailureConfirmationReplicas is "
+                            + requiredCount
+                            + ": a failover would still start if all reachable replicas confirmed the failure");
         }
     }
 

@@ -7,7 +7,7 @@ import io.quorate.model.InstanceKey;
 import java.util.List;
 import java.util.Optional;
 
-/** Selects the current diagnoses that say that a replica does not apply, or cannot obtain, its source's transactions. */
+/** Finds diagnoses of stalled replicas, which cannot fetch or are not applying their source's transactions. */
 final class ReplicaHealth {
 
     private ReplicaHealth() {}

@@ -57,8 +57,8 @@ record SemiSyncGuarantee(SemiSync primary, SortedMap<InstanceKey, SemiSync> sett
         String waitDescription = "commits wait for " + primary.waitForReplicas() + " of " + primary.sourceClients()
                 + " semi-synchronous replicas";
         return mayFallBack()
-                ? "no acknowledged commits, unless semi-sync fell back to asynchronous: " + waitDescription
-                : "no acknowledged commits: " + waitDescription;
+                ? "no acknowledged commit would be lost while semi-sync is active, but it can fall back to asynchronous: " + waitDescription
+                : "no acknowledged commit would be lost: " + waitDescription;
     }
 
     /**

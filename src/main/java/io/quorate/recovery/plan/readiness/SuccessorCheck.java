@@ -19,8 +19,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Evaluates the successor gate for the failure of a primary. For a simulated failure, the check passes only if the
- * failover would succeed whichever replica received the last transactions.
+ * Evaluates the successor gate for the failure of a primary. For a simulated failure, the check passes only if the failover would succeed regardless of which replica received the last transactions.
  */
 final class SuccessorCheck {
 
@@ -108,7 +107,7 @@ final class SuccessorCheck {
                         : "make one of the replicas eligible by fixing the problems listed for it");
     }
 
-    /** The objections against each replica if there are at most three, otherwise against the first. */
+    /** The objections against each replica. With more than three replicas, only those against the first replica. */
     private static String describeObjections(List<CandidateVerdict> verdicts) {
         List<String> objections = verdicts.stream()
                 .limit(verdicts.size() <= 3 ? 3 : 1)

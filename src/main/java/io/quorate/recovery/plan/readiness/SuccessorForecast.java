@@ -137,7 +137,7 @@ public record SuccessorForecast(
                                 Gate.SUCCESSOR,
                                 "no replica of " + failure.failed() + " can be moved",
                                 "",
-                                "resolve the reason given for each replica")),
+                                "fix the problem that is listed for each replica")),
                 firstTarget,
                 List.of(),
                 List.of(),

@@ -7,15 +7,15 @@ package io.quorate.recovery.plan.readiness;
  */
 public record Warning(Kind kind, String sentence) {
 
-    /** The constants' names appear in lower case in the API, and so must not change. */
+    /** The type of a warning. Each constant has a lower-case name in the API, which must not change. */
     public enum Kind {
         /** No candidate would be left for a second failover. */
         LAST_CANDIDATE,
-        /** A replica can neither be promoted nor pass on transactions that only it received. */
+        /** A replica does not log replicated transactions, so it can neither be promoted nor pass them on. */
         NO_BINARY_LOG,
         /** Fewer replicas could confirm the primary's failure than {@code FailureConfirmationReplicas} requires. */
         FEW_WITNESSES,
-        /** The successor has errant GTIDs, a minority version or binlog format, tolerated filters, or a downtime. */
+        /** The successor has errant GTIDs, replication filters, a downtime, or an unusual version or binlog format. */
         LAST_RESORT,
         /** A downtimed replica ranks after the others, and would still be promoted if it were the only candidate. */
         DOWNTIMED_REPLICA,
@@ -51,7 +51,7 @@ public record Warning(Kind kind, String sentence) {
         UNANSWERED_QUERY,
         /** A value stored by {@code SET PERSIST} contradicts the server's role. */
         PERSISTED_SETTING,
-        /** A global variable can lose changes or block a server. */
+        /** The value of a global variable can cause data loss or block a server. */
         UNSAFE_SETTING,
         /** A replica could not log in to a new source. */
         REPLICATION_ACCOUNT,

@@ -40,7 +40,7 @@ public final class GroupMemberPlanner implements RelocationPlanner {
         return member.instance().flatMap(Instance::group);
     }
 
-    /** The other members of the group that this node knows. */
+    /** The other members of the failed server's replication group that are in the topology. */
     private static List<Member> otherGroupMembers(RelocationState state) {
         Optional<GroupMembership> group =
                 state.topology().member(state.failed()).flatMap(GroupMemberPlanner::groupOf);

@@ -99,7 +99,7 @@ public record RelocationState(
                 .toList();
     }
 
-    /** A replica that is connected now and was not in the earlier state. It proves that the source is alive. */
+    /** A replica that was disconnected in the earlier state and is connected now, which proves the source is alive. */
     public Optional<InstanceKey> replicaReconnectedSince(RelocationState earlierState) {
         return pendingReplicas().stream()
                 .filter(key -> channelOf(key).map(c -> c.ioThread().isRunning()).orElse(false))
@@ -131,9 +131,8 @@ public record RelocationState(
     }
 
     /**
-     * A copy in which replicas appear to be running if their I/O thread is stopped but no operator stopped it. The
-     * planner then starts them below their new source. Such a thread gave up after an error, is in a forced reconnect,
-     * or was stopped by a recovery.
+     * A copy that shows an I/O thread as started if it was stopped by an error, a forced reconnect or a recovery,
+     * rather than by an operator. The planner then starts those replicas below their new source.
      *
      * @param earlierState the state at the diagnosis
      * @param stoppedByRecovery replicas that an interrupted recovery stopped

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /**
  * The siblings of a dead server that can become the source of its replicas. They are ordered by promotion rule
- * ({@code must} and {@code prefer} first), then by most replicas, then by name.
+ * ({@code must} and {@code prefer} first), then by number of replicas (highest first), then by name.
  *
  * @param local in the dead server's data center
  * @param remote in other data centers

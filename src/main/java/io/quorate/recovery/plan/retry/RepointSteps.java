@@ -15,7 +15,7 @@ public final class RepointSteps {
     private RepointSteps() {}
 
     /**
-     * Steps that reach the same source despite the blockage; empty if the replica must wait for the blockage to end.
+     * Steps that repoint the replica as planned despite the blockage; empty if it must wait for the blockage to end.
      */
     public static Optional<ServerSteps> avoidingBlockage(
             Blockage blockage, ServerSteps plannedSteps, List<ReplicationChannel> channels) {

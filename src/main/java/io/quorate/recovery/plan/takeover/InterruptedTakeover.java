@@ -31,9 +31,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Plans how to complete or roll back a takeover whose Quorate node was interrupted, based on the servers' current
- * state. The target is the replica that was to become the primary. These plans never make the target writable, because
- * the interrupted node may still be running and may make the old primary writable again.
+ * Plans how to complete or roll back an interrupted takeover, based on the servers' current state. The target is the
+ * replica that was chosen as the new primary. These plans never make the target writable, because the Quorate node
+ * that began the takeover may still be running and may make the old primary writable again.
  */
 public final class InterruptedTakeover {
 
@@ -46,8 +46,8 @@ public final class InterruptedTakeover {
     private final List<InstanceKey> siblings;
 
     /**
-     * The replicas that were running when the takeover began, and that the takeover may have stopped for a move. An older release also
-     * lists replicas that an operator had stopped.
+     * The replicas that were running when the takeover began, and that the takeover may have stopped for a move. If an
+     * older Quorate release began the takeover, the list also includes replicas that an operator had stopped.
      */
     private final List<InstanceKey> pausedReplicas;
 
@@ -128,8 +128,9 @@ public final class InterruptedTakeover {
     }
 
     /**
-     * Whether a read-only target has taken over and then restarted. A rollback would lose the writes that it took. The
-     * takeover publishes the target, and resets its replication, only after making it writable.
+     * Whether the target was made writable and is read-only now only because it has restarted. A rollback would then
+     * lose the writes that it took. The takeover publishes the target as the primary, and resets its replication, only
+     * after making it writable, so either of these proves that it was writable.
      */
     public boolean hasTargetBeenWritable(boolean isPublished) {
         boolean isPrimaryWritable = reachableInstance(primary)
@@ -324,7 +325,7 @@ public final class InterruptedTakeover {
         return wasPrimaryReadOnly;
     }
 
-    /** Makes the old primary writable again, if it was before. Must run before any other step of a rollback. */
+    /** Makes the old primary writable if it was writable before the takeover. Must be the first step of a rollback. */
     public Plan restoreWrites() {
         return wasPrimaryReadOnly
                 ? Plan.EMPTY

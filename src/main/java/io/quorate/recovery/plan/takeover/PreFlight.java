@@ -174,8 +174,8 @@ final class PreFlight {
     }
 
     /**
-     * An older version or a different binlog format is acceptable if the takeover leaves the old primary stopped,
-     * because that server can then be upgraded or reconfigured before it replicates. Any other incompatibility blocks
+     * An older version or a different binlog format is acceptable if the takeover does not start replication on the
+     * old primary, because that server can then be upgraded or reconfigured first. Any other incompatibility blocks
      * the takeover.
      */
     private void checkIncompatibility(ReplicationCompatibility.Reason incompatibility) {

@@ -21,9 +21,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Plans the moves of the primary's other replicas below the takeover's target. A replica moves before the primary is
- * set read-only, unless the primary needs that replica's semi-sync acknowledgements; it then moves after the target has
- * become writable. A replica that cannot be moved blocks the takeover unless it is downtimed.
+ * Plans the moves of the primary's other replicas below the takeover's target. Most replicas move before the switch,
+ * in which the primary is set read-only and the target is made writable. A replica whose semi-sync acknowledgements
+ * the primary needs moves after the switch. A replica that cannot be moved is left behind if it is downtimed, and
+ * otherwise blocks the takeover.
  */
 final class SiblingMoves {
 

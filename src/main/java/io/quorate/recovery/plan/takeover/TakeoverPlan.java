@@ -16,11 +16,12 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The plan of a takeover. The window is the time in which no server takes writes.
+ * The plan of a takeover. In the "switch", the primary is set read-only and the target is made writable. The "window"
+ * is the time between those two steps, in which no server takes writes.
  *
  * @param movesBeforeSwitch independent, reversible plans that move other replicas below the target
  * @param movedBeforeSwitch the replicas that those plans move
- * @param movesAfterSwitch moves the replicas that the primary needs for semi-sync until the target is writable
+ * @param movesAfterSwitch the plan that moves the replicas whose semi-sync acknowledgements the primary needed
  * @param pausedReplicas the running replicas that are stopped while they move, before or after the switch
  * @param leftBehind replicas that stay below the old primary, each with the reason
  * @param notes why this target was chosen, and risks that the operator should know
@@ -70,7 +71,7 @@ public record TakeoverPlan(
         return !pair.oldPrimary().version().isMariaDb();
     }
 
-    /** The longest time for which no server may be writable. */
+    /** The maximum duration of the write outage. */
     public Duration window() {
         return steps.window();
     }

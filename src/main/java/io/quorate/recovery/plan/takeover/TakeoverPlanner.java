@@ -74,7 +74,7 @@ public final class TakeoverPlanner {
                 .map(otherMember -> new Refusal(
                         RefusalCode.GROUP_MEMBER,
                         primary.key() + " is in a replication group with " + otherMember
-                                + ", which elects its own primary",
+                        + ", and the group elects its own primary",
                         "call group_replication_set_as_primary on a member to change the primary"));
     }
 

@@ -11,8 +11,8 @@ import java.util.Optional;
  *
  * @param topology with every server freshly probed
  * @param busyClients sessions on the primary that would block setting it read-only
- * @param acceptsReplicationAccount whether the target accepts replicas that use the target's own
- *     replication account; empty if unknown
+ * @param acceptsReplicationAccount whether the account with which the target replicates from the primary can also be
+ *     used to replicate from the target; empty if unknown
  * @param runningRecovery describes a running recovery of the cluster
  */
 public record TakeoverProbe(

@@ -87,8 +87,9 @@ public final class SettingsAdjustment implements Procedure {
     }
 
     /**
-     * Updates the primary's tag that lists the settings it had before a restart, because the diagnosed topology may
-     * predate that tag. If the tag is not committed yet, its value is derived from the server's last stored state.
+     * Returns the topology with the current value of the primary's role tag, which lists the settings that the primary
+     * had before a restart. The topology from the diagnosis may predate that tag. If the tag is not committed yet, its
+     * value is derived from the server's last stored state.
      */
     private Topology withRoleToRestore(Topology probedTopology) {
         ReplicatedState state = context.services().log().state();

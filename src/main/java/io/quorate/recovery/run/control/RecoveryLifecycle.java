@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * recovery in the Raft log, run the pre-recovery hooks, run the procedure, record the result, and run the
  * post-recovery hooks.
  *
- * <p>No statement changes a server once this node has lost the leadership under which the recovery began. The recovery
- * then stays open in the Raft log, and {@link InterruptedRecoveries} resumes it on the next leader.
+ * <p>No statement changes a server once this node has lost the leadership under which the recovery began. The Raft log
+ * then still shows the recovery as running, and {@link InterruptedRecoveries} resumes it on the next leader.
  */
 final class RecoveryLifecycle {
 
@@ -211,7 +211,7 @@ final class RecoveryLifecycle {
 
     /**
      * Whether the recovery was cancelled and this node is still the leader, and so can record the result. Any other
-     * interrupted recovery is left open, to be resumed.
+     * interrupted recovery stays marked as running, so that it is resumed.
      */
     private boolean isCancelled() {
         return cancellation.isDone()

@@ -44,8 +44,8 @@ public final class RecoveryRunner {
     private final Map<String, RecoveryLifecycle> runningByUid = new ConcurrentSkipListMap<>();
 
     /**
-     * By recovery UID, a future that completes when this node's work on that recovery has ended. Also covers pending
-     * hooks that this node runs for an earlier leader.
+     * Maps each recovery UID to a future that completes when this node's work on that recovery has ended. Also covers
+     * pending hooks that this node runs for an earlier leader.
      */
     private final Map<String, CompletableFuture<?>> completionsByUid = new ConcurrentHashMap<>();
 
@@ -167,7 +167,7 @@ public final class RecoveryRunner {
         });
     }
 
-    /** Whether this node works on the recovery or on its hooks. */
+    /** Whether this node is currently running the recovery or its hooks. */
     boolean isRunning(String uid) {
         return completionsByUid.containsKey(uid);
     }
@@ -213,7 +213,8 @@ public final class RecoveryRunner {
      * Like {@link #cancelMinorRecoveries}, but also reports a request for the same server whose detection hooks are still
      * running.
      *
-     * @return what still blocks the new recovery, which should end shortly; empty if nothing does
+     * @return a description of the work that still blocks the new recovery and should end shortly; empty if there is
+     *     none
      */
     public Optional<String> cancelAndFindObstacle(InstanceKey failedServer, String clusterName, RecoveryKind kind) {
         Optional<String> minorRecoveryObstacle = cancelMinorRecoveries(failedServer, clusterName, kind);
@@ -228,7 +229,7 @@ public final class RecoveryRunner {
      * Cancels the recoveries that only move replicas or adjust settings, so that a cluster without a primary does not wait
      * for them. Does nothing unless the kind replaces a primary. Does not block.
      *
-     * @return a cancelled recovery that is still open in the log
+     * @return a description of a cancelled recovery that the Raft log still shows as running; empty if there is none
      */
     public Optional<String> cancelMinorRecoveries(InstanceKey failedServer, String clusterName, RecoveryKind kind) {
         List<RecoveryRecord> minorRecoveries = history().running().stream()

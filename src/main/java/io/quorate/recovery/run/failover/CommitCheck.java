@@ -58,7 +58,7 @@ final class CommitCheck {
     /**
      * Explains why commits would hang for lack of semi-sync acknowledgements; empty if they would not.
      *
-     * @param expectsReplicas whether a replica was just started below the primary, or may be at any moment
+     * @param expectsReplicas whether a replica was just started below the primary, or may be started at any moment
      */
     Optional<String> missingAcknowledgements(boolean expectsReplicas) {
         Deadline deadline = tasks.deadline(expectsReplicas ? REGISTRATION_TIMEOUT : Duration.ZERO);

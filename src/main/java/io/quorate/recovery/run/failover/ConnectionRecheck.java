@@ -28,8 +28,8 @@ import java.util.stream.Stream;
  */
 final class ConnectionRecheck {
     /**
-     * The default ping interval. The primary is taken to have been healthy until this long before the first failed
-     * attempt.
+     * The default ping interval. The primary is taken to have been healthy until one interval before this node
+     * first failed to connect to it.
      */
     private static final Duration PING_INTERVAL = Duration.ofMillis(100);
 
@@ -47,8 +47,8 @@ final class ConnectionRecheck {
     }
 
     /**
-     * Forces a reconnect if no replica's error is recent enough. Returns the replica if it could connect to the primary
-     * after all.
+     * Forces a reconnect if no replica's error is recent enough. Returns the replica that then connected to the
+     * primary, if any.
      */
     Optional<InstanceKey> run(Measurement measurement, IntentWriter intent) {
         RecoveryRequest request = context.request();

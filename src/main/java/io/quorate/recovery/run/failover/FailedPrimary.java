@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * The checks and waits that a {@link PrimaryFailover} performs on the failed primary before another server accepts
  * writes: whether the primary is back, whether it is only stalled, and whether it is fenced.
  *
- * <p>Any thread may check for the primary's return. The other methods belong to the failover's thread.
+ * <p>Any thread may check for the primary's return. Only the failover's thread may call the other methods.
  */
 final class FailedPrimary {
 
@@ -70,8 +70,8 @@ final class FailedPrimary {
     }
 
     /**
-     * Evidence that the primary is back with its data: the other nodes' votes, or a reply to this node's ping. A wiped or
-     * restored server at the same address does not count.
+     * Evidence that the primary is back with its data: votes in which the other nodes deny the failure, or a reply
+     * to this node's ping. A wiped or restored server at the same address does not count.
      */
     Optional<String> evidenceOfReturn() {
         Optional<String> votes = context.services().failureRefutation().apply(request.failure());

@@ -22,8 +22,8 @@ enum FailoverPhase {
     REPOINT;
 
     /**
-     * The transition table. Going back to {@link #FREEZE} selects a candidate again; a resumed failover that has skipped
-     * {@link #INSPECT} goes back there.
+     * The transition table. A failover goes back to {@link #FREEZE} to select a candidate again. A resumed failover
+     * that skipped {@link #INSPECT} goes back to that phase if it cannot make its candidate writable.
      */
     boolean canTransitionTo(FailoverPhase next) {
         return switch (this) {

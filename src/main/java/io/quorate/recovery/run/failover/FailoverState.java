@@ -68,7 +68,7 @@ final class FailoverState {
                 : failure;
     }
 
-    /** The replicas that an interrupted recovery or an unfinished reconnect has stopped, as opposed to an operator. */
+    /** The replicas that Quorate itself stopped, in an interrupted recovery or an unfinished forced reconnect. */
     private static List<InstanceKey> stoppedByQuorate(RecoveryContext context) {
         RecoveryRequest request = context.request();
         List<InstanceKey> stoppedReplicas = new ArrayList<>(

@@ -69,9 +69,9 @@ final class FailoverUndo {
     }
 
     /**
-     * Handles an unexpected exception. Before the promotion, the failover's changes are undone as for a refusal. From
-     * the promotion on, the recovery stays open, so that it is resumed from the servers' state. If the failover was
-     * already a resumed one, it ends instead, and nothing is undone.
+     * Handles an unexpected exception. Before the promotion, the failover's changes are undone. From the promotion on,
+     * nothing is undone: a first attempt counts as interrupted, so that it is resumed from the servers' state, and a
+     * failover that has already been resumed ends as failed.
      */
     Aborted afterInternalError(RuntimeException error) {
         String reason = "internal error: " + error;

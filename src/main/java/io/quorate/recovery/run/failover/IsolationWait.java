@@ -22,8 +22,8 @@ final class IsolationWait {
     private IsolationWait() {}
 
     /**
-     * The wait, counted from the start of the recovery, by which time the primary had lost its replicas. Zero if the
-     * setting is off or the data center is not isolated.
+     * How long to wait, counted from the start of the recovery, because any isolation began before then. Zero if
+     * {@code FenceIsolatedPrimary} is off or the data center is not isolated.
      *
      * @param respondingReplicas replicas that answered during the recovery; an answer from the primary's data center shows that
      *     the data center is not isolated

@@ -20,8 +20,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Gives the last commits of a running primary time to reach a replica before the failover stops the I/O threads.
- * Clients have seen those commits succeed, and the primary is read-only by now and adds no more. Only one replica must
- * receive them, because the candidate can catch up from that replica.
+ * Clients have seen those commits succeed, and the primary is read-only by now and adds no more. It is enough that one
+ * replica receives them, because the candidate can catch up from that replica.
  */
 final class LastCommitWait {
 
@@ -53,10 +53,10 @@ final class LastCommitWait {
     }
 
     /**
-     * Returns the failure with the primary's last writes. If the primary does not answer, no more events can arrive, and
-     * the failure is returned unchanged.
+     * Waits for the last commits, and returns a copy of {@code failure} that records them. If the primary does not
+     * answer, no more events can arrive, so {@code failure} is returned unchanged.
      *
-     * @param hasAnswered whether the primary has just answered; otherwise it is pinged
+     * @param hasAnswered whether the primary has just answered; if false, this method pings it first
      */
     PrimaryFailure await(PrimaryFailure failure, boolean hasAnswered) {
         if (!hasAnswered && !context.failedServerPing().isReachable()) {

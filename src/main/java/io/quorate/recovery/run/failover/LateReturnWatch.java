@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets the old primary read-only if it returns writable while the failover waits for the candidate's reply to
- * {@code SET read_only = 0}. A lost reply is awaited for the whole statement timeout, and the candidate may be writable all
- * that time. An ordinary reply arrives long before the first check.
+ * Sets the old primary read-only if it comes back writable while the failover waits for the candidate's reply to
+ * {@code SET read_only = 0}. If that reply is lost, the failover waits for the whole statement timeout, and the
+ * candidate may be writable all that time. Normally the reply arrives long before the first check.
  */
 final class LateReturnWatch implements AutoCloseable {
 

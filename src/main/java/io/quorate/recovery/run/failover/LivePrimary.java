@@ -43,7 +43,7 @@ final class LivePrimary {
         this.mayBeOffline = mayBeReadOnly;
     }
 
-    /** Whether the primary has confirmed that it takes no writes. If it has not, it may still be running. */
+    /** Whether the primary has confirmed that it takes no writes. If it has not, it may still accept writes. */
     boolean hasStoppedWrites() {
         return hasStoppedWrites;
     }
@@ -95,7 +95,7 @@ final class LivePrimary {
         }
     }
 
-    /** Records {@code offline_mode} in the server's status, so that the setting is turned off when it rejoins. */
+    /** Records {@code offline_mode} in the server's status, so that it is turned off when the server rejoins. */
     private void recordOfflineMode(InstanceKey primary) throws Aborted {
         Tasks tasks = context.tasks();
         Outcome outcome;
@@ -103,7 +103,7 @@ final class LivePrimary {
             outcome = tasks.await(new StatusWriter(context.services().log(), tasks)
                     .commit(request.uid(), primary, ServerStatus.Event.OFFLINE_MODE, ""));
         } catch (RuntimeException e) {
-            throw Aborted.interrupted("failed to store the next recovery phase: " + e.getMessage());
+            throw Aborted.interrupted("failed to record offline_mode for " + primary + ": " + e.getMessage());
         }
         if (outcome instanceof Outcome.Refused refused) {
             throw new Aborted(
@@ -117,7 +117,7 @@ final class LivePrimary {
      * Undoes {@link #stopWrites}, because a faulty primary is better than none. After a forced failover the decision is
      * left to the operator. A fenced primary stays as it is, because its successor may have taken writes.
      *
-     * @return why this node may no longer change the primary
+     * @return why the step was interrupted, such as a lost lease; empty if it was not interrupted
      */
     Optional<String> restoreWrites(PrimaryFailure failure) {
         if (wasSetReadOnlyByForcedFailover) {

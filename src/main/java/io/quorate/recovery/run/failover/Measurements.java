@@ -64,7 +64,7 @@ final class Measurements {
                 .toList();
     }
 
-    /** Whether the replica was read, and only failed to apply its relay logs in time. */
+    /** Whether the replica's position was read, but the replica did not finish applying its relay logs in time. */
     private static boolean isApplying(ServerStepsReport failedSteps) {
         return failedSteps.isRolledBack()
                 && failedSteps
@@ -73,7 +73,7 @@ final class Measurements {
                         .isPresent();
     }
 
-    /** Whether the replica was read, although its I/O thread could not be stopped. */
+    /** Whether the replica's position was read, but its I/O thread is still connecting and could not be stopped. */
     private static boolean isConnecting(ServerStepsReport failedSteps) {
         return failedSteps.isRolledBack()
                 && failedSteps

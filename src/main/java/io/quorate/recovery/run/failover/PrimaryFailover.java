@@ -42,7 +42,7 @@ import java.util.concurrent.CompletionStage;
  * {@link Repointing} the work after the promotion. To "freeze" means to stop the replicas' I/O threads and read their
  * positions.
  *
- * <p>A phase has three outcomes. It succeeds; it returns {@code false}, so that the failover freezes the replicas and
+ * <p>A phase ends in one of three ways. It succeeds; it returns {@code false}, so that the failover freezes the replicas and
  * selects a candidate again; or it throws {@link Aborted}, which {@link FailoverUndo} handles.
  *
  * <p>If the old primary comes back before the candidate's replication is reset, the failover is aborted. If it comes
@@ -352,7 +352,7 @@ public final class PrimaryFailover implements Procedure {
 
     // Promote
 
-    /** Checks that the candidate has executed all that the replicas received, then resets its replication. */
+    /** Checks that the candidate has executed everything that the replicas received, then resets its replication. */
     private boolean promote(Candidate candidate) throws Aborted {
         phaseTimer.enter(FailoverPhase.PROMOTE);
         InstanceKey key = candidate.key();
@@ -452,12 +452,12 @@ public final class PrimaryFailover implements Procedure {
         return new Aborted(
                 Undo.FREEZE,
                 "the primary came back while the replicas' I/O threads were stopped: " + evidence
-                        + "; restarting them; no replica is promoted");
+                        + "; restarting the I/O threads; no replica is promoted");
     }
 
     /**
      * Aborts the failover before it has stopped any replica. If it resumes an interrupted recovery, the replicas are
-     * restarted all the same, because that recovery may have stopped them.
+     * restarted anyway, because that recovery may have stopped them.
      */
     private Aborted primaryBackBeforeFreeze(String evidence) {
         return request.inheritedIntent().isEmpty()

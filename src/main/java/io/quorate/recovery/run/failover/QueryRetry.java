@@ -30,7 +30,7 @@ final class QueryRetry {
         return !replicasWithFailedQueries(topology, failedPrimary, policy).isEmpty();
     }
 
-    /** Returns the topology with the new answers, at once if no such query failed. */
+    /** Returns the topology with the new query results. Returns it unchanged, without probing, if no query failed. */
     static Topology run(RecoveryContext context, Topology topology, InstanceKey failedPrimary) {
         List<InstanceKey> replicas = replicasWithFailedQueries(topology, failedPrimary, context.policy());
         if (replicas.isEmpty()) {

@@ -23,7 +23,7 @@ final class ReplyTimeout implements AutoCloseable {
         this.tasks = tasks;
     }
 
-    /** Watches the servers' connections until the result is closed. */
+    /** Watches the servers' connections until the returned object is closed. */
     static ReplyTimeout watch(Collection<ServerGateway> servers, Tasks tasks) {
         ReplyTimeout replyTimeout = new ReplyTimeout(servers, tasks);
         tasks.schedule(CHECK_INTERVAL, replyTimeout::check);

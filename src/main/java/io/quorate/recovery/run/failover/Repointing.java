@@ -90,7 +90,7 @@ final class Repointing {
 
     ProcedureResult run() {
         context.recordWithElapsedTime(successor + " is promoted");
-        // Runs in the background, so that a hung server cannot delay the recovery. The reconciler retries.
+        // Runs in the background, so that a hung server cannot delay the recovery. The fence is retried if it fails.
         context.services().activity().fences().fence(context, plan.fencing());
         recordPlannedLosses();
         deferSemiSync();
@@ -127,8 +127,8 @@ final class Repointing {
     }
 
     /**
-     * If the old primary used semi-sync and the successor may not, stores the old settings in a tag on the successor.
-     * The leader applies them once enough semi-sync replicas are connected.
+     * If the old primary used semi-sync and it might be off on the successor, stores the old settings in a tag on the
+     * successor. The leader applies them once enough semi-sync replicas are connected.
      */
     private void deferSemiSync() {
         Optional<SemiSync> oldSemiSync = failure.topology()
@@ -262,7 +262,7 @@ final class Repointing {
 
     private void reportReplicaOfLostServer(InstanceKey replica, InstanceKey lostServer) {
         String warning = replica + " replicates from the lost server " + lostServer + ", and does not follow "
-                + successor + " until that server does";
+        + successor + " until " + lostServer + " replicates again";
         progress.addError(warning);
         context.record(warning);
     }

@@ -111,8 +111,8 @@ final class Resumption {
     }
 
     /**
-     * Handles a candidate that could not be made writable. Another replica is promoted only if the candidate was
-     * unreachable and is therefore being fenced; otherwise the failover is aborted.
+     * Handles a candidate that could not be made writable. If the candidate is unreachable, it is being fenced, and
+     * another replica may be promoted. If it is still reachable, the failover is aborted.
      */
     void abandonPromotion(InstanceKey candidate) throws Aborted {
         state.progress.addParticipant(candidate);

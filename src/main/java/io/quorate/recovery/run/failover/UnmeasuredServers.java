@@ -25,9 +25,10 @@ import java.util.stream.Stream;
 
 /**
  * Looks for transactions of the old primary that the successor lacks, on the servers whose positions the planner did not
- * have: replicas of replicas, and replicas that failed during the failover. A replica is ahead of its source if the source
- * has restarted without its last transactions. The check reads the servers, so it also works in a resumed or repeated
- * failover. It needs GTIDs.
+ * have: replicas of replicas, and replicas that failed during the failover. A replica can be ahead of its
+ * source if the source lost its last transactions in a restart.
+ *
+ * <p>The check needs GTIDs. It probes the servers, so it also works in a resumed or repeated failover.
  */
 final class UnmeasuredServers {
 
@@ -72,7 +73,10 @@ final class UnmeasuredServers {
         return List.copyOf(keys);
     }
 
-    /** A replica that has failed may be hung, and a probe would delay the hooks. It is probed only if it was ahead. */
+    /**
+     * A replica that failed during the failover may be hung, and probing it would delay the hooks. It is therefore
+     * probed only if it may have transactions that the successor lacks.
+     */
     private boolean isWorthProbing(Member member) {
         return member.isLastCheckValid()
                 && (!measurement.failures().containsKey(member.key())

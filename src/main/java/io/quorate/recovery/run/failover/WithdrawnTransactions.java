@@ -22,12 +22,12 @@ final class WithdrawnTransactions {
         this.planner = planner;
     }
 
-    /** Call with the measurement from which each candidate is chosen. */
+    /** Call each time a candidate is chosen. Only the first measurement is kept. */
     void remember(Measurement measurement) {
         firstMeasurement = firstMeasurement.or(() -> Optional.of(measurement));
     }
 
-    /** Describes the withdrawn transactions that the candidate lacks after its catch-up; empty if it has them all. */
+    /** Describes the unavailable transactions that the candidate lacks after its catch-up; empty if it has them all. */
     Optional<String> describe(PrimaryFailure failure, Measurement latestMeasurement, ReplicaPosition candidate) {
         return firstMeasurement
                 .filter(earlierMeasurement -> earlierMeasurement.positions().containsKey(candidate.key()))

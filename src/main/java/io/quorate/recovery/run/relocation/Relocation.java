@@ -35,8 +35,9 @@ import java.util.concurrent.CompletionStage;
  * in the planner's rounds until all have moved or nothing is left to try. If the server is back before the first round,
  * nothing is changed.
  *
- * <p>A replica that cannot be moved is reported with the reason, and does not stop the others. Blocked replicas go last, so
- * that none becomes the source of an unblocked replica, and are retried in the background if they cannot stop.
+ * <p>A replica that cannot be moved is reported with the reason, and does not stop the others. Blocked replicas are
+ * moved last, so that none becomes the source of an unblocked replica. They are retried in the background if their
+ * replication cannot be stopped.
  */
 public final class Relocation implements Procedure {
 
@@ -121,7 +122,7 @@ public final class Relocation implements Procedure {
         for (Optional<Round> round = nextRound(state); round.isPresent(); round = nextRound(state)) {
             PlanReport report = move(round.get());
             if (report.interruption().isPresent()) {
-                // Restart the replicas that this round stopped, because after a cancellation no other recovery would.
+                // Restart the replicas that this round stopped, because no other recovery does so after a cancellation.
                 // If this node has lost its lease, the next leader restarts them instead.
                 context.run(StoppedReplicas.restartPlan(report), context.lease());
                 return interrupted(report.interruption().get());

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * Measures how long a takeover's target (the future primary) takes to catch up while the primary still accepts writes.
- * This avoids a write outage that would only end in a rollback.
+ * This avoids a write outage that would exceed its limit, the takeover window, and end in a rollback.
  */
 final class CatchUpTrial {
 
@@ -30,7 +30,7 @@ final class CatchUpTrial {
         this.policy = policy;
     }
 
-    /** Repeats until the target catches up within half the allowed write outage. Returns the reason if it never does. */
+    /** Repeats until the target catches up within half the takeover window. Returns the reason if it never does. */
     Optional<String> run() throws ServerException {
         Deadline deadline =
                 context.tasks().deadline(policy.operations().thresholds().maintenanceLag());
@@ -48,7 +48,7 @@ final class CatchUpTrial {
         return Optional.empty();
     }
 
-    /** How long the target takes to reach the primary's current position; the allowed write outage if it times out. */
+    /** How long the target takes to reach the primary's current position. Returns the takeover window on timeout. */
     private Duration measureCatchUpTime(Duration limit) throws ServerException {
         ServerGateway primary = context.connections().to(plan.primary());
         ServerGateway target = context.connections().to(plan.target());

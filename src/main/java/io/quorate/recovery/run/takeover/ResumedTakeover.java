@@ -72,7 +72,7 @@ public final class ResumedTakeover implements Procedure {
         };
     }
 
-    /** No hooks run first, because a hook must not veto a takeover that is half done. */
+    /** There are no pre-takeover hooks, because a hook must not veto a takeover that is half done. */
     @Override
     public List<HookPoint> preHooks() {
         return List.of();
@@ -93,7 +93,8 @@ public final class ResumedTakeover implements Procedure {
 
     /**
      * Finishes an interrupted takeover under the same UID if this node turns out to be still the leader in the same epoch.
-     * Otherwise returns the outcome unchanged, and the takeover stays open in the Raft log for the next leader.
+     * Otherwise returns the outcome unchanged, and the Raft log shows the takeover as running until the next
+     * leader resumes it.
      *
      * @param resumptionFactory creates the procedure for the remaining steps from the takeover's own record
      */
@@ -147,7 +148,7 @@ public final class ResumedTakeover implements Procedure {
         try {
             return resume();
         } catch (RuntimeException e) {
-            // A shutdown makes waits and forks throw. The half-done takeover must then stay open for the next leader.
+            // A shutdown makes waits and forks throw. The next leader must then resume the half-done takeover.
             String reason = "internal error: " + e;
             return new ProcedureResult(failed(reason), context.mustStop() ? Optional.of(reason) : Optional.empty());
         }
@@ -176,8 +177,8 @@ public final class ResumedTakeover implements Procedure {
     }
 
     /**
-     * Whether the cluster has been renamed after the target. A name that the cluster had before the takeover proves
-     * nothing, because a cluster of co-primaries may already have been named after the target.
+     * Whether the takeover changed the cluster's name to the target's key. If the cluster already had that name before
+     * the takeover, as a cluster of co-primaries can, the name proves nothing.
      */
     private boolean isRecordedAsPrimary(InstanceKey target) {
         String name = target.toString();

@@ -35,8 +35,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
- * Gathers the evidence that a takeover can succeed: {@link #plan} before it is registered, and {@link #recheck} just
- * before it stops writes.
+ * Checks that a takeover can succeed. {@link #plan} runs before the takeover is registered, and {@link #recheck} runs
+ * just before the takeover stops writes.
  */
 final class TakeoverPreflight {
 

@@ -24,7 +24,7 @@ final class TargetChecks {
      */
     private static final Duration LATE_WRITE_WAIT = Duration.ofMillis(25);
 
-    /** Short, because no server may accept writes meanwhile. */
+    /** Short, because the cluster might have no writable server meanwhile. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration MIN_RESTART_DURATION = Duration.ofMillis(100);
@@ -43,7 +43,7 @@ final class TargetChecks {
 
     /**
      * Describes the primary's transactions that the target lacks; empty if there are none. The catch-up step can end
-     * too early, so only reading the executed GTIDs again proves that the target is complete.
+     * too early, so only reading the executed GTIDs again proves that the target has all transactions.
      *
      * @param executed the primary's GTIDs when it became read-only
      * @param limit the time limit for all queries together
@@ -55,9 +55,9 @@ final class TargetChecks {
     }
 
     /**
-     * Describes the given transactions that the target has not executed. A target that replicates by binlog coordinates
-     * may have been provisioned without GTIDs, so in that case only transactions that a MariaDB target has skipped
-     * count.
+     * Describes the given transactions that the target has not executed. A target that replicates by binlog
+     * coordinates may have been provisioned without GTIDs, so a missing GTID alone proves nothing. For such a target,
+     * only transactions that MariaDB has skipped are reported.
      */
     private Optional<String> missingOnTarget(GtidSet executed, Deadline deadline)
             throws ServerException, TimeoutException {
@@ -119,7 +119,7 @@ final class TargetChecks {
         return false;
     }
 
-    /** Probes the target on new connections until it answers; empty if it stays unreachable. */
+    /** Whether the target is writable. Retries on new connections; empty if the target stays unreachable. */
     Optional<Boolean> isWritable() {
         Deadline deadline = context.tasks().deadline(PROBE_RETRY_TIMEOUT);
         while (!deadline.isExpired()) {

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Candidate ranking among six file-and-position replicas, i710 to i830. A higher number means more progress. */
+/**
+ * Tests candidate ranking among six file-and-position replicas, i710 to i830. By default, the number in a replica's
+ * name is its executed binlog position.
+ */
 class CandidatesTest {
 
     private static final List<String> REPLICA_NAMES = List.of("i710", "i720", "i730", "i810", "i820", "i830");
@@ -35,7 +38,7 @@ class CandidatesTest {
                 .best()
                 .map(Instance::key)
                 .map(InstanceKey::host)
-                .orElse("nobody");
+                .orElse("none");
     }
 
     @Test
@@ -105,7 +108,7 @@ class CandidatesTest {
             skips a version newer than the majority ; version=5.7.22   ; i830:version=8.0.31                      ; i820
             picks the older version on a tie        ; version=5.7.22   ; i830:version=8.0.31|i820:version=8.0.31|i810:version=8.0.31 ; i730
             skips replicas with rule must_not       ; ''               ; i830:rule=must_not|i820:rule=must_not    ; i810
-            picks none without log_replica_updates  ; no-log-updates   ; ''                                       ; nobody
+            picks no replica if none logs updates  ; no-log-updates   ; ''                                       ; none
             allows ROW format if most use it        ; format=ROW       ; i730:format=STATEMENT                    ; i830
             """)
     void choosesTheMostAdvancedEligibleReplica(

@@ -10,6 +10,7 @@ import io.quorate.model.ServerVersion;
 import io.quorate.model.Topologies;
 import org.junit.jupiter.api.Test;
 
+/** Tests rejoining by cloning. The refusal code {@code nobody} means that no suitable server exists. */
 class CloneRejoinTest {
 
     private static final String TOPOLOGY = """

@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests the operations that move replicas by Pseudo-GTID matching. */
+/**
+ * Tests the operations that move replicas by Pseudo-GTID matching. The refusal code {@code no-markers} means that
+ * Pseudo-GTID entries are not available.
+ */
 class MatchTest {
 
     private static final String TOPOLOGY = """

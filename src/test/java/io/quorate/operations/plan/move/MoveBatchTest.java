@@ -10,7 +10,7 @@ import io.quorate.model.Topologies;
 import io.quorate.operations.plan.PlanningResult;
 import org.junit.jupiter.api.Test;
 
-/** Operations on several replicas at once. */
+/** Tests operations on several replicas. The refusal code {@code nobody} means that no suitable server exists. */
 class MoveBatchTest {
 
     private static final String TOPOLOGY = """

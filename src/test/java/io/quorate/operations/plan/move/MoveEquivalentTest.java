@@ -20,7 +20,7 @@ class MoveEquivalentTest {
     private static final String STOPPED_REPLICA_TOPOLOGY = """
             * no-gtid
             db1 primary binlog=bin.000009:900
-            + db2 binlog=own.000003:700
+            + db2 binlog=db2-bin.000003:700
             + db3 exec=bin.000009:500 read=bin.000009:500 stopped
             """;
 
@@ -36,7 +36,7 @@ class MoveEquivalentTest {
                 : uuidOverride;
         EquivalentCoordinates equivalents = (server, coordinates) -> server.equals(key("db1"))
                         && coordinates.equals(BinlogCoordinates.binary("bin.000009", 500))
-                ? List.of(new ServerCoordinates(key("db2"), recordedUuid, BinlogCoordinates.binary("own.000003", 600)))
+                ? List.of(new ServerCoordinates(key("db2"), recordedUuid, BinlogCoordinates.binary("db2-bin.000003", 600)))
                 : List.of();
         PlanningResult planningResult =
                 move.plan(new PlanContext(topology, OperationPolicy.DEFAULTS, Topologies.NOW, equivalents));
@@ -47,7 +47,7 @@ class MoveEquivalentTest {
     @Test
     void aStoppedReplicaMovesToTheEquivalentCoordinates() {
         assertThat(planTextOrRefusalCode(STOPPED_REPLICA_TOPOLOGY, ""))
-                .contains("db3:3306: replicate from db2:3306 starting at own.000003:600")
+                .contains("db3:3306: replicate from db2:3306 starting at db2-bin.000003:600")
                 .doesNotContain("start replication");
     }
 
@@ -61,7 +61,7 @@ class MoveEquivalentTest {
     void ignoresCoordinatesOfAReplacedOrResetServer() {
         assertThat(planTextOrRefusalCode(STOPPED_REPLICA_TOPOLOGY, "11111111-2222-3333-4444-555555555555"))
                 .isEqualTo("too-complex");
-        assertThat(planTextOrRefusalCode(STOPPED_REPLICA_TOPOLOGY.replace("own.000003:700", "own.000001:200"), ""))
+        assertThat(planTextOrRefusalCode(STOPPED_REPLICA_TOPOLOGY.replace("db2-bin.000003:700", "db2-bin.000001:200"), ""))
                 .isEqualTo("too-complex");
     }
 

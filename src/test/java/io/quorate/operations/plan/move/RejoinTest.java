@@ -14,6 +14,10 @@ import io.quorate.operations.plan.Step;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests rejoining a server as a replica of its successor. The refusal code {@code own-transactions} stands for errant
+ * transactions, {@code ring} for a replication cycle, and {@code nobody} for the lack of a suitable server.
+ */
 class RejoinTest {
 
     private static final String TOPOLOGY = """

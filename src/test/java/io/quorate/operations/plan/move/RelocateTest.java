@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/** Tests moving one replica to a new source. The refusal code {@code ring} stands for a replication cycle. */
 class RelocateTest {
 
     private static final String TOPOLOGY = """
@@ -291,7 +292,7 @@ class RelocateTest {
                 """).prediction().risks())
                 .containsExactly(
                         "the SQL thread of db2:3306 has stopped with error 1062: the applier stopped with error"
-                                + " 1062; it stays stopped, and the server will not show this error any more");
+                                + " 1062; the thread stays stopped, and changing the source clears this error message");
     }
 
     @Test

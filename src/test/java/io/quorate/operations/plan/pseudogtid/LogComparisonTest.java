@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
+/** In these tests, the replica's log files are named {@code r.N} and the target's are named {@code d.N}. */
 class LogComparisonTest {
 
     private static final String PSEUDO_GTID_ENTRY = "drop view if exists `_pseudo_gtid_`.`_asc:1`";
@@ -155,7 +156,7 @@ class LogComparisonTest {
                         log("r.1", "Query " + PSEUDO_GTID_ENTRY, "Query BEGIN"),
                         log("d.1", concat(LOG_START, rowTransaction(1)))))
                 .isEqualTo(State.DIFFERENT);
-        assertThat(comparison.difference()).contains("its log ends inside a transaction");
+        assertThat(comparison.difference()).contains("because the replica's log ends inside a transaction");
     }
 
     @Test

@@ -27,7 +27,7 @@ class PseudoGtidPatternTest {
         PseudoGtidPattern pattern =
                 PseudoGtidPattern.ofRegex(UserPattern.compile("pseudo_gtid_hint__asc:[0-9a-f]+"), "");
         assertThat(pattern.isEntry())
-                .accepts("use `meta`; drop view if exists `meta`.`_pseudo_gtid_hint__asc:5F`".replace("5F", "5f"));
+                .accepts("use `meta`; drop view if exists `meta`.`_pseudo_gtid_hint__asc:5f`");
         assertThat(pattern.sortKey("anything asc:1")).isEmpty();
         assertThat(pattern.isConfigured()).isTrue();
     }

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 /** Forwards connections to a local port. It can limit their speed, or discard their data while they stay open. */
 final class FaultyTcpProxy implements AutoCloseable {
 
-    /** An unencrypted Artery connection starts with four magic bytes and the ID of its stream. */
+    /** An Artery stream ID. An unencrypted connection starts with four magic bytes, followed by its stream ID. */
     static final int CONTROL_STREAM = 1;
 
     static final int MESSAGE_STREAM = 2;
@@ -47,7 +47,7 @@ final class FaultyTcpProxy implements AutoCloseable {
     }
 
     /** The number of connections opened so far for that stream. */
-    long connections(int streamId) {
+    long connectionCount(int streamId) {
         return connections.stream()
                 .filter(connection -> connection.streamId == streamId)
                 .count();
@@ -69,7 +69,7 @@ final class FaultyTcpProxy implements AutoCloseable {
     }
 
     private static void startDaemonThread(Runnable task) {
-        Thread thread = new Thread(task, "relay");
+        Thread thread = new Thread(task, "faulty-tcp-proxy");
         thread.setDaemon(true);
         thread.start();
     }

@@ -88,7 +88,7 @@ class LinkMonitorTest {
         assertThat(runTicks(TIMEOUT_TICKS, false, false)).contains(RECONNECT_MESSAGES);
 
         sentBytes += MEBIBYTE;
-        assertThat(runTicks(60, false, true)).as("the repeated transfer").doesNotContain(RECONNECT_MESSAGES);
+        assertThat(runTicks(60, false, true)).as("actions while the transfer is resent").doesNotContain(RECONNECT_MESSAGES);
         assertThat(runTicks(15, false, true)).contains(RECONNECT_MESSAGES);
     }
 

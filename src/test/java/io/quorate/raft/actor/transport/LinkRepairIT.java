@@ -97,7 +97,7 @@ class LinkRepairIT {
 
         await("the sender reconnects").until(() -> {
             sender.send(unreachablePeer, 0);
-            return unreachablePeer.faultyTcpProxy.connections(MESSAGE_STREAM) >= 2;
+            return unreachablePeer.faultyTcpProxy.connectionCount(MESSAGE_STREAM) >= 2;
         });
         assertThat(sender.transport.lastReplyAtNanos(unreachablePeer.address())).isEmpty();
     }
@@ -108,12 +108,12 @@ class LinkRepairIT {
         TransportEndpoint a = start(true);
         TransportEndpoint b = start(true);
         awaitExchange(a, b);
-        await("both connections exist").until(() -> b.faultyTcpProxy.connections(CONTROL_STREAM) > 0);
+        await("both connections exist").until(() -> b.faultyTcpProxy.connectionCount(CONTROL_STREAM) > 0);
 
-        long controlConnectionsBefore = b.faultyTcpProxy.connections(CONTROL_STREAM);
+        long controlConnectionsBefore = b.faultyTcpProxy.connectionCount(CONTROL_STREAM);
         b.faultyTcpProxy.blackHole(stream -> stream == CONTROL_STREAM);
         await("a new control connection is opened")
-                .until(() -> b.faultyTcpProxy.connections(CONTROL_STREAM) > controlConnectionsBefore);
+                .until(() -> b.faultyTcpProxy.connectionCount(CONTROL_STREAM) > controlConnectionsBefore);
 
         b.faultyTcpProxy.blackHole(stream -> stream == MESSAGE_STREAM);
         awaitExchange(a, b);
@@ -131,13 +131,13 @@ class LinkRepairIT {
         deadPeer.close();
         await("a round trip is recorded")
                 .until(() -> a.transport.lastReplyAtNanos(slowPeer.address()).isPresent());
-        long connections = slowPeer.faultyTcpProxy.connections(MESSAGE_STREAM);
+        long connections = slowPeer.faultyTcpProxy.connectionCount(MESSAGE_STREAM);
 
         slowPeer.faultyTcpProxy.limitBandwidthPerConnection(64 * 1024);
         long largeMessageNumber = a.send(slowPeer, 1024 * 1024);
 
         await("the large message arrives").until(() -> slowPeer.hasReceived(largeMessageNumber));
-        assertThat(slowPeer.faultyTcpProxy.connections(MESSAGE_STREAM)).isEqualTo(connections);
+        assertThat(slowPeer.faultyTcpProxy.connectionCount(MESSAGE_STREAM)).isEqualTo(connections);
     }
 
     private TransportEndpoint start(boolean hasLinkRepair) throws IOException {

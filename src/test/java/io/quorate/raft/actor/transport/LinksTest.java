@@ -26,7 +26,7 @@ class LinksTest {
                 .isFalse();
         assertThat(staleMessageFilter.accept(header(1, 4, 54_900 * NANOS_PER_MILLI), 60_001 * NANOS_PER_MILLI))
                 .isTrue();
-        // A delay like this can come from either node waiting for the CPU.
+        // An extra delay of 2.5 s is accepted, because either node may have been waiting for the CPU.
         assertThat(staleMessageFilter.accept(header(1, 5, 55_000 * NANOS_PER_MILLI), 62_500 * NANOS_PER_MILLI))
                 .isTrue();
     }

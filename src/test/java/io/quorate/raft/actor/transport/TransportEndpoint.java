@@ -39,7 +39,7 @@ final class TransportEndpoint implements AutoCloseable {
     private final ActorSystem<Void> system;
     private final Set<Long> receivedSequenceNumbers = ConcurrentHashMap.newKeySet();
 
-    /** @param hasLinkRepair false for a node of a release without {@link LinkRepair} */
+    /** @param hasLinkRepair false to imitate an older release that has no {@link LinkRepair} */
     TransportEndpoint(boolean hasLinkRepair, UnaryOperator<RaftNodeSettings> customizer) throws IOException {
         int port = FreePort.allocate();
         faultyTcpProxy = new FaultyTcpProxy(port);

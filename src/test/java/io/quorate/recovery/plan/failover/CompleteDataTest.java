@@ -27,7 +27,7 @@ class CompleteDataTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-            # case                           | primary and replicas                                                       | new | donor | lost
+            # case                           | primary and replicas                                                       | successor | donor | lost replicas
             all replicas are errant          | ;+ b errant=1;+ c errant=1                                                 | b | '' | ''
             all MariaDB replicas are errant  | mariadb;+ b mariadb gtid=0-1-1000,0-2-1001;+ c mariadb gtid=0-1-1000,0-3-1001 | b | '' | ''
             preferred replica is errant      | ;+ b errant=1 rule=prefer;+ c rule=prefer_not                              | c | '' | ''
@@ -52,9 +52,9 @@ class CompleteDataTest {
             replica has a binlog filter      | ;+ b binlog-filter=x;+ c                                                   | c | '' | ''
             same binlog filter as primary    | binlog-filter=x;+ b binlog-filter=x;+ c                                    | b | '' | ''
             missing privilege                | ;+ b lacks=RELOAD rule=prefer;+ c gtid=1-970                               | c | b  | ''
-            errant replica has must_not      | ;+ b errant=1-500 rule=must_not;+ c gtid=1-999                             | c | '' | b
+            errant replica has rule must_not | ;+ b errant=1-500 rule=must_not;+ c gtid=1-999                             | c | '' | b
             ambiguous MariaDB position       | mariadb gtid=0-1-900;+ b mariadb gtid=0-1-903,0-2-905;+ c mariadb gtid=0-1-900| b | '' | ''
-            small lead is ignored            | ;+ b gtid=1-1001;+ c gtid=1-1003                                           | b | c  | ''
+            donor is only slightly ahead     | ;+ b gtid=1-1001;+ c gtid=1-1003                                           | b | c  | ''
             """)
     void choosesTheSuccessorDonorsAndLostReplicas(
             String caseName, String servers, String successor, String donors, String lostReplicas) {
@@ -131,6 +131,7 @@ class CompleteDataTest {
                 .preview(Plans.failure(topologyText, Optional.of(successor)));
     }
 
+    /** Semicolons separate the servers. The text before the first semicolon describes the dead primary {@code a}. */
     private static String topologyText(String servers) {
         return "a primary refused " + servers.replace(';', '\n');
     }

@@ -39,7 +39,7 @@ class CompleteSuccessorTest {
             gap on MariaDB                    | * mariadb;a refused gtid=0-2-37,0-1-42;+ b rule=prefer gtid=0-2-7,0-1-42;+ c gtid=0-2-37,0-1-42 | c
             gap is visible only on a sibling  | * mariadb;a refused gtid=0-2-7;+ b rule=prefer gtid=0-2-7;+ c gtid=0-2-37                       | c
             gap on MySQL                      | a refused gtid=1-5,b:1-37;+ b rule=prefer gtid=1-5,b:1-7;+ c gtid=1-5,b:1-37                    | c
-            unread GTIDs of its own UUID      | a refused gtid=b:1-37;+ b rule=prefer gtid=b:1-7 read=bin.000001:4;+ c gtid=b:1-37              | c
+            b lacks GTIDs with its own UUID   | a refused gtid=b:1-37;+ b rule=prefer gtid=b:1-7 read=bin.000001:4;+ c gtid=b:1-37              | c
             no catch-up from replica with gap | a refused gtid=1-40;+ b gtid=1-7,9-40;+ c gtid=1-39                                             | c
             preferred replica is downtimed    | a refused;+ b downtime=1h rule=prefer;+ c errant=1                                              | c
             sole replica is downtimed         | a refused;+ b downtime=1h                                                                       | b

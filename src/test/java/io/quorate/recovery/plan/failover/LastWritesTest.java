@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Tests whether a replica has received the last transactions that the primary is known to have written. */
 class LastWritesTest {
 
     private static final String SOURCE_UUID_PREFIX = "00000000-0000-0000-0000-000000000001:";

@@ -12,17 +12,17 @@ class PreferredCandidateTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(textBlock = """
-            trivial,                    ny,      ny,      ny,      ny,      seattle, -,          -,       -,      -,      db4
+            no-promotion-rules,         ny,      ny,      ny,      ny,      seattle, -,          -,       -,      -,      db4
             candidate-same-dc,          seattle, seattle, seattle, seattle, seattle, -,          -,       -,      prefer, db7
             candidate-different-dc,     ny,      seattle, seattle, ny,      seattle, -,          -,       -,      prefer, db7
             different-dc,               ny,      seattle, seattle, ny,      seattle, -,          prefer,  -,      -,      db5
             ignore-no-binlog,           ny,      ny,      ny,      ny,      ny,      -,          -,       prefer, -,      db4
-            is-candidate,               seattle, seattle, seattle, seattle, seattle, prefer,     prefer,  prefer, prefer, db4
+            all-preferred,              seattle, seattle, seattle, seattle, seattle, prefer,     prefer,  prefer, prefer, db4
             multiple-candidates,        ny,      seattle, ny,      seattle, seattle, -,          prefer,  -,      prefer, db5
             multiple-candidates-2,      ny,      seattle, seattle, seattle, ny,      -,          prefer,  -,      prefer, db7
             prefer-not,                 ny,      seattle, seattle, seattle, ny,      prefer_not, neutral, -,      neutral, db7
             prefer-not-2,               seattle, ny,      ny,      seattle, sf,      prefer_not, neutral, -,      neutral, db5
-            prefer-not-but-nobody-else, ny,      ny,      ny,      ny,      ny,      prefer_not, prefer_not, -,   prefer_not, db4
+            all-prefer-not,             ny,      ny,      ny,      ny,      ny,      prefer_not, prefer_not, -,   prefer_not, db4
             """)
     void choosesTheSuccessorByDataCenterAndPromotionRule(
             String scenario,

@@ -166,7 +166,7 @@ class RecoveryGateTest {
         assertThat(checks.get(checks.size() - 1).remedy()).endsWith("or wait for the block period to end in 3540 s");
     }
 
-    /** A recovery that changed nothing blocks for a fixed 30 s, which no setting controls. */
+    /** A recovery that changed nothing blocks further recoveries for 30 s, and no setting controls that period. */
     @Test
     void theBriefBlockAfterAVetoNamesNoSetting() {
         RecoveryRecord vetoedRecovery = runningRecovery("db1", NOW.minusSeconds(10))

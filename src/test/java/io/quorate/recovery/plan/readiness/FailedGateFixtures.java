@@ -28,7 +28,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** For each gate (a precondition of a recovery), builds a cluster that fails that gate and no other. */
+/**
+ * Builds readiness evaluators for clusters that fail a given gate (a precondition of a recovery), and the recovery
+ * records that such clusters need.
+ */
 final class FailedGateFixtures {
 
     private static final String DEAD_PRIMARY = "db1 primary refused\n+ db2 io-error\n+ db3 io-error";

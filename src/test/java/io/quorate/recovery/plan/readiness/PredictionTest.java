@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** "Ready" means that a failover promotes the named replica and loses no more than stated. */
+/**
+ * If a cluster is reported as ready, a failover promotes a predicted successor and loses no more than predicted. In the
+ * tables, {@code LOSSLESS} stands for lossless semi-sync on a source and {@code ACK} for a semi-sync replica.
+ */
 class PredictionTest {
 
     private static final String LOSSLESS_SEMI_SYNC = "semi-sync-active semi-sync-timeout=2h";

@@ -70,10 +70,10 @@ class ReadinessForecastTest {
     void reportsTheEvidenceThatAFailoverWouldRequire() {
         Confirmation stricterConfirmation = new Confirmation(3, Duration.ofSeconds(5), 4);
         assertThat(evidenceMessage(Confirmation.DEFAULT))
-                .isEqualTo("2 of its 2 replicas would confirm the failure; required if it stops responding: 2"
+                .isEqualTo("2 of its 2 replicas would confirm the failure; if the server hangs, confirmation requires: 2"
                         + " attempts, 1 replica");
         assertThat(evidenceMessage(stricterConfirmation))
-                .isEqualTo("2 of its 2 replicas would confirm the failure; required if it stops responding: 3"
+                .isEqualTo("2 of its 2 replicas would confirm the failure; if the server hangs, confirmation requires: 3"
                         + " attempts, 5.0 s, 2 replicas");
     }
 
@@ -101,13 +101,13 @@ class ReadinessForecastTest {
         assertThat(result.warnings())
                 .contains(new Warning(
                         Warning.Kind.FEW_WITNESSES,
-                        "only 1 replica of db1:3306 answers, and FailureConfirmationReplicas requires 2:"
-                                + " its confirmation alone would trigger a failover"));
+                        "only 1 replica of db1:3306 answers, but FailureConfirmationReplicas is 2:"
+                                + " a failover would still start if all reachable replicas confirmed the failure"));
     }
 
     /**
-     * Without this privilege, a failover takes a minute longer after a partially received transaction but still
-     * succeeds.
+     * Without {@code SYSTEM_USER}, a failover still succeeds, but takes a minute longer if a replica has received only
+     * part of a transaction.
      */
     @Test
     void aMissingOptionalPrivilegeIsOnlyAWarning() {
@@ -147,7 +147,7 @@ class ReadinessForecastTest {
                 .orElseThrow();
         assertThat(blockingCheck.message())
                 .isEqualTo("DeadMasterAndReplicas is not recovered: the server is not known to be dead: db1:3306:"
-                        + " drawn as access-denied");
+                        + " simulated probe failure: access-denied");
         assertThat(blockingCheck.remedy()).contains("MySQLTopologyUser");
     }
 
@@ -381,7 +381,7 @@ class ReadinessForecastTest {
         assertThat(readinessForecast.obstacle().map(Check::gate)).contains(Gate.SUCCESSOR);
     }
 
-    /** The running recovery must not be reported as a failed gate for its own failure. */
+    /** A running recovery must not be reported as blocking the recovery of the failure that it is handling. */
     @Test
     void readinessIsUndecidedWhileARecoveryRuns() {
         ReadinessForecast readinessForecast =

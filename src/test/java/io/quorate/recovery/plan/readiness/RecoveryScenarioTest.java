@@ -90,8 +90,8 @@ class RecoveryScenarioTest {
                 + readinessForecast.diagnosis().code().apiName() + ": "
                 + readinessForecast
                         .obstacle()
-                        .map(check -> "left alone: " + check.message())
-                        .orElse("repaired"));
+                        .map(check -> "not recovered: " + check.message())
+                        .orElse("recovered"));
         if (!readinessForecast.isRecoveredAutomatically()) {
             return;
         }
@@ -144,7 +144,7 @@ class RecoveryScenarioTest {
                         NodesReport.NONE));
     }
 
-    /** A recovery of {@code db9} that started a minute ago and either still runs or has promoted {@code db1}. */
+    /** If the scenario asks for one, a minute-old recovery of {@code db9} that still runs or has promoted {@code db1}. */
     private static List<RecoveryRecord> earlierRecoveries(Scenario scenario) {
         if (scenario.settings().contains("recovery-running")) {
             return List.of(FailedGateFixtures.runningRecovery("db9"));
@@ -164,7 +164,7 @@ class RecoveryScenarioTest {
                         basePolicy
                                 .with(constraints(scenario))
                                 .with(new RecoveryPolicy.Promotion(
-                                        !settings.contains("left-closed"), settings.contains("detached"))),
+                                        !settings.contains("keep-successor-read-only"), settings.contains("detached"))),
                         new LostServers(
                                 defaults.detachesLostReplicas(),
                                 defaults.downtime(),

@@ -32,7 +32,7 @@ class SemiSyncGuaranteeTest {
         SemiSyncGuarantee losslessGuarantee = guarantee(primary(HOUR, true), replica(HOUR, true));
         assertThat(losslessGuarantee.fallbackWarnings()).isEmpty();
         assertThat(losslessGuarantee.risk())
-                .isEqualTo("no acknowledged commits: commits wait for 1 of 2 semi-synchronous replicas");
+                .isEqualTo("no acknowledged commit would be lost: commits wait for 1 of 2 semi-synchronous replicas");
     }
 
     @Test

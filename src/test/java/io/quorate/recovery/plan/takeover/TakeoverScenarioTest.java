@@ -24,8 +24,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Runs each file in {@code scenarios/takeover}. A file describes a cluster, and its last section holds either the
- * expected obstacles or the target, the steps and the resulting topology. To regenerate that section, run with
+ * Runs each file in {@code scenarios/takeover}. A file describes a cluster, and its last section holds the expected
+ * result: either the obstacles, or the plan (target, steps and resulting topology). To regenerate it, run with
  * {@code -Dquorate.write-docs=true} and review the diff.
  */
 class TakeoverScenarioTest {
@@ -52,7 +52,7 @@ class TakeoverScenarioTest {
                         .fold(
                                 TakeoverScenarioTest::describePlan,
                                 obstacles -> obstacles.refusals().stream()
-                                        .map(obstacle -> "in the way: " + obstacle.message())
+                                        .map(obstacle -> "obstacle: " + obstacle.message())
                                         .toList()));
     }
 
@@ -72,7 +72,7 @@ class TakeoverScenarioTest {
                         + sourceEntry
                                 .getValue()
                                 .map(source -> " below " + source)
-                                .orElse(" at the head"))
+                                .orElse(" has no source"))
                 .collect(Collectors.joining(", "));
     }
 

@@ -104,7 +104,7 @@ class InterruptedRecoveriesTest {
         registerRecovery(1);
         log.propose(new RecoveryChange.MarkHooksPending("u1"));
         log.propose(new RecoveryChange.ResolveRecovery(
-                "u1", RecoveryRecord.Result.failed(List.of("nobody could be promoted")), START));
+                "u1", RecoveryRecord.Result.failed(List.of("no replica could be promoted")), START));
     }
 
     private void checkAtSeconds(int... seconds) {
@@ -118,7 +118,7 @@ class InterruptedRecoveriesTest {
         return log.state().recoveries().recovery(uid).orElseThrow();
     }
 
-    /** A procedure that runs the action and then exits without a result. */
+    /** A procedure that runs the action and is then interrupted because its lease has lapsed. */
     private static Function<RecoveryContext, Procedure> exitingAfter(Runnable action) {
         return context -> new Procedure() {
             @Override
@@ -221,7 +221,7 @@ class InterruptedRecoveriesTest {
 
     @Test
     void doesNotResumeAForcedFailoverThatWasReportedAsNotAttempted() {
-        // The Raft log already has the registration, as after a lost reply, so it refuses the runner's registration.
+        // The recovery is already registered, as after a lost reply, so the Raft log refuses to register it again.
         registerRecovery(EPOCH);
         assertThat(runner.run(forcedRequest("u1", failure("force-master-failover"))))
                 .isInstanceOf(RecoveryOutcome.NotAttempted.class);

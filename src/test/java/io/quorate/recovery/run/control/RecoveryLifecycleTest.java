@@ -148,7 +148,7 @@ class RecoveryLifecycleTest {
         incident.recover();
         assertThat(incident.log.changeTypes())
                 .filteredOn(kind -> kind.endsWith("Tag"))
-                .as("a tag temporarily stores the original timeout of each repointed replica")
+                .as("a tag temporarily stores the original replica_net_timeout of each repointed replica")
                 .containsExactlyInAnyOrder("PutTag", "DeleteTag", "PutTag", "DeleteTag");
         assertThat(incident.log.changeTypes())
                 .filteredOn(kind -> !kind.endsWith("Tag"))
@@ -259,7 +259,7 @@ class RecoveryLifecycleTest {
                         context -> assertThat(context.successor().map(s -> s.instance()))
                                 .contains(key("db2")));
         assertThat(blockDuration(incident.record()))
-                .as("the block is brief, so that the failover is retried")
+                .as("further recoveries are blocked only briefly, so that the failover is retried")
                 .isEqualTo(RecoveryRecord.SHORT_BLOCK_PERIOD);
     }
 
@@ -528,7 +528,7 @@ class RecoveryLifecycleTest {
         assertThat(incident.recover()).isInstanceOf(RecoveryOutcome.Interrupted.class);
         assertThat(incident.servers.server("db2").isWritable()).isFalse();
         assertThat(incident.log.state().recoveries().running())
-                .as("the recovery stays open for the new epoch's leader")
+                .as("the recovery stays unfinished, for the new epoch's leader to resume")
                 .containsExactly(incident.record());
     }
 

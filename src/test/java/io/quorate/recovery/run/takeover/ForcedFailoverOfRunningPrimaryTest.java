@@ -49,7 +49,7 @@ class ForcedFailoverOfRunningPrimaryTest {
                 .anyMatch(step -> step.startsWith("db2:3306 has received all that db1:3306 committed, "));
     }
 
-    /** The named successor cannot replicate from a newer version. */
+    /** db2, the designated successor, cannot replicate from db3, which runs a newer version. */
     @Test
     void waitingForTheLastCommitIgnoresAReplicaThatTheSuccessorCannotReplicateFrom() {
         TakeoverFixture mixedVersions = new TakeoverFixture(EXECUTOR, """

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Resumes a takeover that an older Quorate release began. That release recorded no evidence for a takeover,
+ * Resumes a takeover that an older Quorate release began. That release recorded no {@code TakeoverEvidence},
  * and the replicas listed in its recovery intent include those that an operator had stopped.
  */
 @Timeout(60)

@@ -70,7 +70,7 @@ class RecoveryPreemptionTest {
         });
         CompletionStage<RecoveryOutcome> intermediateRecovery = fixture.runner()
                 .start(RecoveryRequest.forced(
-                        "lesser",
+                        "intermediate",
                         FAILURE,
                         RecoveryKind.INTERMEDIATE_SOURCE,
                         fixture.topology,
@@ -115,7 +115,7 @@ class RecoveryPreemptionTest {
             } catch (ServerException e) {
                 throw new AssertionError(e);
             }
-            fixture.log.propose(new RecoveryChange.AbandonRecovery("lesser", "cancelled", Instant.now()));
+            fixture.log.propose(new RecoveryChange.AbandonRecovery("intermediate", "cancelled", Instant.now()));
         });
         assertThat(forceFailover(false)).isInstanceOf(RecoveryOutcome.Refused.class);
         assertThat(fixture.log.state().recoveries().recoveries())
@@ -129,10 +129,10 @@ class RecoveryPreemptionTest {
 
     private void registerIntermediateRecovery(long epoch) {
         fixture.log.propose(new RecoveryChange.RegisterRecovery(
-                "lesser", RecoveryKind.INTERMEDIATE_SOURCE, FAILURE, "n2", epoch, 0, true, Instant.now(), TIMEOUT));
+                "intermediate", RecoveryKind.INTERMEDIATE_SOURCE, FAILURE, "n2", epoch, 0, true, Instant.now(), TIMEOUT));
     }
 
-    /** This node cannot cancel a recovery of an earlier epoch. */
+    /** Registers a recovery that this node cannot cancel, and returns tasks that run {@code onSleep} at each sleep. */
     private Tasks registerRecoveryOfEarlierLeader(Runnable onSleep) {
         long epoch = fixture.log.leadership().epoch();
         registerIntermediateRecovery(epoch);

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 
-/** Shortens each sleep, such as an interrupted takeover's wait for its lease. Timeouts are unchanged. */
+/** Shortens each sleep, such as a takeover's wait to regain the leader lease. Timeouts are unchanged. */
 record ShortSleepTasks(Tasks delegate) implements Tasks {
 
     private static final Duration MAX_SLEEP = Duration.ofMillis(300);

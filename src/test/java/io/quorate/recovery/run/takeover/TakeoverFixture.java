@@ -75,7 +75,7 @@ final class TakeoverFixture {
         return new TakeoverPolicy(recoveryPolicy, operationPolicy, takeoverWindow);
     }
 
-    /** Created on first use, with the hooks and rules that are set by then. */
+    /** Created on first use, with the hooks and policies that are set by then. */
     RecoveryRunner runner() {
         if (runner == null) {
             runner = new RecoveryRunner(services(), ResumedTakeover.factory(this::policy));

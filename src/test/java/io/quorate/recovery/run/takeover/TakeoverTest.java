@@ -333,7 +333,7 @@ class TakeoverTest {
         assertThat(fixture.log.state().recoveries().recoveries()).noneMatch(RecoveryRecord::isRunning);
     }
 
-    /** With the default settings, the older replica could not move back. */
+    /** With the default settings, db3 could not be moved back below db1, which runs a newer version. */
     @Test
     void aResumedTakeoverUsesTheConfiguredOperationSettings() {
         TakeoverFixture mixedVersions = new TakeoverFixture(EXECUTOR, """
@@ -390,7 +390,7 @@ class TakeoverTest {
     @Test
     void aForcedFailoverIsInterruptedIfALostLeasePreventsSettingThePrimaryReadOnly() {
         fixture.actionsBeforeHook.put(HookPoint.PRE_FAILOVER, () -> fixture.log.elect(7));
-        fixture.servers.server("db1").beforeCall("readLogEnd", fixture.log::confirmLeadership);
+        fixture.servers.server("db1").beforeCall("readBinlogEnd", fixture.log::confirmLeadership);
         assertThat(fixture.forceFailover("force-master-failover", Optional.empty(), false))
                 .isInstanceOf(RecoveryOutcome.Interrupted.class);
         assertThat(fixture.servers.server("db2").isWritable()).isFalse();
@@ -479,7 +479,7 @@ class TakeoverTest {
                 .isInstanceOf(RecoveryOutcome.Completed.class);
     }
 
-    /** After the reset, the target is the primary of a separate cluster. */
+    /** Once its replication is reset, the target looks like the primary of a separate cluster. */
     @ParameterizedTest
     @ValueSource(strings = {TOPOLOGY, "db1 primary gtid=1-905\n+ db2 gtid=1-900\n"})
     void theNextLeaderFindsATargetWhoseReplicationWasReset(String topologyText) {
@@ -585,7 +585,7 @@ class TakeoverTest {
         assertThat(fixture.latestRecovery().kind()).isEqualTo(RecoveryKind.PRIMARY);
     }
 
-    /** The group would elect a new primary, which would accept writes at the same time as the promoted replica. */
+    /** The replication group would elect a new primary, which would accept writes at the same time as the promoted replica. */
     @Test
     void aForcedFailoverIsRefusedIfThePrimaryIsInALiveReplicationGroup() {
         TakeoverFixture replicationGroup = new TakeoverFixture(EXECUTOR, "db1 group=g\n+ db2 group=g\n+ db3\n");
