@@ -29,7 +29,7 @@ import java.util.Optional;
 final class ActionabilityRules {
 
     private static final Duration REVIEW_DELAY = Duration.ofMillis(200);
-    private static final int CONFIRMING_ATTEMPTS = 2;
+    private static final int MIN_FAILED_ATTEMPTS = 2;
 
     private ActionabilityRules() {}
 
@@ -52,7 +52,7 @@ final class ActionabilityRules {
             case SHOW -> Actionability.none("This diagnosis has no automatic recovery");
             case DETECT ->
                 facts.isReachable()
-                        ? detectUnlessReplicasConnect(code, facts)
+                        ? detectUnlessReplicasAreConnecting(code, facts)
                         : detectIfPersistent(code.meaning(), facts);
             case RECOVER -> forReachableServer(code, code.recovery().orElseThrow(), facts);
             case RECOVER_IF_CONFIRMED -> forUnreachableServer(code.recovery().orElseThrow(), facts);
@@ -71,7 +71,7 @@ final class ActionabilityRules {
                     "Waiting for evidence from some replicas: " + summarizeEvidence(facts), nextReview(facts));
         }
         SourceFailure timing = facts.failureTiming().orElseThrow();
-        if (timing.mayOnlyBeStalled()) {
+        if (timing.mayBeTemporaryStall()) {
             return Actionability.notYet(
                     "The primary may be stalled rather than dead; it is replaced after "
                             + Confirmation.formatSeconds(timing.stallDelay())
@@ -182,7 +182,7 @@ final class ActionabilityRules {
     private static Actionability detectIfPersistent(String reason, Facts facts) {
         Duration duration = facts.settings().pollPeriod();
         boolean isConfirmed = facts.failureDuration().compareTo(duration) >= 0
-                && (facts.failedAttempts() >= CONFIRMING_ATTEMPTS
+                && (facts.failedAttempts() >= MIN_FAILED_ATTEMPTS
                         || facts.failure().isEmpty());
         return isConfirmed
                 ? Actionability.detectionOnly(reason)
@@ -227,7 +227,7 @@ final class ActionabilityRules {
                 : Actionability.actionable(RecoveryKind.PRIMARY, message);
     }
 
-    private static Actionability detectUnlessReplicasConnect(DiagnosisCode code, Facts facts) {
+    private static Actionability detectUnlessReplicasAreConnecting(DiagnosisCode code, Facts facts) {
         return facts.countReplicasWith(ReplicaEvidence.CONNECTING) > 0
                 ? Actionability.notYet("Some replicas are connecting: " + summarizeEvidence(facts), nextReview(facts))
                 : Actionability.detectionOnly("No recovery exists for a server that is " + code.meaning());
@@ -241,15 +241,15 @@ final class ActionabilityRules {
             return Actionability.none("The server was last seen before this node started");
         }
         return code == DiagnosisCode.ALL_INTERMEDIATE_SOURCE_REPLICAS_FAILING_TO_CONNECT_OR_DEAD
-                ? forDisconnectedReplicas(recovery, facts)
+                ? forSourceWithDisconnectedReplicas(recovery, facts)
                 : Actionability.actionable(recovery, "The server reports this state");
     }
 
     /** Waits one poll interval, because a restarted source answers probes before its replicas retry. */
-    private static Actionability forDisconnectedReplicas(RecoveryKind recovery, Facts facts) {
+    private static Actionability forSourceWithDisconnectedReplicas(RecoveryKind recovery, Facts facts) {
         Duration duration = facts.settings().pollPeriod();
         for (ReplicaReport replicaReport : facts.replicaReports()) {
-            Optional<Instant> since = facts.memory().stateSince(replicaReport.key());
+            Optional<Instant> since = facts.memory().ioStateSince(replicaReport.key());
             boolean isPersistent =
                     since.isPresent() && !since.get().plus(duration).isAfter(facts.now());
             if (replicaReport.replicaEvidence() == ReplicaEvidence.LOST_CONNECTION && !isPersistent) {

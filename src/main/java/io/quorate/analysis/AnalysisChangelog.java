@@ -40,7 +40,7 @@ public final class AnalysisChangelog {
     /** Records the given diagnoses. Returns this instance if no code has changed. */
     public AnalysisChangelog updatedWith(Topology topology, List<Diagnosis> diagnoses, Instant now) {
         Map<InstanceKey, DiagnosisCode> codes = latest;
-        List<Entry> changes = List.of();
+        List<Entry> updatedEntries = List.of();
         for (Member member : topology.members()) {
             if (!topology.replicasOf(member.key()).isEmpty()
                     && !member.annotations().isInMaintenanceAt(now)) {
@@ -50,19 +50,19 @@ public final class AnalysisChangelog {
                     codes = codes == latest ? new HashMap<>(latest) : codes;
                     codes.put(member.key(), code);
                     if (previousCode != null) {
-                        changes = changes.isEmpty() ? new ArrayList<>(entries) : changes;
-                        changes.add(new Entry(member.key(), now, code));
+                        updatedEntries = updatedEntries.isEmpty() ? new ArrayList<>(entries) : updatedEntries;
+                        updatedEntries.add(new Entry(member.key(), now, code));
                     }
                 }
             }
         }
         return codes == latest
                 ? this
-                : new AnalysisChangelog(codes, changes.isEmpty() ? entries : newestEntries(changes));
+                : new AnalysisChangelog(codes, updatedEntries.isEmpty() ? entries : newestEntries(updatedEntries));
     }
 
-    private static List<Entry> newestEntries(List<Entry> changes) {
-        return List.copyOf(changes.subList(Math.max(0, changes.size() - MAX_ENTRIES), changes.size()));
+    private static List<Entry> newestEntries(List<Entry> allEntries) {
+        return List.copyOf(allEntries.subList(Math.max(0, allEntries.size() - MAX_ENTRIES), allEntries.size()));
     }
 
     private static DiagnosisCode codeOf(InstanceKey key, List<Diagnosis> diagnoses) {

@@ -209,7 +209,7 @@ public final class AnalysisMemory {
     }
 
     /** When a probe first showed the replica's current I/O thread state. */
-    Optional<Instant> stateSince(InstanceKey replica) {
+    Optional<Instant> ioStateSince(InstanceKey replica) {
         return Optional.ofNullable(ioThreadHistories.get(replica)).map(IoThreadHistory::stateSince);
     }
 

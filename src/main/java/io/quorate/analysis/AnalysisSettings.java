@@ -14,7 +14,7 @@ import java.util.List;
  * @param pollPeriod the interval between full probes ({@code InstancePollSeconds})
  * @param maxProbeDuration a probe that runs longer counts as hung ({@code ReasonableInstanceCheckSeconds})
  * @param reasonableLag a replica that is further behind counts as lagging ({@code ReasonableReplicationLagSeconds})
- * @param lockedSemiSyncAfter how long commits must wait for semi-sync before the primary counts as locked
+ * @param semiSyncLockThreshold how long commits must wait for semi-sync before the primary counts as locked
  *     ({@code ReasonableLockedSemiSyncMasterSeconds}); zero means {@code reasonableLag}
  * @param enforcesExactSemiSync {@code EnforceExactSemiSyncReplicas}
  * @param recoversReadOnlyPrimary {@code RecoverNonWriteableMaster}
@@ -36,7 +36,7 @@ public record AnalysisSettings(
         Duration pollPeriod,
         Duration maxProbeDuration,
         Duration reasonableLag,
-        Duration lockedSemiSyncAfter,
+        Duration semiSyncLockThreshold,
         boolean enforcesExactSemiSync,
         boolean recoversReadOnlyPrimary,
         boolean replacesPrimaryThatCannotWrite,
@@ -66,8 +66,8 @@ public record AnalysisSettings(
 
     public AnalysisSettings {
         ignoredHosts = List.copyOf(ignoredHosts);
-        if (lockedSemiSyncAfter.isZero()) {
-            lockedSemiSyncAfter = reasonableLag;
+        if (semiSyncLockThreshold.isZero()) {
+            semiSyncLockThreshold = reasonableLag;
         }
         requirePositive("InstancePollSeconds", pollPeriod);
         requirePositive("ReasonableInstanceCheckSeconds", maxProbeDuration);

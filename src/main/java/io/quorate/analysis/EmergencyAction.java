@@ -22,9 +22,9 @@ public record EmergencyAction(
 
     public enum Kind {
         /** An immediate full probe of the source. */
-        RE_READ_SOURCE,
+        PROBE_SOURCE,
         /** Immediate full probes of the replicas. */
-        RE_READ_REPLICAS,
+        PROBE_REPLICAS,
         /**
          * Restarts the targets' I/O threads so that they must reconnect to their source, then probes the targets. The
          * replica of a hung source otherwise waits for {@code replica_net_timeout}, by default a minute. A reconnect

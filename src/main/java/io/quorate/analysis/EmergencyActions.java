@@ -18,10 +18,10 @@ final class EmergencyActions {
      */
     private static final Duration FAST_PROBING_PERIOD = Duration.ofSeconds(10);
 
-    private static final Duration MIN_RESTART_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration LASTING_FAILURE_RESTART_INTERVAL = Duration.ofSeconds(30);
     private static final Duration NEW_FAILURE_RESTART_INTERVAL = Duration.ofSeconds(10);
     private static final Duration MAX_RESTART_INTERVAL = Duration.ofMinutes(10);
-    private static final int CONFIRMING_ATTEMPTS = 2;
+    private static final int MIN_TIMED_OUT_ATTEMPTS = 2;
 
     private EmergencyActions() {}
 
@@ -71,7 +71,7 @@ final class EmergencyActions {
         List<EmergencyAction> actions = new ArrayList<>(3);
         actions.add(probeSource(facts.key(), interval, "to check whether the source is still unreachable"));
         actions.add(new EmergencyAction(
-                EmergencyAction.Kind.RE_READ_REPLICAS,
+                EmergencyAction.Kind.PROBE_REPLICAS,
                 facts.replicaKeys(),
                 facts.key(),
                 interval,
@@ -80,7 +80,7 @@ final class EmergencyActions {
     }
 
     private static EmergencyAction probeSource(InstanceKey key, Duration interval, String reason) {
-        return new EmergencyAction(EmergencyAction.Kind.RE_READ_SOURCE, List.of(key), key, interval, reason);
+        return new EmergencyAction(EmergencyAction.Kind.PROBE_SOURCE, List.of(key), key, interval, reason);
     }
 
     private static List<EmergencyAction> probeAndReconnect(Facts facts) {
@@ -143,7 +143,7 @@ final class EmergencyActions {
         boolean hasTimedOut =
                 facts.failure().map(f -> f.kind() == ProbeFailure.Kind.TIMEOUT).orElse(false);
         return hasTimedOut
-                && facts.failedAttempts() >= CONFIRMING_ATTEMPTS
+                && facts.failedAttempts() >= MIN_TIMED_OUT_ATTEMPTS
                 && facts.failureDuration().compareTo(facts.settings().hungAfter()) >= 0
                 && facts.countReplicasWith(ReplicaEvidence.RECEIVING) == 0;
     }
@@ -156,9 +156,9 @@ final class EmergencyActions {
      */
     private static Duration restartInterval(Facts facts) {
         Duration failureDuration = facts.failureDuration();
-        return failureDuration.compareTo(MIN_RESTART_INTERVAL) < 0
-                ? clamp(NEW_FAILURE_RESTART_INTERVAL, failureDuration, MIN_RESTART_INTERVAL)
-                : clamp(MIN_RESTART_INTERVAL, failureDuration.dividedBy(2), MAX_RESTART_INTERVAL);
+        return failureDuration.compareTo(LASTING_FAILURE_RESTART_INTERVAL) < 0
+                ? clamp(NEW_FAILURE_RESTART_INTERVAL, failureDuration, LASTING_FAILURE_RESTART_INTERVAL)
+                : clamp(LASTING_FAILURE_RESTART_INTERVAL, failureDuration.dividedBy(2), MAX_RESTART_INTERVAL);
     }
 
     private static Duration clamp(Duration min, Duration value, Duration max) {

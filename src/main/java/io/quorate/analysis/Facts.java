@@ -57,7 +57,7 @@ public final class Facts {
         this.replicaCounts =
                 ReplicaCounts.of(member.key(), replicaMembers, this::isReplicaReachable, settings.reasonableLag(), now);
         this.isPrimary = hasNoSource() && (groupName().isEmpty() || isGroupPrimary());
-        this.isBinlogFrozen = memory.frozenCoordinates().isFrozenFor(member, settings.lockedSemiSyncAfter());
+        this.isBinlogFrozen = memory.frozenCoordinates().isFrozenFor(member, settings.semiSyncLockThreshold());
         this.failureTiming = failingSince()
                 .map(since -> new SourceFailure(
                         member.observation(), since, replicaMembers, stallPolicy(topology), settings, memory));

@@ -48,16 +48,16 @@ record LostTransactionTracker(
         Map<InstanceKey, AffectedReplica> updatedReplicas = new HashMap<>();
         for (Member replica : topology.members()) {
             InstanceKey key = replica.key();
-            Optional<ReceivedTransactions> received = received(replica);
-            if ((received.isEmpty() && !affectedReplicas.containsKey(key))
+            Optional<ReceivedTransactions> receivedTransactions = receivedTransactions(replica);
+            if ((receivedTransactions.isEmpty() && !affectedReplicas.containsKey(key))
                     || ReplicationGap.fromTag(replica.annotations()).isPresent()) {
                 continue;
             }
             Optional.ofNullable(affectedReplicas.get(key))
-                    .or(() -> received.flatMap(snapshot -> detectLoss(snapshot, topology)))
+                    .or(() -> receivedTransactions.flatMap(snapshot -> detectLoss(snapshot, topology)))
                     .flatMap(affected -> refresh(affected, replica, topology))
                     .ifPresent(affected -> updatedReplicas.put(key, affected));
-            received.filter(snapshot -> isStillNeeded(snapshot, replica, topology))
+            receivedTransactions.filter(snapshot -> isStillNeeded(snapshot, replica, topology))
                     .ifPresent(snapshot -> retainedSnapshots.put(key, snapshot));
         }
         return retainedSnapshots.isEmpty() && updatedReplicas.isEmpty()
@@ -94,7 +94,7 @@ record LostTransactionTracker(
      * What the replica had received when it lost its source. If several probes show the same transactions, the earliest
      * is kept, because that probe is the most likely to predate the source's restart.
      */
-    private Optional<ReceivedTransactions> received(Member replica) {
+    private Optional<ReceivedTransactions> receivedTransactions(Member replica) {
         Optional<ReceivedTransactions> snapshot = Optional.ofNullable(receivedAtDisconnect.get(replica.key()));
         return ReceivedTransactions.of(replica.observation())
                 .map(current -> snapshot.filter(previous -> previous.source().equals(current.source())

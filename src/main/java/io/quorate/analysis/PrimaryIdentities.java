@@ -53,7 +53,7 @@ record PrimaryIdentities(Map<InstanceKey, ServerIdentity> identities, Set<Instan
             List<Instance> replicas = topology.replicasOf(key).stream()
                     .flatMap(replica -> replica.instance().stream())
                     .toList();
-            if (previousIdentity.hasSameDataIn(currentServer)) {
+            if (previousIdentity.matches(currentServer)) {
                 updatedIdentities.put(key, ServerIdentity.of(currentServer));
             } else if (replicas.stream()
                     .anyMatch(replica -> holdsLostTransactions(replica, previousIdentity, currentServer))) {

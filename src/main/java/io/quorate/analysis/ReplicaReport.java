@@ -13,7 +13,7 @@ import java.util.Optional;
 public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
 
     /** How long after its last received event a replica counts as still receiving. */
-    private static final Duration RECENT_RECEIVE_WINDOW = Duration.ofSeconds(2);
+    private static final Duration RECENT_EVENT_WINDOW = Duration.ofSeconds(2);
 
     /** How long the diagnosis waits for the result of a forced reconnect. */
     private static final Duration MAX_RECONNECT_WAIT = Duration.ofSeconds(3);
@@ -57,7 +57,7 @@ public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
         }
         return switch (IoState.of(replica.instance().get())) {
             case RUNNING ->
-                memory.hasReceivedEvents(replica.key(), notBefore, RECENT_RECEIVE_WINDOW)
+                memory.hasReceivedEvents(replica.key(), notBefore, RECENT_EVENT_WINDOW)
                         ? ReplicaEvidence.RECEIVING
                         : ReplicaEvidence.CONNECTED;
             case LOST_CONNECTION -> ReplicaEvidence.LOST_CONNECTION;
@@ -111,7 +111,7 @@ public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
             Optional<SourceFailure> failure,
             AnalysisSettings settings,
             AnalysisMemory memory) {
-        return memory.stateSince(replica)
+        return memory.ioStateSince(replica)
                 .map(since -> failure.map(SourceFailure::lastAlive)
                         .filter(since::isBefore)
                         .orElse(since))

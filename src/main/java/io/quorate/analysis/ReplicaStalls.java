@@ -125,7 +125,7 @@ final class ReplicaStalls {
     }
 
     /** Describes the replica's stall; empty unless the stall has lasted at least as long as the threshold. */
-    Optional<Evidence> evidenceOfStall(Member replica, Duration duration) {
+    Optional<Evidence> evidenceOfStall(Member replica, Duration threshold) {
         Position position = positions.get(replica.key());
         Instant probedAt = replica.observation().lastSeen().orElse(null);
         Instance server = replica.instance().orElse(null);
@@ -135,7 +135,7 @@ final class ReplicaStalls {
         }
         Instant backlogSince = position.backlogSince();
         if (backlogSince != null
-                && isApplierOverdue(server, channel, Duration.between(backlogSince, probedAt), duration)) {
+                && isApplierOverdue(server, channel, Duration.between(backlogSince, probedAt), threshold)) {
             // With parallel replication the channel shows only the coordinator's state.
             String applierWaitState = server.impairments().applierWaitState();
             String state = applierWaitState.isEmpty() ? channel.sqlState() : applierWaitState;
@@ -146,7 +146,7 @@ final class ReplicaStalls {
                             + describeThread("SQL", channel.sqlThread(), state, channel.sqlError())));
         }
         Instant behindSince = position.behindSince();
-        if (behindSince != null && !behindSince.plus(duration).isAfter(probedAt)) {
+        if (behindSince != null && !behindSince.plus(threshold).isAfter(probedAt)) {
             return Optional.of(new Evidence(
                     replica.key(),
                     probedAt,
@@ -157,8 +157,8 @@ final class ReplicaStalls {
     }
 
     private static boolean isApplierOverdue(
-            Instance server, ReplicationChannel channel, Duration stalledFor, Duration duration) {
-        if (stalledFor.compareTo(duration) < 0) {
+            Instance server, ReplicationChannel channel, Duration stalledFor, Duration threshold) {
+        if (stalledFor.compareTo(threshold) < 0) {
             return false;
         }
         if (!channel.sqlThread().isRunning()
@@ -171,7 +171,7 @@ final class ReplicaStalls {
                 .flatMap(retrievedGtids ->
                         server.gtid().executed().filter(executedGtids -> executedGtids.contains(retrievedGtids)))
                 .isPresent();
-        return !hasAppliedAll && stalledFor.compareTo(duration.plus(channel.configuredDelay())) >= 0;
+        return !hasAppliedAll && stalledFor.compareTo(threshold.plus(channel.configuredDelay())) >= 0;
     }
 
     private static String describeSince(Instant moment) {

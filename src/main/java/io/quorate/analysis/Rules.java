@@ -97,7 +97,7 @@ final class Rules {
                 rule(MULTIPLE_WRITABLE_PRIMARIES)
                         .precedes(replicationCodes)
                         .precedes(PRIMARY_ROLE_NOT_RESTORED)
-                        .when(Rules::isReportedAsOneOfSeveralWriters)
+                        .when(Rules::shouldReportMultipleWritablePrimaries)
                         .describe(f -> "The cluster has other writable primaries: " + f.otherWritablePrimaries()
                                 + "; set all but one read-only"),
                 rule(WRITABLE_REPLICA)
@@ -109,7 +109,7 @@ final class Rules {
      * Whether {@code MultipleWriteableMasters} applies. This code is not reported for a server that has reached its
      * connection limit, because it would hide the {@code RefusesClients} code, which can start a recovery.
      */
-    private static boolean isReportedAsOneOfSeveralWriters(Facts f) {
+    private static boolean shouldReportMultipleWritablePrimaries(Facts f) {
         return f.isOneOfSeveralWritablePrimaries() && !f.isOutOfConnections();
     }
 
@@ -141,7 +141,7 @@ final class Rules {
                                         + f.replicaCounts().count() + ") are unreachable"),
                 rule(DEAD_PRIMARY_AND_SOME_REPLICAS)
                         .precedes(lowerPriorityCodes)
-                        .when(primary(f -> !f.isReachable() && someReplicasReachable(f) && noReplicaReplicating(f)))
+                        .when(primary(f -> !f.isReachable() && onlySomeReplicasReachable(f) && noReplicaReplicating(f)))
                         .describe(f -> "The primary is unreachable, " + describeAlsoUnreachable(f)
                                 + "; no reachable replica is replicating"));
     }
@@ -239,7 +239,7 @@ final class Rules {
                         .precedes(lowerPriorityCodes)
                         .when(primary(f -> f.isReachable()
                                 && hasSeveralReplicas(f)
-                                && someReplicasReachable(f)
+                                && onlySomeReplicasReachable(f)
                                 && noReplicaReplicating(f)))
                         .describe(f -> "The primary is reachable; " + describeUnreachableReplicas(f)
                                 + " unreachable, and no reachable replica is replicating"));
@@ -262,7 +262,7 @@ final class Rules {
                         .precedes(lowerPriorityCodes)
                         .when(outsideGroup(f -> f.isCoPrimary()
                                 && !f.isReachable()
-                                && someReplicasReachable(f)
+                                && onlySomeReplicasReachable(f)
                                 && noReplicaReplicating(f)))
                         .describe(f -> "A co-primary is unreachable, " + describeAlsoUnreachable(f)
                                 + "; no reachable replica is replicating"),
@@ -306,7 +306,7 @@ final class Rules {
                 rule(DEAD_INTERMEDIATE_SOURCE_AND_SOME_REPLICAS)
                         .precedes(REPLICA_SIDE_CODES)
                         .when(intermediate(
-                                f -> !f.isReachable() && someReplicasReachable(f) && noReplicaReplicating(f)))
+                                f -> !f.isReachable() && onlySomeReplicasReachable(f) && noReplicaReplicating(f)))
                         .describe(f -> "An intermediate source is unreachable, " + describeAlsoUnreachable(f)
                                 + "; no reachable replica is replicating"),
                 rule(DEAD_INTERMEDIATE_SOURCE_AND_REPLICAS)
@@ -426,7 +426,7 @@ final class Rules {
         return f.replicaCounts().reachable() == 0;
     }
 
-    private static boolean someReplicasReachable(Facts f) {
+    private static boolean onlySomeReplicasReachable(Facts f) {
         return f.replicaCounts().reachable() > 0
                 && f.replicaCounts().reachable() < f.replicaCounts().count();
     }

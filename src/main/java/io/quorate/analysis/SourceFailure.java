@@ -92,7 +92,7 @@ final class SourceFailure {
      * Whether the failure could still be a temporary stall, because the stall delay has not yet passed. The delay is
      * measured up to the latest failed probe, not up to the current time, so the wait ends only when a new probe fails.
      */
-    boolean mayOnlyBeStalled() {
+    boolean mayBeTemporaryStall() {
         return !stallDelay.isZero() && source.lastChecked().orElse(since).isBefore(lastAlive.plus(stallDelay));
     }
 

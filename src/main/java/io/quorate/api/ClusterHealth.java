@@ -3,7 +3,7 @@ package io.quorate.api;
 import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.DiagnosisCode;
 import io.quorate.analysis.Severity;
-import io.quorate.model.Condition;
+import io.quorate.model.ServerCondition;
 import io.quorate.model.Downtime;
 import io.quorate.model.Thresholds;
 import io.quorate.readmodel.ClusterView;
@@ -52,7 +52,7 @@ public final class ClusterHealth {
         }
         boolean hasProblem = cluster.topology().members().stream()
                 .anyMatch(m -> !m.isDowntimedAt(now)
-                        && !Condition.of(m, thresholds, now).problems().isEmpty());
+                        && !ServerCondition.of(m, thresholds, now).problems().isEmpty());
         boolean isSeparatedByRecovery = cluster.leftBehindStatus().isPresent()
                 || cluster.topology()
                         .primary()

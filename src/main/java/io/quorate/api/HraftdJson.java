@@ -72,7 +72,7 @@ public final class HraftdJson {
     }
 
     /** Renders a put or delete for watching clients. */
-    public static Json.Body writeEvent(KeyWrite write) {
+    public static Json.Body keyChangeEvent(KeyWrite write) {
         return json -> {
             json.writeStartObject();
             json.writeStringField("key", write.key());

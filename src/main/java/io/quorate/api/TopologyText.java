@@ -1,6 +1,6 @@
 package io.quorate.api;
 
-import io.quorate.model.Condition;
+import io.quorate.model.ServerCondition;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -29,7 +29,7 @@ public final class TopologyText {
         this.now = now;
     }
 
-    private record Line(String name, Member member) {}
+    private record Line(String label, Member member) {}
 
     /**
      * Draws the tree with lines such as {@code + db2:3306 [0s,ok,8.0.31,ro,ROW,>>,GTID]}. The bracketed descriptions
@@ -48,7 +48,7 @@ public final class TopologyText {
     public String renderTable() {
         List<List<String>> rows = lines().stream()
                 .map(line -> {
-                    List<String> row = new ArrayList<>(List.of(line.name()));
+                    List<String> row = new ArrayList<>(List.of(line.label()));
                     row.addAll(statusFields(line.member()));
                     return row;
                 })
@@ -73,14 +73,14 @@ public final class TopologyText {
     }
 
     private interface LineDescriber {
-        String of(Line line);
+        String describe(Line line);
     }
 
-    private String renderAligned(LineDescriber description) {
+    private String renderAligned(LineDescriber describer) {
         List<Line> lines = lines();
-        int width = lines.stream().mapToInt(line -> line.name().length()).max().orElse(0);
+        int width = lines.stream().mapToInt(line -> line.label().length()).max().orElse(0);
         return lines.stream()
-                .map(line -> line.name() + " ".repeat(width - line.name().length()) + description.of(line))
+                .map(line -> line.label() + " ".repeat(width - line.label().length()) + describer.describe(line))
                 .collect(Collectors.joining("\n"));
     }
 
@@ -113,7 +113,7 @@ public final class TopologyText {
         }
         boolean isHealthy = member.isReplicating()
                 && member.isLastCheckValid()
-                && Condition.of(member, thresholds, now).isRecentlyChecked();
+                && ServerCondition.of(member, thresholds, now).isRecentlyChecked();
         return isHealthy ? "+ " : "- ";
     }
 
@@ -127,7 +127,7 @@ public final class TopologyText {
     }
 
     private List<String> statusFields(Member member) {
-        Condition condition = Condition.of(member, thresholds, now);
+        ServerCondition condition = ServerCondition.of(member, thresholds, now);
         Optional<Instance> instance = member.instance();
         return List.of(
                 condition.lag(),

@@ -95,11 +95,11 @@ final class PlainOutput {
             case "dominant-dc" ->
                 mostFrequent(
                         mapElements(value, server -> server.path("DataCenter").asText()));
-            default -> remainingFormatLines(format, value);
+            default -> otherListLines(format, value);
         };
     }
 
-    private static List<String> remainingFormatLines(String format, JsonNode value) {
+    private static List<String> otherListLines(String format, JsonNode value) {
         return switch (format) {
             case "resolved" -> resolvedHostnames(value);
             case "unresolved" ->

@@ -36,9 +36,9 @@ final class PlanText {
             plan.path("Tree").asText().lines().forEach(line -> lines.add("  " + line));
         }
         // "Left" lists the replicas that the plan leaves where they are.
-        for (JsonNode skipped : plan.path("Left")) {
-            lines.add("  " + PlainOutput.key(skipped.path("Key")) + " is not moved: "
-                    + skipped.path("Reason").asText());
+        for (JsonNode skippedReplica : plan.path("Left")) {
+            lines.add("  " + PlainOutput.key(skippedReplica.path("Key")) + " is not moved: "
+                    + skippedReplica.path("Reason").asText());
         }
         for (JsonNode risk : plan.path("Risks")) {
             lines.add(style.paint("Risk: " + risk.asText(), Tone.WARNING));

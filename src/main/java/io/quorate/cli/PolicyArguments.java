@@ -53,13 +53,13 @@ final class PolicyArguments {
         for (JsonNode setting : policy.path("settings")) {
             String value = setting.path("value").asText();
             String line = String.format(
-                    "%-25s %-12s %s", setting.path("name").asText(), value.isEmpty() ? "-" : value, source(setting));
+                    "%-25s %-12s %s", setting.path("name").asText(), value.isEmpty() ? "-" : value, describeOrigin(setting));
             lines.add(setting.path("source").asText().equals("cluster") ? style.paint(line, Tone.BOLD) : line);
         }
         return lines;
     }
 
-    private static String source(JsonNode setting) {
+    private static String describeOrigin(JsonNode setting) {
         return switch (setting.path("source").asText()) {
             case "cluster" -> "set for this cluster";
             case "configuration" -> setting.path("keys").path(0).asText();

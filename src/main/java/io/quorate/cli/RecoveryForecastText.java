@@ -27,19 +27,19 @@ final class RecoveryForecastText {
         List<String> lines = new ArrayList<>();
         String server = forecast.path("instance").asText();
         boolean isHypothetical = forecast.path("isSupposed").asBoolean();
-        boolean isRecovered = forecast.path("isRepaired").asBoolean();
+        boolean wouldRecover = forecast.path("isRepaired").asBoolean();
         // An unreachable server without replicas is diagnosed as "no problem", which would be misleading here.
         String diagnosisCode = forecast.path("code").asText();
         String diagnosis = diagnosisCode.equals("no_problem") ? "unreachable" : diagnosisCode.replace('_', ' ');
-        JsonNode failedCheck = failedCheck(forecast);
-        String negation = isRecovered ? "" : failedCheck.path("result").asText().equals("fail") ? "NOT " : "not yet ";
-        String reason = isRecovered ? "" : ": " + failedCheck.path("seen").asText();
+        JsonNode blockingCheck = blockingCheck(forecast);
+        String negation = wouldRecover ? "" : blockingCheck.path("result").asText().equals("fail") ? "NOT " : "not yet ";
+        String reason = wouldRecover ? "" : ": " + blockingCheck.path("seen").asText();
         String headline = isHypothetical
                 ? "If " + server + " died now, it would " + negation + "be recovered"
                 : server + " (" + diagnosis + ") is " + negation + "recovered";
-        Tone tone = isRecovered ? Tone.GOOD : Tone.BAD;
+        Tone tone = wouldRecover ? Tone.GOOD : Tone.BAD;
         Paragraph.lines("", headline + reason).forEach(line -> lines.add(style.paint(line, tone)));
-        if (failedCheck.path("gate").asText().equals("kind")) {
+        if (blockingCheck.path("gate").asText().equals("kind")) {
             // No recovery exists for this kind of failure, so the remaining checks do not matter.
             return lines;
         }
@@ -56,7 +56,7 @@ final class RecoveryForecastText {
     /**
      * Returns the precondition that blocks the recovery, or Jackson's {@code MissingNode} if all preconditions are met.
      */
-    private static JsonNode failedCheck(JsonNode forecast) {
+    private static JsonNode blockingCheck(JsonNode forecast) {
         for (JsonNode check : forecast.path("checks")) {
             if (check.path("gate").equals(forecast.path("obstacle"))) {
                 return check;

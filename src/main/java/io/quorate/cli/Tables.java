@@ -77,7 +77,7 @@ final class Tables {
             Column.of("ACKNOWLEDGED", "AcknowledgedBy"),
             Column.of("ID", "Id"));
 
-    private static final List<Column> MEMBERS = List.of(
+    private static final List<Column> RAFT_MEMBERS = List.of(
             Column.of("NODE", "id"),
             Column.of("ADDRESS", "address"),
             Column.of(
@@ -126,7 +126,7 @@ final class Tables {
         if (element.has("transactions")) {
             return Optional.of(QUARANTINED);
         }
-        return element.has("matchIndex") ? Optional.of(MEMBERS) : Optional.empty();
+        return element.has("matchIndex") ? Optional.of(RAFT_MEMBERS) : Optional.empty();
     }
 
     private static List<String> table(JsonNode list, List<Column> columns, Style style) {

@@ -79,15 +79,15 @@ final class LowWakeupPool extends AbstractExecutorService {
      */
     private void wake() {
         while (!isWakeupPending.get() && isWakeupPending.compareAndSet(false, true)) {
-            boolean hasWoken = false;
+            boolean didWakeWorker = false;
             try {
-                hasWoken = wakeOrStartWorker();
+                didWakeWorker = wakeOrStartWorker();
             } finally {
-                if (!hasWoken) {
+                if (!didWakeWorker) {
                     isWakeupPending.set(false);
                 }
             }
-            if (hasWoken || tasks.isEmpty() || (idleWorkers.isEmpty() && !canStartWorker())) {
+            if (didWakeWorker || tasks.isEmpty() || (idleWorkers.isEmpty() && !canStartWorker())) {
                 // If no worker was woken, all are busy and will poll the queue after their current task.
                 return;
             }

@@ -31,7 +31,7 @@ public final class ProcessStarter {
 
     /** @throws IOException if the process cannot be started, or a page fault lasts longer than {@code timeout} */
     public static Process start(ProcessBuilder builder, Duration timeout) throws IOException {
-        CURRENT_PROCESS.awaitPageFaults(timeout);
+        CURRENT_PROCESS.awaitEndOfPageFaults(timeout);
         return builder.start();
     }
 
@@ -39,7 +39,7 @@ public final class ProcessStarter {
      * Waits until the threads that are now blocked in a page fault have continued. Faults that begin during the wait
      * are ignored, so that a process that is being swapped in can still start children.
      */
-    void awaitPageFaults(Duration timeout) throws IOException {
+    void awaitEndOfPageFaults(Duration timeout) throws IOException {
         long start = System.nanoTime();
         File[] allThreads = threadsDirectory.listFiles();
         List<File> blockedThreads = new ArrayList<>(allThreads == null ? List.of() : List.of(allThreads));

@@ -12,33 +12,33 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class YieldingExecutor implements Executor {
     private static final int BATCH_SIZE = 8;
 
-    private final Executor shared;
+    private final Executor sharedExecutor;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger pending = new AtomicInteger();
+    private final AtomicInteger pendingCount = new AtomicInteger();
 
-    public YieldingExecutor(Executor shared) {
-        this.shared = shared;
+    public YieldingExecutor(Executor sharedExecutor) {
+        this.sharedExecutor = sharedExecutor;
     }
 
     @Override
     public void execute(Runnable task) {
         tasks.add(task);
-        if (pending.getAndIncrement() == 0) {
-            shared.execute(this::runBatch);
+        if (pendingCount.getAndIncrement() == 0) {
+            sharedExecutor.execute(this::runBatch);
         }
     }
 
     private void runBatch() {
-        int due = Math.min(BATCH_SIZE, pending.get());
-        int taken = 0;
+        int batchSize = Math.min(BATCH_SIZE, pendingCount.get());
+        int startedCount = 0;
         try {
-            while (taken < due) {
-                taken++;
+            while (startedCount < batchSize) {
+                startedCount++;
                 tasks.remove().run();
             }
         } finally {
-            if (pending.addAndGet(-taken) > 0) {
-                shared.execute(this::runBatch);
+            if (pendingCount.addAndGet(-startedCount) > 0) {
+                sharedExecutor.execute(this::runBatch);
             }
         }
     }

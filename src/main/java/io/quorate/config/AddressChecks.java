@@ -78,7 +78,7 @@ final class AddressChecks {
                     "StatusEndpoint is \"" + config.get(ProcessKeys.STATUS_ENDPOINT)
                             + "\"; expected a path that begins with /");
         }
-        if (!config.get(RaftKeys.HTTP_ADVERTISE).isEmpty() && !isBaseAddress(config.get(RaftKeys.HTTP_ADVERTISE))) {
+        if (!config.get(RaftKeys.HTTP_ADVERTISE).isEmpty() && !isUrlWithPortAndNoPath(config.get(RaftKeys.HTTP_ADVERTISE))) {
             checks.error(
                     RaftKeys.HTTP_ADVERTISE,
                     "HTTPAdvertise is \"" + config.get(RaftKeys.HTTP_ADVERTISE)
@@ -130,7 +130,7 @@ final class AddressChecks {
         return Integer.parseInt(digits) <= HIGHEST_PORT;
     }
 
-    private static boolean isBaseAddress(String text) {
+    private static boolean isUrlWithPortAndNoPath(String text) {
         return httpAddress(text)
                 .filter(uri -> uri.getPort() > 0 && "".equals(uri.getRawPath()))
                 .isPresent();

@@ -145,7 +145,7 @@ final class ConfigMerger {
         boolean valuesAgree = significantValues.stream()
                 .allMatch(configuredValue -> configuredValue.value().equals(first.value()));
         if (valuesAgree) {
-            convertMinutesToSeconds(first).ifPresent(value -> put(canonicalKey, value, first.location()));
+            toCanonicalUnit(first).ifPresent(value -> put(canonicalKey, value, first.location()));
         } else if (significantValues.stream()
                 .allMatch(configuredValue -> configuredValue.key().type() == KeyType.FLAG
                         && configuredValue.key().origin() == Origin.OPENARK)) {
@@ -196,7 +196,7 @@ final class ConfigMerger {
     }
 
     /** Converts {@code RecoveryPeriodBlockMinutes} to seconds, and returns the value of any other key unchanged. */
-    private Optional<Object> convertMinutesToSeconds(ConfiguredValue configuredValue) {
+    private Optional<Object> toCanonicalUnit(ConfiguredValue configuredValue) {
         if (!configuredValue.key().name().equals(BLOCK_MINUTES)) {
             return Optional.of(configuredValue.value());
         }

@@ -87,10 +87,10 @@ public final class ConfigurationLoader {
     private static void warnAboutUnsupportedKeys(Configuration mergedConfig, Findings findings) {
         for (String name : mergedConfig.explicitKeyNames()) {
             Key<?> key = Catalogue.get(name);
-            if (key.status() instanceof Status.Unsupported feature
+            if (key.status() instanceof Status.Unsupported unsupported
                     && !mergedConfig.get(key).equals(key.defaultValue())) {
                 findings.warning(
-                        mergedConfig.location(key), name, name + " is unsupported and ignored. " + feature.reason());
+                        mergedConfig.location(key), name, name + " is unsupported and ignored. " + unsupported.reason());
             }
         }
     }

@@ -72,15 +72,15 @@ final class CredentialsStep {
                 : "invalid file name";
     }
 
-    private Configuration apply(Configuration config, Key<String> key, Key<String> userKey, Key<Secret> passwordKey) {
-        Optional<String> file = config.optionalText(key);
+    private Configuration apply(Configuration config, Key<String> fileKey, Key<String> userKey, Key<Secret> passwordKey) {
+        Optional<String> file = config.optionalText(fileKey);
         if (file.isEmpty()) {
             return config;
         }
-        ConfigLocation location = config.location(key).orElseThrow();
+        ConfigLocation location = config.location(fileKey).orElseThrow();
         try {
             CredentialsFile.Credentials credentials =
-                    read(environment.workingDirectory().resolve(file.get()), key, config);
+                    read(environment.workingDirectory().resolve(file.get()), fileKey, config);
             Configuration withUser = credentials
                     .user()
                     .map(user -> config.withExplicit(userKey, user, location))
@@ -92,8 +92,8 @@ final class CredentialsStep {
         } catch (CredentialsFile.UnusableFileException | InvalidPathException e) {
             findings.error(
                     Optional.of(location),
-                    key.name(),
-                    key + ": the file " + file.get() + " cannot be used: " + reason(e));
+                    fileKey.name(),
+                    fileKey + ": the file " + file.get() + " cannot be used: " + reason(e));
             return config;
         }
     }

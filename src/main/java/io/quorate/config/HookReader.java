@@ -53,21 +53,21 @@ final class HookReader {
     private static final int MAX_TIMEOUT_SECONDS = 24 * 60 * 60;
 
     private final BiFunction<String, Rule, Substitution.Outcome> substitution;
-    private final Consumer<Set<String>> secretVariables;
+    private final Consumer<Set<String>> secretVariableCollector;
     private final Consumer<String> errors;
 
     /**
      * Creates a reader for one list.
      *
-     * @param secretVariables receives the environment variables that secrets were read from
+     * @param secretVariableCollector receives the environment variables that secrets were read from
      * @param errors receives error messages, which omit the name of the list
      */
     HookReader(
             BiFunction<String, Rule, Substitution.Outcome> substitution,
-            Consumer<Set<String>> secretVariables,
+            Consumer<Set<String>> secretVariableCollector,
             Consumer<String> errors) {
         this.substitution = substitution;
-        this.secretVariables = secretVariables;
+        this.secretVariableCollector = secretVariableCollector;
         this.errors = errors;
     }
 
@@ -93,7 +93,7 @@ final class HookReader {
 
         Optional<HookDefinition> read() {
             if (node.isTextual()) {
-                return substitute("command", node.textValue(), Rule.SHELL).map(HookDefinition::text);
+                return substitute("command", node.textValue(), Rule.SHELL).map(HookDefinition::ofPlainString);
             }
             if (!node.isObject()) {
                 error("must be a string or an object");
@@ -171,14 +171,14 @@ final class HookReader {
                     error("has the header \"" + header.getKey() + "\" without a string value");
                 } else {
                     substitute("headers", header.getValue().textValue(), Rule.STRICT)
-                            .filter(value -> isHeaderValue(header.getKey(), value))
+                            .filter(value -> validateHeaderValue(header.getKey(), value))
                             .ifPresent(value -> headers.put(header.getKey(), Secret.of(value)));
                 }
             }
             return headers;
         }
 
-        private boolean isHeaderValue(String name, String value) {
+        private boolean validateHeaderValue(String name, String value) {
             boolean isValid = value.chars().allMatch(c -> c == '\t' || (c >= ' ' && c != 127 && c <= 255));
             if (!isValid) {
                 error("has the header \"" + name + "\" with a line break or another character that HTTP forbids");
@@ -216,7 +216,7 @@ final class HookReader {
         private Optional<String> substitute(String field, String rawText, Rule rule) {
             Substitution.Outcome outcome = substitution.apply(rawText, rule);
             if (rule == Rule.STRICT) {
-                secretVariables.accept(outcome.variables());
+                secretVariableCollector.accept(outcome.variables());
             }
             Optional<String> error = rule == Rule.STRICT ? outcome.redactedError() : outcome.error();
             error.ifPresent(reason -> error("\"" + field + "\": " + reason));

@@ -64,14 +64,14 @@ public final class LiveConfiguration {
      * @param overlay a further file to apply over the regular ones
      */
     public synchronized Reconfiguration reload(Optional<String> overlay) {
-        LoadResult regularFiles = fileLoader.get();
+        LoadResult regularResult = fileLoader.get();
         Optional<SourceFile> newOverlay;
         try {
-            newOverlay = overlay.map(name -> overlays.read(name, regularFiles.files()));
+            newOverlay = overlay.map(name -> overlays.read(name, regularResult.files()));
         } catch (IllegalArgumentException e) {
             return refused(e);
         }
-        Reconfiguration reconfiguration = Reconfiguration.of(current, overlays.apply(regularFiles, newOverlay));
+        Reconfiguration reconfiguration = Reconfiguration.of(current, overlays.apply(regularResult, newOverlay));
         if (!(reconfiguration instanceof Reconfiguration.Accepted accepted)) {
             return reconfiguration;
         }
@@ -81,7 +81,7 @@ public final class LiveConfiguration {
         } catch (IllegalArgumentException e) {
             return refused(e);
         }
-        overlays.retain(regularFiles, newOverlay);
+        overlays.retain(regularResult, newOverlay);
         current = accepted.next();
         // Update the derived values even if no key changed, because a credentials file or CA file that a key refers to
         // may have changed.

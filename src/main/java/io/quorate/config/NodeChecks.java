@@ -183,9 +183,9 @@ final class NodeChecks {
         }
     }
 
-    private static void requireSet(Key<String> key, String example, Configuration config, Checks checks) {
+    private static void requireSet(Key<String> key, String requirement, Configuration config, Checks checks) {
         if (config.get(key).isEmpty()) {
-            checks.error(key, key + " is not set; RaftEnabled needs " + example, RaftKeys.RAFT_ENABLED);
+            checks.error(key, key + " is not set; RaftEnabled needs " + requirement, RaftKeys.RAFT_ENABLED);
         }
     }
 

@@ -102,7 +102,7 @@ public final class NodeNames {
      * certificates are checked against those names.
      */
     private boolean canResolveNodeList() {
-        return !isListed()
+        return !isOwnAddressListed()
                 && ownAddress.ipLiteral().filter(Inet4Address.class::isInstance).isPresent()
                 && !ownAddress.isWildcard()
                 && !joinsExistingCluster()
@@ -115,7 +115,7 @@ public final class NodeNames {
      */
     public static List<Finding> checkAtStartup(Configuration config, ConfigEnvironment environment) {
         return of(config, environment)
-                .flatMap(names -> names.isListed() ? names.checkLoopbackName() : names.checkListedUnderOtherName())
+                .flatMap(names -> names.isOwnAddressListed() ? names.checkLoopbackName() : names.checkListedUnderOtherName())
                 .stream()
                 .toList();
     }
@@ -195,7 +195,7 @@ public final class NodeNames {
                 message));
     }
 
-    private boolean isListed() {
+    private boolean isOwnAddressListed() {
         return entries.stream().anyMatch(entry -> entry.address().equals(ownAddress));
     }
 

@@ -25,7 +25,7 @@ final class Normalization {
 
     private static final int MIN_CONSUL_BATCH = 5;
     private static final int MAX_CONSUL_BATCH = 64;
-    private static final int PROBE_ALLOWANCE_SECONDS = 2;
+    private static final int PROBE_TIMEOUT_MARGIN_SECONDS = 2;
 
     private final Findings findings;
 
@@ -87,10 +87,10 @@ final class Normalization {
         if (config.get(RaftKeys.RAFT_ENABLED)) {
             return "raft";
         }
-        boolean canShare = config.get(BackendKeys.BACKEND_DB).equals("mysql")
+        boolean canUseSharedMode = config.get(BackendKeys.BACKEND_DB).equals("mysql")
                 && config.get(RecoveryKeys.FAILURE_AGREEMENT).equals("leader")
                 && config.get(RaftKeys.PROBE_ASSIGNMENT).equals("all");
-        return canShare ? "shared" : "single";
+        return canUseSharedMode ? "shared" : "single";
     }
 
     private static Configuration normalizePaths(Configuration config) {
@@ -166,7 +166,7 @@ final class Normalization {
         if (config.get(TopologyKeys.PROBE_TIMEOUT_SECONDS) == 0) {
             Duration probeTimeout = config.duration(BackendKeys.MYSQL_CONNECT_TIMEOUT_SECONDS)
                     .plus(config.duration(TopologyKeys.MYSQL_DISCOVERY_READ_TIMEOUT_SECONDS))
-                    .plusSeconds(PROBE_ALLOWANCE_SECONDS);
+                    .plusSeconds(PROBE_TIMEOUT_MARGIN_SECONDS);
             result = result.with(
                     TopologyKeys.PROBE_TIMEOUT_SECONDS, (int) Math.min(Integer.MAX_VALUE, probeTimeout.toSeconds()));
         }
@@ -193,14 +193,14 @@ final class Normalization {
                     key + " is " + configuredLimit + " and is treated as " + clamped + "; expected 5 to 64");
         }
         Optional<String> consulAddress = config.optionalText(PublishingKeys.CONSUL_ADDRESS);
-        boolean isDistributed = config.get(PublishingKeys.CONSUL_CROSS_DATA_CENTER_DISTRIBUTION);
-        if (isDistributed && consulAddress.isEmpty()) {
+        boolean distributesAcrossDataCenters = config.get(PublishingKeys.CONSUL_CROSS_DATA_CENTER_DISTRIBUTION);
+        if (distributesAcrossDataCenters && consulAddress.isEmpty()) {
             findings.warning(
                     config.location(PublishingKeys.CONSUL_CROSS_DATA_CENTER_DISTRIBUTION),
                     PublishingKeys.CONSUL_CROSS_DATA_CENTER_DISTRIBUTION.name(),
                     "ConsulCrossDataCenterDistribution has no effect without ConsulAddress");
         }
         return config.with(key, clamped)
-                .with(PublishingKeys.CONSUL_CROSS_DATA_CENTER_DISTRIBUTION, isDistributed && consulAddress.isPresent());
+                .with(PublishingKeys.CONSUL_CROSS_DATA_CENTER_DISTRIBUTION, distributesAcrossDataCenters && consulAddress.isPresent());
     }
 }

@@ -53,12 +53,12 @@ final class Overlays {
      * Merges, from lowest to highest precedence, the values kept from earlier overlays, the regular files and the new
      * overlay.
      */
-    LoadResult apply(LoadResult regularFiles, Optional<SourceFile> newOverlay) {
+    LoadResult apply(LoadResult regularResult, Optional<SourceFile> newOverlay) {
         return retainedEntries.isEmpty() && newOverlay.isEmpty()
-                ? regularFiles
+                ? regularResult
                 : loader.load(
                         List.of(new SourceFile(List.copyOf(retainedEntries.values()), true)),
-                        regularFiles.files(),
+                        regularResult.files(),
                         newOverlay.stream().toList());
     }
 
@@ -66,8 +66,8 @@ final class Overlays {
      * Keeps the new overlay's values for later reloads, and drops the kept values that a regular file now sets. Call
      * after an accepted reload.
      */
-    void retain(LoadResult regularFiles, Optional<SourceFile> newOverlay) {
-        regularFiles
+    void retain(LoadResult regularResult, Optional<SourceFile> newOverlay) {
+        regularResult
                 .configuration()
                 .ifPresent(regularConfig -> retainedEntries.keySet().removeAll(regularConfig.explicitKeyNames()));
         for (SourceFile.Entry entry : newOverlay.map(SourceFile::entries).orElse(List.of())) {

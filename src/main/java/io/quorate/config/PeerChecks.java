@@ -64,13 +64,13 @@ final class PeerChecks {
                     "ProbeAssignment is \"shared\", but this node runs alone and probes every server; run three nodes with RaftEnabled",
                     RaftKeys.LOG_MODE);
         }
-        config.get(RaftKeys.PROBE_DATA_CENTER_FALLBACK).forEach((from, to) -> {
-            if (Arrays.stream(to.split(",", -1))
+        config.get(RaftKeys.PROBE_DATA_CENTER_FALLBACK).forEach((dataCenter, fallbackList) -> {
+            if (Arrays.stream(fallbackList.split(",", -1))
                     .map(String::strip)
-                    .anyMatch(name -> name.isEmpty() || name.equals(from))) {
+                    .anyMatch(name -> name.isEmpty() || name.equals(dataCenter))) {
                 checks.error(
                         RaftKeys.PROBE_DATA_CENTER_FALLBACK,
-                        "ProbeDataCenterFallback maps \"" + from + "\" to \"" + to
+                        "ProbeDataCenterFallback maps \"" + dataCenter + "\" to \"" + fallbackList
                                 + "\"; expected the names of other data centers, separated by commas");
             }
         });

@@ -103,10 +103,10 @@ public final class TlsFileChecks {
         return config.get(key).isEmpty() ? fallback : key;
     }
 
-    private void checkCertificateAndKey(Severity severity, Key<String> certificate, Key<String> key) {
-        checkFile(severity, certificate, chain -> {
-            Pem.certificates(chain);
-            checkFile(severity, key, file -> TlsContexts.keyManager(chain, file, passphrases));
+    private void checkCertificateAndKey(Severity severity, Key<String> certificate, Key<String> privateKey) {
+        checkFile(severity, certificate, certificateFile -> {
+            Pem.certificates(certificateFile);
+            checkFile(severity, privateKey, privateKeyFile -> TlsContexts.keyManager(certificateFile, privateKeyFile, passphrases));
         });
     }
 

@@ -38,12 +38,12 @@ public final class UsabilityChecks {
         return checks.findings.sorted();
     }
 
-    private boolean isMysql() {
+    private boolean hasMysqlBackend() {
         return config.get(BackendKeys.BACKEND_DB).equals("mysql");
     }
 
     private void checkBackend() {
-        if (!isMysql()) {
+        if (!hasMysqlBackend()) {
             return;
         }
         for (Key<String> key : List.of(BackendKeys.MYSQL_ORCHESTRATOR_DATABASE, BackendKeys.MYSQL_ORCHESTRATOR_USER)) {
@@ -71,7 +71,7 @@ public final class UsabilityChecks {
     }
 
     private void checkPaths() {
-        if (!isMysql() && !config.get(BackendKeys.SQLITE3_DATA_FILE).contains(":memory:")) {
+        if (!hasMysqlBackend() && !config.get(BackendKeys.SQLITE3_DATA_FILE).contains(":memory:")) {
             checkWritable(
                     BackendKeys.SQLITE3_DATA_FILE, file -> fileProblem(file).or(() -> parentProblem(file)));
         }

@@ -120,7 +120,7 @@ final class ValueReader {
             return switch (key.type()) {
                 case TEXT -> Optional.of(text);
                 case SECRET -> Optional.of(Secret.of(text));
-                case PATTERN -> isPattern(text, rawText) ? Optional.of(text) : Optional.empty();
+                case PATTERN -> validatePattern(text, rawText) ? Optional.of(text) : Optional.empty();
                 case WORD -> word(text);
                 case FLAG -> mayConvert ? flag(text) : reportInvalidValue();
                 case INTEGER, NUMBER -> mayConvert ? parseNumber(text) : reportInvalidValue();
@@ -200,25 +200,25 @@ final class ValueReader {
                 }
                 String rawText = element.textValue();
                 substituteOrReport(rawText)
-                        .filter(text -> isAcceptableElement(text, rawText))
+                        .filter(text -> validateElement(text, rawText))
                         .ifPresent(texts::add);
             }
             return texts.size() == node.size() ? Optional.of(List.copyOf(texts)) : Optional.empty();
         }
 
-        private boolean isAcceptableElement(String text, String rawText) {
+        private boolean validateElement(String text, String rawText) {
             return switch (key.type()) {
-                case PATTERNS, HOST_PATTERNS -> isPattern(text, rawText);
-                case CLUSTER_FILTERS -> isClusterFilter(text, rawText);
+                case PATTERNS, HOST_PATTERNS -> validatePattern(text, rawText);
+                case CLUSTER_FILTERS -> validateClusterFilter(text, rawText);
                 case FLAG, INTEGER, NUMBER, TEXT, WORD, SECRET, PATTERN, TEXTS, COMMANDS, MAPPING, HOOK_SETS -> true;
             };
         }
 
-        private boolean isClusterFilter(String text, String rawText) {
+        private boolean validateClusterFilter(String text, String rawText) {
             if (text.equals("*") || text.startsWith("alias=")) {
                 return true;
             }
-            return isPattern(text.startsWith("alias~=") ? text.substring("alias~=".length()) : text, rawText);
+            return validatePattern(text.startsWith("alias~=") ? text.substring("alias~=".length()) : text, rawText);
         }
 
         private Optional<Object> mapping(JsonNode node) {
@@ -229,13 +229,13 @@ final class ValueReader {
                 }
                 Optional<String> text = substituteOrReport(pair.getValue().textValue());
                 boolean isKeyValid =
-                        !key.name().equals("ClusterNameToAlias") || isPattern(pair.getKey(), pair.getKey());
+                        !key.name().equals("ClusterNameToAlias") || validatePattern(pair.getKey(), pair.getKey());
                 text.filter(value -> isKeyValid).ifPresent(value -> pairs.put(pair.getKey(), value));
             }
             return pairs.size() == node.size() ? Optional.of(Collections.unmodifiableMap(pairs)) : Optional.empty();
         }
 
-        private boolean isPattern(String text, String rawText) {
+        private boolean validatePattern(String text, String rawText) {
             try {
                 UserPattern.compileGo(text);
                 return true;

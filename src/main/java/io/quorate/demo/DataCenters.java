@@ -3,7 +3,7 @@ package io.quorate.demo;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.model.InstanceKey;
 import io.quorate.sandbox.DataCenterNetwork;
-import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxHost;
 import io.quorate.sandbox.SandboxServer;
@@ -34,17 +34,17 @@ public final class DataCenters implements AutoCloseable {
     /**
      * What the writing clients observed during an isolation. Durations count from {@code startedAt}.
      *
-     * @param successor the data center whose server was promoted, counted from 0
-     * @param lastOldWrite when the old, isolated primary last acknowledged a row
-     * @param firstNewWrite when the client sent the first row that the new primary acknowledged
+     * @param successorDataCenter the data center whose server was promoted, counted from 0
+     * @param lastWriteOnOldPrimary when the old, isolated primary last acknowledged a row
+     * @param firstWriteOnNewPrimary when the client sent the first row that the new primary acknowledged
      */
-    public record Isolation(Instant startedAt, int successor, Duration lastOldWrite, Duration firstNewWrite) {
+    public record Isolation(Instant startedAt, int successorDataCenter, Duration lastWriteOnOldPrimary, Duration firstWriteOnNewPrimary) {
         /**
          * The time between the old primary's last write and the new primary's first. Negative if both accepted writes
          * at the same time.
          */
         public Duration gap() {
-            return firstNewWrite.minus(lastOldWrite);
+            return firstWriteOnNewPrimary.minus(lastWriteOnOldPrimary);
         }
     }
 
@@ -76,7 +76,7 @@ public final class DataCenters implements AutoCloseable {
                 "GRANT INSERT ON shop.* TO app");
         servers.stream()
                 .skip(1)
-                .forEach(replica -> replica.replication().replicateFrom(primary, ReplicationLink.standard()));
+                .forEach(replica -> replica.replication().replicateFrom(primary, ChannelSpec.standard()));
         nodes.start(DemoConfiguration.writeForDataCenters(folder, network.hosts(), primary.key(), settings));
         nodes.awaitLeader();
         awaitHealthy(0);
@@ -107,15 +107,15 @@ public final class DataCenters implements AutoCloseable {
     }
 
     /** Waits until every node has quorum and sees the primary in the given data center, with both replicas. */
-    public void awaitHealthy(int primary) throws InterruptedException {
+    public void awaitHealthy(int primaryDataCenter) throws InterruptedException {
         for (DemoNode node : nodes.nodes()) {
             for (int dataCenter = 0; dataCenter < DATA_CENTER_COUNT; dataCenter++) {
                 InstanceKey key = servers.get(dataCenter).key();
-                String server = "shop/" + key.host() + "/" + key.port();
-                String check = dataCenter == primary ? "primary-check/" + server : "replica-check/" + server + "/10";
+                String serverPath = "shop/" + key.host() + "/" + key.port();
+                String checkPath = dataCenter == primaryDataCenter ? "primary-check/" + serverPath : "replica-check/" + serverPath + "/10";
                 DemoNodes.await(
-                        node.name() + " did not pass " + check,
-                        () -> node.get("api/" + check)
+                        node.name() + " did not pass " + checkPath,
+                        () -> node.get("api/" + checkPath)
                                 .filter(answer -> answer.path("hasQuorum").asBoolean()));
             }
         }
@@ -125,17 +125,17 @@ public final class DataCenters implements AutoCloseable {
      * Starts a writing client in every data center, isolates the primary's data center, and waits until another server
      * accepts writes.
      */
-    public Isolation isolate(int primary) throws InterruptedException {
+    public Isolation isolate(int primaryDataCenter) throws InterruptedException {
         List<DemoWriter> writers =
                 servers.stream().map(server -> new DemoWriter(server.key())).toList();
         try {
-            DemoNodes.await("the primary accepted no write", writers.get(primary)::firstAcceptedWriteTime);
+            DemoNodes.await("the primary accepted no write", writers.get(primaryDataCenter)::firstAcceptedWriteTime);
             Instant startedAt = Instant.now();
-            network.isolate(primary);
-            int successor = DemoNodes.await(
+            network.isolate(primaryDataCenter);
+            int successorDataCenter = DemoNodes.await(
                     "no replica was promoted",
                     () -> IntStream.range(0, DATA_CENTER_COUNT)
-                            .filter(dataCenter -> dataCenter != primary
+                            .filter(dataCenter -> dataCenter != primaryDataCenter
                                     && writers.get(dataCenter)
                                             .firstAcceptedWriteTime()
                                             .isPresent())
@@ -144,24 +144,24 @@ public final class DataCenters implements AutoCloseable {
             Thread.sleep(WRITE_AFTER_PROMOTION.toMillis());
             return new Isolation(
                     startedAt,
-                    successor,
-                    Duration.between(startedAt, writers.get(primary).lastAcknowledgedWriteTime()),
+                    successorDataCenter,
+                    Duration.between(startedAt, writers.get(primaryDataCenter).lastAcknowledgedWriteTime()),
                     Duration.between(
                             startedAt,
-                            writers.get(successor).firstAcceptedWriteTime().orElseThrow()));
+                            writers.get(successorDataCenter).firstAcceptedWriteTime().orElseThrow()));
         } finally {
             writers.forEach(DemoWriter::close);
         }
     }
 
     /** Reconnects the isolated data center, and waits until the node in it lists the old primary as fenced. */
-    public void healAfterFailover(int oldPrimary) throws InterruptedException {
+    public void healAfterFailover(int isolatedDataCenter) throws InterruptedException {
         network.heal();
         DemoNodes.await(
                 "the old primary was not listed as fenced",
-                () -> get(oldPrimary, "v2/fences")
+                () -> get(isolatedDataCenter, "v2/fences")
                         .filter(fences -> fences.findValuesAsText("instance")
-                                .contains(servers.get(oldPrimary).key().toString())));
+                                .contains(servers.get(isolatedDataCenter).key().toString())));
     }
 
     /** Stops the nodes and the network. The sandbox stops the servers. */

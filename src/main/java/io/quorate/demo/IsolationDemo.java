@@ -70,12 +70,12 @@ final class IsolationDemo {
         console.println(
                 "Isolating dc1, which contains the primary " + oldPrimary.key() + "; its client keeps writing …");
         DataCenters.Isolation isolation = dataCenters.isolate(0);
-        console.printTimed(isolation.lastOldWrite().toMillis(), "last write acknowledged in dc1");
+        console.printTimed(isolation.lastWriteOnOldPrimary().toMillis(), "last write acknowledged in dc1");
         dataCenters
-                .get(isolation.successor(), "v2/fleet")
+                .get(isolation.successorDataCenter(), "v2/fleet")
                 .ifPresent(new DemoTimeline(console, isolation.startedAt())::print);
         console.printTimed(
-                isolation.firstNewWrite().toMillis(), "first write accepted in dc" + (isolation.successor() + 1));
+                isolation.firstWriteOnNewPrimary().toMillis(), "first write accepted in dc" + (isolation.successorDataCenter() + 1));
         if (isolation.gap().isNegative()) {
             throw new DemoFailed("the old and new primaries accepted writes at the same time\n" + dataCenters.logs());
         }

@@ -14,7 +14,7 @@ public sealed interface HookDefinition {
     HookOptions options();
 
     /** A command configured as a plain string. It gets one attempt and no standard input. */
-    static HookDefinition text(String command) {
+    static HookDefinition ofPlainString(String command) {
         return new Command(command, HookOptions.DEFAULTS, false);
     }
 

@@ -23,7 +23,7 @@ public sealed interface HookEvent {
     }
 
     /** A list of {@code hookCount} hooks has started. If it is empty, only {@link ListFinished} follows. */
-    record ListStarted(HookPoint point, int count) implements HookEvent {
+    record ListStarted(HookPoint point, int hookCount) implements HookEvent {
         @Override
         public Optional<String> timelineStep() {
             return Optional.empty();
@@ -32,10 +32,10 @@ public sealed interface HookEvent {
         @Override
         public String describe() {
             return point.key()
-                    + switch (count) {
+                    + switch (hookCount) {
                         case 0 -> ": no hooks";
                         case 1 -> ": 1 hook to run";
-                        default -> ": " + count + " hooks to run";
+                        default -> ": " + hookCount + " hooks to run";
                     };
         }
     }
@@ -45,11 +45,11 @@ public sealed interface HookEvent {
      *
      * @param command the command with its placeholders replaced, for display
      */
-    record Started(HookPoint point, Hook hook, int count, String command) implements HookEvent {
+    record Started(HookPoint point, Hook hook, int hookCount, String command) implements HookEvent {
         @Override
         public String describe() {
             String startPhrase = hook.isAsynchronous() ? " starts asynchronously: " : " starts: ";
-            return String.format(Locale.ROOT, "%s: hook %d of %d", point.key(), hook.position(), count)
+            return String.format(Locale.ROOT, "%s: hook %d of %d", point.key(), hook.position(), hookCount)
                     + startPhrase
                     + command;
         }

@@ -13,7 +13,7 @@ import java.util.function.Function;
  */
 public record HookOutcome(Hook hook, Termination termination, Duration elapsed, String outputTail) {
 
-    private static final int MAX_TIMELINE_LENGTH = 1_000;
+    private static final int MAX_OUTPUT_CHARS_IN_TIMELINE = 1_000;
 
     /** Whether the hook succeeded or was started asynchronously. */
     public boolean isSuccess() {
@@ -43,14 +43,14 @@ public record HookOutcome(Hook hook, Termination termination, Duration elapsed, 
 
     private static String onOneLine(String output) {
         String line = output.replaceAll("\\R", " | ").replaceAll("\\p{Cntrl}", " ");
-        return line.length() > MAX_TIMELINE_LENGTH ? "…" + line.substring(line.length() - MAX_TIMELINE_LENGTH) : line;
+        return line.length() > MAX_OUTPUT_CHARS_IN_TIMELINE ? "…" + line.substring(line.length() - MAX_OUTPUT_CHARS_IN_TIMELINE) : line;
     }
 
     HookOutcome redactedBy(Redaction redaction) {
-        Termination redactedEnding = termination instanceof NoResponse noResponse
+        Termination redactedTermination = termination instanceof NoResponse noResponse
                 ? new NoResponse(redaction.redact(noResponse.reason()))
                 : termination;
-        return new HookOutcome(hook, redactedEnding, elapsed, redaction.redact(outputTail));
+        return new HookOutcome(hook, redactedTermination, elapsed, redaction.redact(outputTail));
     }
 
     boolean shouldRetry() {

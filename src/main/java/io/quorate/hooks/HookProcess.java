@@ -106,11 +106,11 @@ final class HookProcess {
      */
     private static boolean isWithheld(String name, Set<String> withheldVariables) {
         String upperCaseName = name.toUpperCase(Locale.ROOT);
-        boolean hasOwnPrefix = upperCaseName.startsWith("QUORATE_") || upperCaseName.startsWith("ORCHESTRATOR_");
+        boolean hasProductPrefix = upperCaseName.startsWith("QUORATE_") || upperCaseName.startsWith("ORCHESTRATOR_");
         boolean looksSecret = upperCaseName.contains("PASSWORD")
                 || upperCaseName.contains("SECRET")
                 || upperCaseName.contains("TOKEN");
-        return withheldVariables.contains(name) || (hasOwnPrefix && looksSecret);
+        return withheldVariables.contains(name) || (hasProductPrefix && looksSecret);
     }
 
     private HookOutcome outcome(Termination termination, long startNanos, String outputTail) {

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  */
 public final class HookRunner {
 
-    private static final Duration DETACHED_TIMEOUT = Duration.ofDays(1);
+    private static final Duration ASYNCHRONOUS_HOOK_TIMEOUT = Duration.ofDays(1);
 
     private final HookSettings settings;
     private final Executor backgroundExecutor;
@@ -96,7 +96,7 @@ public final class HookRunner {
     private HookOutcome run(Hook hook, HookValues values, Consumer<HookEvent> listener) {
         if (hook.isAsynchronous()) {
             backgroundExecutor.execute(() -> listener.accept(new HookEvent.Finished(
-                    hook.point(), runWithRetries(hook, values, hook.timeout(DETACHED_TIMEOUT), listener))));
+                    hook.point(), runWithRetries(hook, values, hook.timeout(ASYNCHRONOUS_HOOK_TIMEOUT), listener))));
             return new HookOutcome(hook, new HookOutcome.Detached(), Duration.ZERO, "");
         }
         HookOutcome outcome = runWithRetries(hook, values, hook.timeout(settings.timeout()), listener);

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 final class SafeText {
 
     private static final Pattern SAFE = Pattern.compile("[A-Za-z0-9_.:,/@%+=-]*");
-    private static final Pattern UNSAFE_EXCEPT_BLANK = Pattern.compile("[^A-Za-z0-9_.:,/@%+= -]");
+    private static final Pattern NEITHER_SAFE_NOR_SPACE = Pattern.compile("[^A-Za-z0-9_.:,/@%+= -]");
 
     private SafeText() {}
 
@@ -18,6 +18,6 @@ final class SafeText {
      * Replaces every character that is neither safe nor a space with {@code _}, for contexts that do not allow quoting.
      */
     static String sanitize(String value) {
-        return UNSAFE_EXCEPT_BLANK.matcher(value).replaceAll("_");
+        return NEITHER_SAFE_NOR_SPACE.matcher(value).replaceAll("_");
     }
 }

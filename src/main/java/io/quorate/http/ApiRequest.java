@@ -104,11 +104,11 @@ public final class ApiRequest implements Requester {
 
     /** Parses a path parameter as a whole number. */
     public long integerPathParameter(String name) {
-        return asInteger(path(name))
+        return parseInteger(path(name))
                 .orElseThrow(() -> new BadRequest("Invalid " + name + ": '" + path(name) + "' is not a whole number"));
     }
 
-    public Optional<Long> asInteger(String text) {
+    public Optional<Long> parseInteger(String text) {
         return INTEGER.matcher(text).matches() ? Optional.of(Long.parseLong(text)) : Optional.empty();
     }
 
@@ -130,7 +130,7 @@ public final class ApiRequest implements Requester {
 
     /** The requested page number. A negative or non-numeric value selects the first page. */
     public long page() {
-        long page = hasPathParameter("page") ? asInteger(path("page")).orElse(0L) : 0;
+        long page = hasPathParameter("page") ? parseInteger(path("page")).orElse(0L) : 0;
         return Math.max(0, Math.min(page, MAX_PAGE));
     }
 
@@ -159,7 +159,7 @@ public final class ApiRequest implements Requester {
     /** Parses a query parameter as a number from 1 to {@code max}; empty if it is absent. */
     public Optional<Long> positiveQueryParameter(String name, long max) {
         String text = query(name);
-        Optional<Long> number = asInteger(text).filter(n -> n > 0 && n <= max);
+        Optional<Long> number = parseInteger(text).filter(n -> n > 0 && n <= max);
         if (number.isEmpty() && !text.isEmpty()) {
             throw new BadRequest("Invalid " + name + ": '" + text + "' is not a number from 1 to " + max);
         }

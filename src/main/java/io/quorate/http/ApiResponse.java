@@ -29,7 +29,7 @@ public final class ApiResponse {
     public static final HttpHeader RETRY_SOON = RawHeader.create("Retry-After", "1");
 
     /** Smaller bodies are not compressed, because they fit into one packet anyway. */
-    private static final int MIN_COMPRESSED_BYTES = 1024;
+    private static final int COMPRESSION_THRESHOLD_BYTES = 1024;
 
     private final HttpResponse response;
     private final String message;
@@ -125,7 +125,7 @@ public final class ApiResponse {
 
     private HttpResponse compress() {
         if (!(response.entity() instanceof HttpEntity.Strict strictEntity)
-                || strictEntity.getData().size() < MIN_COMPRESSED_BYTES) {
+                || strictEntity.getData().size() < COMPRESSION_THRESHOLD_BYTES) {
             return response;
         }
         return withWeakEtag(response)

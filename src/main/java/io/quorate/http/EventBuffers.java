@@ -160,7 +160,7 @@ public final class EventBuffers {
                 queue.add(event);
                 backlogBytes += event.estimatedBytes;
                 bufferedBytes += REFERENCE_BYTES;
-                accountForSize(event, event.estimatedBytes);
+                raiseAccountedSize(event, event.estimatedBytes);
                 wakeUpSignal.complete(true);
                 return !isClosed;
             }
@@ -174,7 +174,7 @@ public final class EventBuffers {
             }
         }
 
-        private void accountForSize(Event event, long size) {
+        private void raiseAccountedSize(Event event, long size) {
             bufferedBytes += Math.max(0, size - event.accountedBytes);
             event.accountedBytes = Math.max(size, event.accountedBytes);
             enforceLimit();
@@ -237,7 +237,7 @@ public final class EventBuffers {
                 if (firstEventBytesSent == bytes.size()) {
                     releaseFirstEvent();
                 } else {
-                    accountForSize(firstEvent, (long) EVENT_OVERHEAD_BYTES + bytes.size());
+                    raiseAccountedSize(firstEvent, (long) EVENT_OVERHEAD_BYTES + bytes.size());
                 }
                 return Optional.of(ByteString.fromArrayUnsafe(chunk));
             }

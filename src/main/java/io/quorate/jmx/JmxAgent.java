@@ -43,7 +43,7 @@ public final class JmxAgent implements AutoCloseable {
         void run() throws JMException;
     }
 
-    private final Supplier<MBeanServer> server;
+    private final Supplier<MBeanServer> mbeanServer;
     private final Ports ports;
     private final Supplier<Thresholds> thresholds;
     private final JmxOperations operations;
@@ -61,28 +61,28 @@ public final class JmxAgent implements AutoCloseable {
             new ThreadPoolExecutor.DiscardPolicy());
 
     /** Distinguishes the MBeans of additional nodes in the same JVM. */
-    private String suffix = "";
+    private String nameSuffix = "";
 
     public JmxAgent(
-            Supplier<MBeanServer> server, Ports ports, Supplier<Thresholds> thresholds, JmxOperations operations) {
-        this.server = server;
+            Supplier<MBeanServer> mbeanServer, Ports ports, Supplier<Thresholds> thresholds, JmxOperations operations) {
+        this.mbeanServer = mbeanServer;
         this.ports = ports;
         this.thresholds = thresholds;
         this.operations = operations;
-        executor.execute(loggingFailures(this::registerNode));
+        executor.execute(withFailureLogging(this::registerNode));
         var unused = executor.scheduleWithFixedDelay(
-                loggingFailures(this::refreshClusters), 0, REFRESH_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                withFailureLogging(this::refreshClusters), 0, REFRESH_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         subscription = ports.readModel()
                 .subscribe(new NewEventFilter(
                         ports.readModel(),
                         event -> executor.execute(
-                                loggingFailures(() -> notifications.publish(objectName("Node"), event)))));
+                                withFailureLogging(() -> notifications.publish(objectName("Node"), event)))));
     }
 
     private void registerNode() throws JMException {
         synchronized (JmxAgent.class) {
-            for (int instance = 2; server.get().isRegistered(objectName("Node")); instance++) {
-                suffix = ",instance=" + instance;
+            for (int instance = 2; mbeanServer.get().isRegistered(objectName("Node")); instance++) {
+                nameSuffix = ",instance=" + instance;
             }
             nodeBeanNames.add(register(
                     "Node",
@@ -118,20 +118,20 @@ public final class JmxAgent implements AutoCloseable {
     private void unregisterClustersExcept(Predicate<String> shouldKeep) throws JMException {
         for (String alias : List.copyOf(clusterBeanNames.keySet())) {
             if (!shouldKeep.test(alias)) {
-                server.get().unregisterMBean(clusterBeanNames.remove(alias));
+                mbeanServer.get().unregisterMBean(clusterBeanNames.remove(alias));
             }
         }
     }
 
     private ObjectName register(String type, NamedBean bean) throws JMException {
-        return server.get().registerMBean(bean, objectName(type)).getObjectName();
+        return mbeanServer.get().registerMBean(bean, objectName(type)).getObjectName();
     }
 
     private ObjectName objectName(String type) throws MalformedObjectNameException {
-        return new ObjectName(DOMAIN + ":type=" + type + suffix);
+        return new ObjectName(DOMAIN + ":type=" + type + nameSuffix);
     }
 
-    private static Runnable loggingFailures(Task task) {
+    private static Runnable withFailureLogging(Task task) {
         return () -> {
             try {
                 task.run();
@@ -148,11 +148,11 @@ public final class JmxAgent implements AutoCloseable {
     @Override
     public void close() {
         subscription.close();
-        executor.execute(loggingFailures(() -> {
+        executor.execute(withFailureLogging(() -> {
             executor.shutdown();
             unregisterClustersExcept(alias -> false);
             for (ObjectName name : nodeBeanNames) {
-                server.get().unregisterMBean(name);
+                mbeanServer.get().unregisterMBean(name);
             }
         }));
     }

@@ -34,33 +34,33 @@ public final class JmxOperations {
 
     void setRecoveriesEnabled(boolean isEnabled) {
         String verb = isEnabled ? "enable" : "disable";
-        callAndWait(service -> service.runAudited(
+        callAndWait(currentServices -> currentServices.runAudited(
                 verb + "-global-recoveries",
                 Optional.empty(),
                 RemoteAccess.caller(),
                 "Recoveries " + verb + "d",
-                requester -> service.recoveries().setEnabled(requester, isEnabled)));
+                requester -> currentServices.recoveries().setEnabled(requester, isEnabled)));
     }
 
     void acknowledgeRecovery(String uid, String comment) {
         Acknowledgements.Note note = note(comment);
         requireNonBlank("uid", uid);
-        callAndWait(service -> service.runAudited(
+        callAndWait(currentServices -> currentServices.runAudited(
                 "ack-recovery",
                 Optional.empty(),
                 RemoteAccess.caller(),
                 "Acknowledged recovery " + uid,
-                requester -> service.acknowledgements().acknowledgeRecovery(requester, uid, note)));
+                requester -> currentServices.acknowledgements().acknowledgeRecovery(requester, uid, note)));
     }
 
     void acknowledgeCluster(String alias, String comment) {
         Acknowledgements.Note note = note(comment);
-        callAndWait(service -> service.runAudited(
+        callAndWait(currentServices -> currentServices.runAudited(
                 "ack-recovery",
                 Optional.empty(),
                 RemoteAccess.caller(),
                 "Acknowledged the recoveries of " + alias,
-                requester -> service.acknowledgements().acknowledgeCluster(requester, alias, note)));
+                requester -> currentServices.acknowledgements().acknowledgeCluster(requester, alias, note)));
     }
 
     void beginDowntime(String server, String reason, int minutes) {
@@ -70,28 +70,28 @@ public final class JmxOperations {
         }
         InstanceKey key = resolveKey(server);
         String user = RemoteAccess.caller();
-        callAndWait(service -> service.runAudited(
+        callAndWait(currentServices -> currentServices.runAudited(
                 "begin-downtime",
                 Optional.of(key),
                 user,
                 "Downtime begun: " + reason,
-                requester -> service.downtimes()
-                        .begin(requester, key, service.downtimes().period(user, reason, Duration.ofMinutes(minutes)))));
+                requester -> currentServices.downtimes()
+                        .begin(requester, key, currentServices.downtimes().period(user, reason, Duration.ofMinutes(minutes)))));
     }
 
     void endDowntime(String server) {
         InstanceKey key = resolveKey(server);
-        callAndWait(service -> service.runAudited(
+        callAndWait(currentServices -> currentServices.runAudited(
                 "end-downtime",
                 Optional.of(key),
                 RemoteAccess.caller(),
                 "Downtime ended",
-                requester -> service.downtimes().end(requester, key)));
+                requester -> currentServices.downtimes().end(requester, key)));
     }
 
     String transferLeadership(LocalMember localMember, @Nullable String member) {
         Optional<String> target = Optional.ofNullable(member).filter(name -> !name.isBlank());
-        return callAndWait(service -> service.runAudited(
+        return callAndWait(currentServices -> currentServices.runAudited(
                 "raft-yield",
                 Optional.empty(),
                 RemoteAccess.caller(),
@@ -101,7 +101,7 @@ public final class JmxOperations {
 
     private InstanceKey resolveKey(String server) {
         requireNonBlank("server", server);
-        return callAndWait(service -> service.fleet().resolveKey(server));
+        return callAndWait(currentServices -> currentServices.fleet().resolveKey(server));
     }
 
     private static Acknowledgements.Note note(String comment) {

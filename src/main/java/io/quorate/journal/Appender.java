@@ -30,7 +30,7 @@ final class Appender {
      */
     record Request(List<AtomicEvents> writes, CompletableFuture<List<Optional<Exception>>> result) {
         long size() {
-            return writes.stream().mapToLong(AtomicEvents::size).sum();
+            return writes.stream().mapToLong(AtomicEvents::sizeInBytes).sum();
         }
     }
 
@@ -53,7 +53,7 @@ final class Appender {
         List<Runnable> completions;
         try {
             store.open();
-            completions = store.write(session -> stage(session, batch, changedStates));
+            completions = store.write(session -> addToTransaction(session, batch, changedStates));
         } catch (RuntimeException e) {
             for (Request request : batch) {
                 request.writes().forEach(write -> cache.remove(write.persistenceId()));
@@ -66,13 +66,13 @@ final class Appender {
     }
 
     /** Adds the batch to the transaction. Returns the actions that complete the requests after the commit. */
-    private List<Runnable> stage(Session session, List<Request> batch, Map<String, StreamState> changedStates)
+    private List<Runnable> addToTransaction(Session session, List<Request> batch, Map<String, StreamState> changedStates)
             throws SQLException {
         cache.clearIfConnectionChanged(session.connection());
         List<Runnable> completions = new ArrayList<>();
         for (Request request : batch) {
             try {
-                List<Optional<Exception>> results = stage(session, request, changedStates);
+                List<Optional<Exception>> results = addToTransaction(session, request, changedStates);
                 completions.add(() -> request.result().complete(results));
             } catch (SequenceRefusedException e) {
                 completions.add(() -> request.result().completeExceptionally(e));
@@ -84,7 +84,7 @@ final class Appender {
     }
 
     /** Checks all writes of the request before adding any, so that a refused request leaves nothing in the batch. */
-    private List<Optional<Exception>> stage(Session session, Request request, Map<String, StreamState> changedStates)
+    private List<Optional<Exception>> addToTransaction(Session session, Request request, Map<String, StreamState> changedStates)
             throws SQLException {
         Map<String, StreamState> updatedStates = new HashMap<>(changedStates);
         List<CheckedWrite> checkedWrites = new ArrayList<>();

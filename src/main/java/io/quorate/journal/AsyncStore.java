@@ -68,7 +68,7 @@ final class AsyncStore {
 
     private long highestNr(Session session, String persistenceId) throws SQLException {
         Optional<StreamState> storedState = events.find(session, persistenceId, true);
-        if (storedState.isPresent() && !events.hasLastEvent(session, storedState.get())) {
+        if (storedState.isPresent() && !events.isLastEventPresentOrDeleted(session, storedState.get())) {
             throw JournalDamagedException.at(
                     store.name(), persistenceId, storedState.get().highestNr(), "the last event written is missing");
         }
@@ -130,7 +130,7 @@ final class AsyncStore {
     }
 
     /** Commits a write that changes nothing, to check that the database is writable. */
-    CompletionStage<Void> check() {
+    CompletionStage<Void> checkWritable() {
         return writer.submit(() -> {
             ensureOpen().check();
             return null;

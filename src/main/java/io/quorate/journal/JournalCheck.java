@@ -21,6 +21,6 @@ public final class JournalCheck {
         Config config = system.settings().config().getConfig(plugin);
         return OpenStores.of(system)
                 .get(StoreSettings.from(config.getConfig("store")))
-                .check();
+                .checkWritable();
     }
 }

@@ -66,7 +66,7 @@ final class OpenStores implements Extension {
             case MYSQL -> new MysqlStore(settings);
         };
         AsyncStore asyncStore = new AsyncStore(store, settings, writeExecutor, readExecutor);
-        store.renewInterval()
+        store.keepAliveInterval()
                 .ifPresent(interval -> system.scheduler()
                         .scheduleWithFixedDelay(interval, interval, asyncStore::keepAlive, system.dispatcher()));
         return asyncStore;

@@ -26,7 +26,7 @@ public final class CompareAndSet {
                 return outcome.get();
             }
         }
-        throw new StoreException("another writer keeps changing " + publication.base() + ": gave up after "
+        throw new StoreException("another writer keeps changing " + publication.baseKey() + ": gave up after "
                 + MAX_ATTEMPTS + " attempts");
     }
 }

@@ -12,10 +12,10 @@ import java.util.TreeMap;
  * parts of that address. The keys are written atomically together with a version (the stamp), and never replace keys
  * that have a newer stamp.
  *
- * @param base the base key, such as {@code mysql/master/orders}
+ * @param baseKey the base key, such as {@code mysql/master/orders}
  * @param pairs the base key, and the keys below it that have a value
  */
-public record Publication(String base, SortedMap<String, String> pairs, Stamp stamp) {
+public record Publication(String baseKey, SortedMap<String, String> pairs, Stamp stamp) {
 
     /** The key suffixes of a publication. The first is empty and stands for the base key itself. */
     public static final List<String> KEY_SUFFIXES = List.of("", "/hostname", "/port", "/ipv4", "/ipv6");
@@ -36,13 +36,13 @@ public record Publication(String base, SortedMap<String, String> pairs, Stamp st
     }
 
     public String stampKey() {
-        return base + STAMP_SUFFIX;
+        return baseKey + STAMP_SUFFIX;
     }
 
     /** The keys that have no value in this publication, and must be deleted if an older publication set them. */
     public List<String> absentKeys() {
         return KEY_SUFFIXES.stream()
-                .map(suffix -> base + suffix)
+                .map(suffix -> baseKey + suffix)
                 .filter(key -> !pairs.containsKey(key))
                 .toList();
     }
@@ -50,7 +50,7 @@ public record Publication(String base, SortedMap<String, String> pairs, Stamp st
     /** All keys that a publication can set, including the stamp key. */
     public List<String> keys() {
         List<String> keys = new java.util.ArrayList<>(
-                KEY_SUFFIXES.stream().map(suffix -> base + suffix).toList());
+                KEY_SUFFIXES.stream().map(suffix -> baseKey + suffix).toList());
         keys.add(stampKey());
         return keys;
     }
@@ -72,6 +72,6 @@ public record Publication(String base, SortedMap<String, String> pairs, Stamp st
 
     /** The primary as {@code host:port}; an empty string if there is none. */
     public String primary() {
-        return pairs.getOrDefault(base, "");
+        return pairs.getOrDefault(baseKey, "");
     }
 }

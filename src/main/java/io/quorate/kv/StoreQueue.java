@@ -58,14 +58,14 @@ final class StoreQueue implements AutoCloseable {
 
     /** Queues the publication, unless the same or a newer one is pending. A new publication ends any backoff pause. */
     synchronized void offer(Publication publication) {
-        Publication queuedPublication = pending.get(publication.base());
+        Publication queuedPublication = pending.get(publication.baseKey());
         if (queuedPublication != null
                 && (queuedPublication.equals(publication)
                         || queuedPublication.stamp().isNewerThan(publication.stamp()))) {
             return;
         }
-        pending.put(publication.base(), publication);
-        keysToRetry.remove(publication.base());
+        pending.put(publication.baseKey(), publication);
+        keysToRetry.remove(publication.baseKey());
         notifyAll();
     }
 
@@ -127,7 +127,7 @@ final class StoreQueue implements AutoCloseable {
             return Optional.empty();
         }
         Publication selected = pending.values().stream()
-                .filter(publication -> !keysToRetry.contains(publication.base()))
+                .filter(publication -> !keysToRetry.contains(publication.baseKey()))
                 .max(Comparator.comparingLong(publication -> publication.stamp().revision()))
                 .orElseGet(() -> pending.values().iterator().next());
         inFlight = selected;
@@ -157,12 +157,12 @@ final class StoreQueue implements AutoCloseable {
     }
 
     private synchronized void onWritten(Publication publication) {
-        pending.remove(publication.base(), publication);
+        pending.remove(publication.baseKey(), publication);
         inFlight = null;
         backoff = INITIAL_BACKOFF;
         hasWaitTimedOut = false;
         lastWritten = Optional.of(clock.instant());
-        keysToRetry.remove(publication.base());
+        keysToRetry.remove(publication.baseKey());
         if (keysToRetry.isEmpty()) {
             failingSince = Optional.empty();
             error = Optional.empty();
@@ -175,9 +175,9 @@ final class StoreQueue implements AutoCloseable {
      * first of a series of failures.
      */
     private synchronized boolean onFailed(Publication publication, String reason) {
-        if (pending.remove(publication.base(), publication)) {
-            pending.put(publication.base(), publication);
-            keysToRetry.add(publication.base());
+        if (pending.remove(publication.baseKey(), publication)) {
+            pending.put(publication.baseKey(), publication);
+            keysToRetry.add(publication.baseKey());
         }
         inFlight = null;
         boolean isFirstFailure = failingSince.isEmpty();

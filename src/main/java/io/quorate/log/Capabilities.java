@@ -16,7 +16,7 @@ record Capabilities(List<Member> members) {
 
     /** The labels of this node. */
     static Map<String, String> labels(StoreQuota quota) {
-        return Map.of(FORMAT_LABEL, Integer.toString(Formats.CURRENT), QUOTA_LABEL, Long.toString(quota.keyBytes()));
+        return Map.of(FORMAT_LABEL, Integer.toString(Formats.CURRENT), QUOTA_LABEL, Long.toString(quota.keyValueBytes()));
     }
 
     /**
@@ -24,7 +24,7 @@ record Capabilities(List<Member> members) {
      * state.
      */
     StoreQuota quota(StoreQuota localQuota) {
-        long smallestBytes = localQuota.keyBytes();
+        long smallestBytes = localQuota.keyValueBytes();
         for (Member member : members) {
             smallestBytes = Math.min(smallestBytes, numericLabel(member, QUOTA_LABEL, smallestBytes));
         }

@@ -40,7 +40,7 @@ public final class ChangeBatch {
             events.add(event);
             state = state.applyEvent(event, transition);
         }
-        return Results.encode(transition.outcome());
+        return OutcomeCodec.encode(transition.outcome());
     }
 
     public List<Object> events() {

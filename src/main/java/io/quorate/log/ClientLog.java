@@ -47,7 +47,7 @@ public record ClientLog(ReplicatedLog log) implements ReplicatedLog {
     }
 
     @Override
-    public Subscription followLeadership(Consumer<Leadership> listener) {
-        return log.followLeadership(listener);
+    public Subscription onCurrentAndFutureLeadership(Consumer<Leadership> listener) {
+        return log.onCurrentAndFutureLeadership(listener);
     }
 }

@@ -66,7 +66,7 @@ public record JournalState(ReplicatedState state, Sessions sessions) implements 
 
     private static Bytes encodeResult(Change change, Outcome outcome) {
         return change instanceof KeyValueChange
-                ? Results.encodeWithFingerprint(outcome, Bytes.wrap(StateCodec.encode(change)))
-                : Results.encode(outcome);
+                ? OutcomeCodec.encodeWithFingerprint(outcome, Bytes.wrap(StateCodec.encode(change)))
+                : OutcomeCodec.encode(outcome);
     }
 }

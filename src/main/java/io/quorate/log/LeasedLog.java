@@ -64,7 +64,7 @@ public final class LeasedLog implements ReplicatedLog {
     }
 
     @Override
-    public Subscription followLeadership(Consumer<Leadership> listener) {
-        return log.followLeadership(listener);
+    public Subscription onCurrentAndFutureLeadership(Consumer<Leadership> listener) {
+        return log.onCurrentAndFutureLeadership(listener);
     }
 }

@@ -21,9 +21,9 @@ public final class ProposalPipeline {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProposalPipeline.class);
 
-    /** Commits and applies a change, and completes with its encoded {@link Results result}. */
+    /** Commits and applies a change, and completes with its encoded {@link OutcomeCodec result}. */
     public interface Committer {
-        CompletionStage<Bytes> commit(ValidatedChange change, Optional<RequestId> request);
+        CompletionStage<Bytes> commit(ValidatedChange change, Optional<RequestId> requestId);
     }
 
     private final ReplicatedLog log;
@@ -52,13 +52,13 @@ public final class ProposalPipeline {
     }
 
     public CompletionStage<Outcome> proposeForClient(Change change, Optional<String> requestId) {
-        Optional<RequestId> request = requestId.map(RequestId::new);
+        Optional<RequestId> typedRequestId = requestId.map(RequestId::new);
         try {
             ValidatedChange validatedChange = ValidatedChange.of(change, log.state());
             QuotaGuard.Reservation reservation = quotaGuard.reserve(
                     validatedChange.change(), validatedChange.encoded().size(), quota.get());
             // Return a copy, so that the reservation is released even if the caller cancels the returned stage.
-            return commit(validatedChange, request)
+            return commit(validatedChange, typedRequestId)
                     .whenComplete((outcome, failure) -> quotaGuard.release(reservation))
                     .toCompletableFuture()
                     .copy();
@@ -67,14 +67,14 @@ public final class ProposalPipeline {
         }
     }
 
-    private CompletionStage<Outcome> commit(ValidatedChange validatedChange, Optional<RequestId> request) {
+    private CompletionStage<Outcome> commit(ValidatedChange validatedChange, Optional<RequestId> requestId) {
         Bytes encoded = validatedChange.encoded();
         boolean mayGrowHistory = !(validatedChange.change() instanceof KeyValueChange);
-        return committer.commit(validatedChange, request).thenApply(result -> {
+        return committer.commit(validatedChange, requestId).thenApply(result -> {
             if (mayGrowHistory) {
                 trimmer.recordWrite(encoded.size(), quota);
             }
-            return Results.decode(result, encoded);
+            return OutcomeCodec.decode(result, encoded);
         });
     }
 }

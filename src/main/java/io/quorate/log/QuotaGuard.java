@@ -85,7 +85,7 @@ final class QuotaGuard {
         // than missed.
         long reservedBytes = pendingKeyBytes.get();
         KeyValues store = state.get().keyValues();
-        return admit("keys", store.bytes() + reservedBytes, store.byteGrowth(write.puts()), quota.keyBytes());
+        return admit("keys", store.bytes() + reservedBytes, store.byteGrowth(write.puts()), quota.keyValueBytes());
     }
 
     private long admitMetadata(Change change, StoreQuota quota) {

@@ -58,7 +58,7 @@ public interface ReplicatedLog {
      * {@link #leadership} for the initial value: that method reports an elected node as the leader only once the node
      * has its lease, and no event is sent when the node gets the lease.
      */
-    default Subscription followLeadership(Consumer<Leadership> listener) {
+    default Subscription onCurrentAndFutureLeadership(Consumer<Leadership> listener) {
         Subscription subscription = onLeadership(listener);
         listener.accept(leadership());
         return subscription;

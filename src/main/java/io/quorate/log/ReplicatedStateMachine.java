@@ -27,8 +27,8 @@ public final class ReplicatedStateMachine implements StateMachine<ReplicatedStat
         return new Applied<>(
                 transition.state(),
                 change instanceof KeyValueChange && state.format() >= Formats.V2
-                        ? Results.encodeWithFingerprint(transition.outcome(), command)
-                        : Results.encode(transition.outcome()));
+                        ? OutcomeCodec.encodeWithFingerprint(transition.outcome(), command)
+                        : OutcomeCodec.encode(transition.outcome()));
     }
 
     @Override

@@ -53,7 +53,7 @@ public final class SingleNodeLog implements ReplicatedLog {
         INSTANCE
     }
 
-    private record Proposal(long number, Change change, int bytes, Optional<RequestId> request) {}
+    private record Proposal(long number, Change change, int bytes, Optional<RequestId> requestId) {}
 
     /** The maximum number of changes written with one fsync. */
     private static final int MAX_BATCH_SIZE = 200;
@@ -142,7 +142,7 @@ public final class SingleNodeLog implements ReplicatedLog {
         return pipeline.proposeForClient(change, requestId);
     }
 
-    private CompletionStage<Bytes> commit(ValidatedChange validatedChange, Optional<RequestId> request) {
+    private CompletionStage<Bytes> commit(ValidatedChange validatedChange, Optional<RequestId> requestId) {
         CompletableFuture<Bytes> resultFuture = new CompletableFuture<>();
         ActorRef<Command> actorRef = actor.orElse(null);
         if (actorRef == null || failed.isDone()) {
@@ -152,7 +152,7 @@ public final class SingleNodeLog implements ReplicatedLog {
         long number = proposalCounter.incrementAndGet();
         pendingResults.put(number, resultFuture);
         queuedProposals.add(new Proposal(
-                number, validatedChange.change(), validatedChange.encoded().size(), request));
+                number, validatedChange.change(), validatedChange.encoded().size(), requestId));
         scheduleDrain(actorRef);
         if (failed.isDone()) {
             // The actor stopped concurrently and may have missed this proposal.
@@ -265,7 +265,7 @@ public final class SingleNodeLog implements ReplicatedLog {
             while (outcomes.size() < MAX_BATCH_SIZE && !queuedProposals.isEmpty()) {
                 Proposal proposal = queuedProposals.remove();
                 int eventCountBefore = batch.events().size();
-                outcomes.put(proposal.number(), batch.add(proposal.change(), proposal.request()));
+                outcomes.put(proposal.number(), batch.add(proposal.change(), proposal.requestId()));
                 if (batch.events().size() > eventCountBefore) {
                     bytesSinceSnapshot += proposal.bytes();
                 }

@@ -60,9 +60,9 @@ public final class StateSerializer extends SerializerWithStringManifest {
             case CHANGE -> StateCodec.decodeChange(bytes);
             case STATE -> StateCodec.decodeState(bytes);
             case REQUESTED_CHANGE -> {
-                RequestId request = new RequestId(in.getText());
-                long stampMillis = in.getLong();
-                yield new RequestedChange(request, StateCodec.decodeChange(in.getRaw()), stampMillis);
+                RequestId requestId = new RequestId(in.getText());
+                long acceptedAtMillis = in.getLong();
+                yield new RequestedChange(requestId, StateCodec.decodeChange(in.getRaw()), acceptedAtMillis);
             }
             case JOURNAL_STATE -> {
                 Sessions sessions = Sessions.decode(in.getBytes());

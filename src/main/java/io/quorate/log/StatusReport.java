@@ -137,8 +137,8 @@ final class StatusReport {
      */
     private NodeClusterStatus.MemberStatus memberStatus(Member member, Optional<MemberActivity> activity) {
         boolean isSelf = member.id().equals(node.settings().node());
-        boolean isLeader = state.leader().equals(Optional.of(member.id()));
-        Optional<Duration> age =
+        boolean isMemberLeader = state.leader().equals(Optional.of(member.id()));
+        Optional<Duration> timeSinceResponse =
                 isSelf ? Optional.of(Duration.ZERO) : activity.flatMap(MemberActivity::timeSinceResponse);
         return new NodeClusterStatus.MemberStatus(
                 member.id().text(),
@@ -147,8 +147,8 @@ final class StatusReport {
                 Optional.ofNullable(member.labels().get(RaftNodeSettings.HTTP_URI)),
                 member.isVoter(),
                 member.incarnation().isPresent(),
-                isSelf || isLeader || activity.filter(MemberActivity::active).isPresent(),
-                isLeader ? lastContact() : age,
+                isSelf || isMemberLeader || activity.filter(MemberActivity::active).isPresent(),
+                isMemberLeader ? lastContact() : timeSinceResponse,
                 isSelf ? Optional.of(state.durableIndex()) : activity.map(MemberActivity::matchIndex),
                 member.priority(),
                 member.labels());

@@ -12,7 +12,7 @@ public record StoreUsage(String part, long usedBytes, long quotaBytes) {
      */
     public static List<StoreUsage> of(ReplicatedState state, StoreQuota quota) {
         return List.of(
-                new StoreUsage("keys", state.keyValues().bytes(), quota.keyBytes()),
+                new StoreUsage("keys", state.keyValues().bytes(), quota.keyValueBytes()),
                 new StoreUsage("metadata", QuotaGuard.metadataBytes(state), quota.metadataBytes()));
     }
 }

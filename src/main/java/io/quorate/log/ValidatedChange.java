@@ -88,9 +88,9 @@ public record ValidatedChange(Change change, Bytes encoded) {
         byte[] snapshot =
                 StateCodec.encode(change.applyTo(ReplicatedState.EMPTY).state());
         int longestNameBytes = Math.max(StateCodec.maxNameLength(encoded), StateCodec.maxNameLength(snapshot));
-        if (change instanceof ClusterChange.RenameCluster follow) {
+        if (change instanceof ClusterChange.RenameCluster rename) {
             // This change has no effect on the empty state, so the new cluster name is checked separately.
-            longestNameBytes = Math.max(longestNameBytes, follow.to().getBytes(StandardCharsets.UTF_8).length);
+            longestNameBytes = Math.max(longestNameBytes, rename.to().getBytes(StandardCharsets.UTF_8).length);
         }
         if (longestNameBytes > StateCodec.MAX_NAME_BYTES) {
             throw new ChangeRejected(

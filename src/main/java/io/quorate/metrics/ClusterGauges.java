@@ -51,7 +51,7 @@ final class ClusterGauges {
             setRecoveryGauges(recoveries.getOrDefault(cluster.name(), List.of()), labels);
             Optional.ofNullable(readiness.get(cluster.alias()))
                     .ifPresent(summary -> setReadinessGauges(summary, labels));
-            if (settings.isPerServer()) {
+            if (settings.exportsPerServerSeries()) {
                 Stream.concat(cluster.topology().members().stream(), leftBehindServers.stream())
                         .forEach(member -> setPerServerGauges(
                                 member,

@@ -21,7 +21,7 @@ public record ClusterMetrics(ClusterView cluster) {
      */
     public static List<ClusterView> clusters(FleetView view) {
         return view.clusters().stream()
-                .filter(cluster -> originalCluster(cluster, view).isEmpty())
+                .filter(cluster -> owningClusterOf(cluster, view).isEmpty())
                 .toList();
     }
 
@@ -29,7 +29,7 @@ public record ClusterMetrics(ClusterView cluster) {
     public static Map<String, List<Member>> leftBehindServersByCluster(FleetView view) {
         Map<String, List<Member>> servers = new HashMap<>();
         for (ClusterView listedCluster : view.clusters()) {
-            originalCluster(listedCluster, view)
+            owningClusterOf(listedCluster, view)
                     .ifPresent(owningCluster -> listedCluster.topology().members().stream()
                             .filter(member -> owningCluster.member(member.key()).isEmpty())
                             .forEach(servers.computeIfAbsent(owningCluster.name(), name -> new ArrayList<>())::add));
@@ -37,7 +37,7 @@ public record ClusterMetrics(ClusterView cluster) {
         return servers;
     }
 
-    private static Optional<ClusterView> originalCluster(ClusterView listedCluster, FleetView view) {
+    private static Optional<ClusterView> owningClusterOf(ClusterView listedCluster, FleetView view) {
         return listedCluster
                 .leftBehindStatus()
                 .flatMap(status -> view.clusterOf(status.primary()))

@@ -44,7 +44,7 @@ public final class NodeMetrics implements Telemetry {
         this.ports = ports;
         this.samples = samples;
         this.backgroundExecutor = backgroundExecutor;
-        samples.onBatch(() -> registryThread.execute(this::onBatchFull));
+        samples.setBatchFullListener(() -> registryThread.execute(this::onBatchFull));
         ports.readModel().subscribe(new NewEventFilter(ports.readModel(), this::onEvent));
     }
 

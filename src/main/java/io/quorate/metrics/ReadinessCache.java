@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 final class ReadinessCache {
 
     /** The refresh interval is this duration times the number of servers, but at most one minute. */
-    private static final Duration MAX_AGE_PER_SERVER = Duration.ofMillis(60);
-    private static final int SERVERS_AT_MAX_AGE = 1_000;
+    private static final Duration REFRESH_INTERVAL_PER_SERVER = Duration.ofMillis(60);
+    private static final int MAX_COUNTED_SERVERS = 1_000;
     private static final Duration REFRESH_WAIT = Duration.ofMillis(20);
 
     private final Ports ports;
@@ -38,7 +38,7 @@ final class ReadinessCache {
         cachedSummaries = refresh.getNow(cachedSummaries);
         if (refresh.isDone() && !now.isBefore(nextRefreshAt)) {
             nextRefreshAt = now.plus(
-                    MAX_AGE_PER_SERVER.multipliedBy(Math.min(view.serverKeys().size(), SERVERS_AT_MAX_AGE)));
+                    REFRESH_INTERVAL_PER_SERVER.multipliedBy(Math.min(view.serverKeys().size(), MAX_COUNTED_SERVERS)));
             refresh = CompletableFuture.supplyAsync(() -> compute(view), backgroundExecutor);
             cachedSummaries = refresh.copy()
                     .completeOnTimeout(cachedSummaries, REFRESH_WAIT.toMillis(), TimeUnit.MILLISECONDS)

@@ -62,7 +62,7 @@ public final class Samples {
         }
     }
 
-    void onBatch(Runnable listener) {
+    void setBatchFullListener(Runnable listener) {
         batchListener = listener;
     }
 

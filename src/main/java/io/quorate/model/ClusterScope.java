@@ -45,7 +45,7 @@ public final class ClusterScope {
         for (Instance writer : writers) {
             GtidSource.parseUuid(writer.serverUuid()).ifPresent(uuids::add);
             serverIds.add(writer.serverId());
-            writer.gtid().executed().ifPresent(this::addWriters);
+            writer.gtid().executed().ifPresent(this::addOriginsOf);
         }
     }
 
@@ -82,7 +82,7 @@ public final class ClusterScope {
         return new ClusterScope(cluster.members().stream().map(Member::key).toList(), names, writers);
     }
 
-    private void addWriters(GtidSet set) {
+    private void addOriginsOf(GtidSet set) {
         if (set instanceof OracleGtidSet oracle) {
             uuids.addAll(oracle.sourceUuids());
         } else if (set instanceof MariaDbGtidSet mariaDb) {
@@ -114,18 +114,18 @@ public final class ClusterScope {
      * so the cluster that it shares with another named server is preferred. When such a replica is repointed, its new
      * source thus determines which channel is changed.
      *
-     * @param homeCluster returns a server's cluster; for a multi-source replica, its default (home) cluster
+     * @param clusterLookup returns a server's cluster; for a multi-source replica, its default (home) cluster
      */
     public static List<Topology> clustersOf(
-            List<InstanceKey> namedServers, Function<InstanceKey, Optional<Topology>> homeCluster) {
+            List<InstanceKey> namedServers, Function<InstanceKey, Optional<Topology>> clusterLookup) {
         List<Topology> singleSourceClusters = namedServers.stream()
-                .flatMap(key -> homeCluster.apply(key).filter(cluster -> !isMultiSourceMember(key, cluster)).stream())
+                .flatMap(key -> clusterLookup.apply(key).filter(cluster -> !isMultiSourceMember(key, cluster)).stream())
                 .toList();
         return namedServers.stream()
                 .flatMap(key -> singleSourceClusters.stream()
                         .filter(cluster -> isMultiSourceMember(key, cluster))
                         .findFirst()
-                        .or(() -> homeCluster.apply(key))
+                        .or(() -> clusterLookup.apply(key))
                         .stream())
                 .toList();
     }
@@ -143,7 +143,7 @@ public final class ClusterScope {
      */
     public static GtidSet restrictToCommonOrigins(GtidSet multiSourceGtids, GtidSet other) {
         ClusterScope scope = of(List.of(), List.of());
-        scope.addWriters(other);
+        scope.addOriginsOf(other);
         GtidSet commonGtids = scope.restrict(multiSourceGtids, scope.uuids);
         return commonGtids.isEmpty() ? multiSourceGtids : commonGtids;
     }
@@ -227,13 +227,13 @@ public final class ClusterScope {
         if (allExecuted instanceof MariaDbGtidSet state && isAmbiguous(server, channel, state)) {
             return Optional.empty();
         }
-        Set<UUID> writers = new HashSet<>(uuids);
-        GtidSource.parseUuid(server.serverUuid()).ifPresent(writers::add);
-        GtidSource.parseUuid(channel.sourceUuid()).ifPresent(writers::add);
+        Set<UUID> originUuids = new HashSet<>(uuids);
+        GtidSource.parseUuid(server.serverUuid()).ifPresent(originUuids::add);
+        GtidSource.parseUuid(channel.sourceUuid()).ifPresent(originUuids::add);
         if (channel.retrievedGtids().orElse(null) instanceof OracleGtidSet receivedGtids) {
-            writers.addAll(receivedGtids.sourceUuids());
+            originUuids.addAll(receivedGtids.sourceUuids());
         }
-        return Optional.of(restrict(allExecuted, writers));
+        return Optional.of(restrict(allExecuted, originUuids));
     }
 
     /**
@@ -252,9 +252,9 @@ public final class ClusterScope {
         return hasUnknownWriter || (!channel.usesGtid() && domains.containsAll(state.domainIds()));
     }
 
-    private GtidSet restrict(GtidSet set, Set<UUID> writers) {
+    private GtidSet restrict(GtidSet set, Set<UUID> originUuids) {
         return set.fold(
-                oracle -> oracle.onlyUuids(writers),
+                oracle -> oracle.onlyUuids(originUuids),
                 mariaDb -> MariaDbGtidSet.of(mariaDb.lastGtids().stream()
                         .filter(gtid -> domains.contains(gtid.domain()))
                         .toList()));

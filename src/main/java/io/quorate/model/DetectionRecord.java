@@ -25,7 +25,7 @@ public record DetectionRecord(
         return now.isBefore(activeUntil);
     }
 
-    public DetectionRecord endedAt(Instant end) {
+    public DetectionRecord withActivePeriodEndedAt(Instant end) {
         Instant newActiveUntil = end.isBefore(activeUntil) ? end : activeUntil;
         return new DetectionRecord(id, failure, isActionable, node, startedAt, newActiveUntil, recoveryUid);
     }

@@ -100,11 +100,11 @@ public final class LostTransactions {
             missing = allGtids.onlyUuids(primaryUuids)
                     .subtract(previousGtids)
                     .subtract(primary.gtid().purged().orElse(previousGtids));
-        } else if (gtidsAtStart instanceof MariaDbGtidSet previous && transactions instanceof MariaDbGtidSet all) {
+        } else if (gtidsAtStart instanceof MariaDbGtidSet previousMariaDbGtids && transactions instanceof MariaDbGtidSet allMariaDbGtids) {
             // A domain that is absent from Gtid_list does not count as lost, because the binary log may have been
             // reset.
-            missing = MariaDbGtidSet.of(all.lastGtids().stream()
-                    .filter(gtid -> gtid.server() == primary.serverId() && isAfter(gtid, previous))
+            missing = MariaDbGtidSet.of(allMariaDbGtids.lastGtids().stream()
+                    .filter(gtid -> gtid.server() == primary.serverId() && isAfter(gtid, previousMariaDbGtids))
                     .toList());
         }
         return Optional.of(missing).filter(set -> !set.isEmpty());

@@ -19,9 +19,9 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
      */
     public static final String TAG = "incomplete-data";
 
-    private static final String TAG_PREFIX = "gap";
+    private static final String TAG_VALUE_PREFIX = "gap";
     private static final String DIVERGED_VALUE = "diverged";
-    private static final int MAX_TAG_LENGTH = 200;
+    private static final int MAX_TAG_VALUE_LENGTH = 200;
 
     /** Why the transactions do not arrive. */
     public enum Kind {
@@ -88,8 +88,8 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
         if (kind == Kind.DIVERGED) {
             return DIVERGED_VALUE;
         }
-        String value = TAG_PREFIX + " " + missing.toLine();
-        return missing.isEmpty() || value.length() > MAX_TAG_LENGTH ? TAG_PREFIX : value;
+        String value = TAG_VALUE_PREFIX + " " + missing.toLine();
+        return missing.isEmpty() || value.length() > MAX_TAG_VALUE_LENGTH ? TAG_VALUE_PREFIX : value;
     }
 
     /**
@@ -101,11 +101,11 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
         if (DIVERGED_VALUE.equals(value)) {
             return Optional.of(diverged());
         }
-        if (value == null || !(value.equals(TAG_PREFIX) || value.startsWith(TAG_PREFIX + " "))) {
+        if (value == null || !(value.equals(TAG_VALUE_PREFIX) || value.startsWith(TAG_VALUE_PREFIX + " "))) {
             return Optional.empty();
         }
         try {
-            return Optional.of(new ReplicationGap(Kind.SKIPPED, GtidSet.parse(value.substring(TAG_PREFIX.length()))));
+            return Optional.of(new ReplicationGap(Kind.SKIPPED, GtidSet.parse(value.substring(TAG_VALUE_PREFIX.length()))));
         } catch (GtidSyntaxException e) {
             // An operator may have written the tag as free text.
             return Optional.of(withUnknownTransactions());

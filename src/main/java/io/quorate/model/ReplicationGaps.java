@@ -37,10 +37,10 @@ public final class ReplicationGaps {
         if (!replica.isLastCheckValid()) {
             return Optional.empty();
         }
-        List<Member> upstream = upstream(replica, topology);
+        List<Member> upstream = ancestorsOf(replica, topology);
         Optional<ReplicationGap> gap = relativeToSource(replica, upstream);
         for (int i = 0; i < upstream.size() - 1 && gap.isEmpty(); i++) {
-            gap = relativeToSource(upstream.get(i), upstream(upstream.get(i), topology))
+            gap = relativeToSource(upstream.get(i), ancestorsOf(upstream.get(i), topology))
                     .filter(ancestorGap -> ancestorGap.isPermanent() && lacks(replica, ancestorGap.missing()))
                     .map(ancestorGap -> new ReplicationGap(Kind.SKIPPED, ancestorGap.missing()));
         }
@@ -52,7 +52,7 @@ public final class ReplicationGaps {
      * check, because its GTID sets never include a skipped transaction.
      */
     public static Optional<ReplicationGap> relativeTo(Member replica, GtidSet other, Topology topology) {
-        return replica.instance().flatMap(server -> ofMariaDb(server, other, upstream(replica, topology)));
+        return replica.instance().flatMap(server -> ofMariaDb(server, other, ancestorsOf(replica, topology)));
     }
 
     /** The transactions of {@code other} that a MariaDB server lacks and would discard because of their server ID. */
@@ -100,7 +100,7 @@ public final class ReplicationGaps {
     }
 
     /** Returns the replica's ancestors, starting with its source. In a ring the list ends with the replica itself. */
-    private static List<Member> upstream(Member replica, Topology topology) {
+    private static List<Member> ancestorsOf(Member replica, Topology topology) {
         List<Member> ancestors = new ArrayList<>();
         Set<InstanceKey> visited = new HashSet<>();
         Optional<Member> nextAncestor = topology.sourceOf(replica.key());
@@ -174,7 +174,7 @@ public final class ReplicationGaps {
             OracleGtidSet expectedGtids = channel.usesGtid() ? missingGtids : missingGtids.subtract(purged);
             Optional<ReplicationGap> skippedGap = gap(
                     Kind.SKIPPED,
-                    expectedGtids.without(uuids(upstream)).union(expectedGtids.intersect(received.holes())));
+                    expectedGtids.without(uuids(upstream)).union(expectedGtids.intersect(received.gaps())));
             if (skippedGap.isPresent()) {
                 return skippedGap;
             }

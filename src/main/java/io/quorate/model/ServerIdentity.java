@@ -26,7 +26,7 @@ public record ServerIdentity(String id, Optional<GtidSet> history) {
      * and the ID otherwise. The ID is less reliable: a server restored from an old backup can keep its UUID, and a
      * complete copy can get a new UUID.
      */
-    public boolean hasSameDataIn(Instance laterProbe) {
+    public boolean matches(Instance laterProbe) {
         return history.isPresent()
                 ? missingFrom(laterProbe).isEmpty()
                 : id.equals(of(laterProbe).id());

@@ -11,7 +11,7 @@ public record ServerLocation(String dataCenter, String region, String environmen
     public static final ServerLocation UNKNOWN = new ServerLocation("", "", "");
 
     /** The region is not compared. */
-    public boolean isSameAs(ServerLocation other) {
+    public boolean hasSameDataCenterAndEnvironment(ServerLocation other) {
         return dataCenter.equals(other.dataCenter) && environment.equals(other.environment);
     }
 }

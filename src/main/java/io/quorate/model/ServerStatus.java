@@ -143,7 +143,7 @@ public record ServerStatus(
         return new ServerStatus(key, recoveryId, recoveryUid, failed, primary, role, state, since, next);
     }
 
-    public ServerStatus withPrimary(InstanceKey next) {
-        return new ServerStatus(key, recoveryId, recoveryUid, failed, next, role, state, since, flags);
+    public ServerStatus withPrimary(InstanceKey newPrimary) {
+        return new ServerStatus(key, recoveryId, recoveryUid, failed, newPrimary, role, state, since, flags);
     }
 }

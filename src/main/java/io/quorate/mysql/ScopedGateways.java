@@ -57,8 +57,8 @@ public final class ScopedGateways implements ServerGateways {
     }
 
     @Override
-    public boolean isUnresolved(InstanceKey key) {
-        return delegate.isUnresolved(key);
+    public boolean isHostNameUnresolved(InstanceKey key) {
+        return delegate.isHostNameUnresolved(key);
     }
 
     private ServerGateway scoped(InstanceKey key, ServerGateway gateway) {

@@ -20,7 +20,7 @@ public interface ServerGateways {
     ServerGateway withTimeout(InstanceKey key, Duration timeout);
 
     /** Whether the latest lookup of the server's name failed, so that its last known address is in use. */
-    default boolean isUnresolved(InstanceKey key) {
+    default boolean isHostNameUnresolved(InstanceKey key) {
         return false;
     }
 }

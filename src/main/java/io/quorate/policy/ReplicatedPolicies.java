@@ -19,7 +19,7 @@ public record ReplicatedPolicies(Supplier<ConfiguredPolicy> configuredPolicy, Su
         return configuredPolicy
                 .get()
                 .forCluster(clusters.get()
-                        .of(clusterName)
+                        .findByNameOrMember(clusterName)
                         .<Map<String, String>>map(ClusterRegistry.Entry::settings)
                         .orElse(Map.of()));
     }

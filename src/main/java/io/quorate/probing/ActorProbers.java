@@ -37,7 +37,7 @@ public record ActorProbers(ActorRef<ProberManager.Command> manager, Scheduler sc
     }
 
     @Override
-    public void awaitReturn(Set<InstanceKey> servers) {
+    public void setAwaitedServers(Set<InstanceKey> servers) {
         manager.tell(new ProberManager.AwaitReturn(servers));
     }
 }

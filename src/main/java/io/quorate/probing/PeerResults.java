@@ -52,7 +52,7 @@ final class PeerResults {
         lastOnDemandProbeAt = now;
     }
 
-    boolean wasRecentlyRequested(Instant now) {
+    boolean wasProbeRecentlyRequested(Instant now) {
         return now.isBefore(lastOnDemandProbeAt.plus(LOCAL_ONLY_PERIOD));
     }
 
@@ -73,7 +73,7 @@ final class PeerResults {
     }
 
     ResultHandling decide(Observation result, ProberState state, Instant now) {
-        if (state.isAwaited() || (state.isSource() && state.isFailing()) || wasRecentlyRequested(now)) {
+        if (state.isAwaited() || (state.isSource() && state.isFailing()) || wasProbeRecentlyRequested(now)) {
             return ResultHandling.IGNORE;
         }
         if (!result.isLastCheckValid()) {
@@ -93,9 +93,9 @@ final class PeerResults {
         }
         // Probe locally if the server's identity or source has changed, because a node learns the names and identities
         // of servers only from its own probes.
-        boolean isSameServerAndSource = lastObservation.upstream().equals(result.upstream())
+        boolean isSameIdentityAndSource = lastObservation.upstream().equals(result.upstream())
                 && identity(lastObservation).equals(identity(result));
-        return isSameServerAndSource || hasLocalProbeFailed ? ResultHandling.ADOPT : ResultHandling.PROBE;
+        return isSameIdentityAndSource || hasLocalProbeFailed ? ResultHandling.ADOPT : ResultHandling.PROBE;
     }
 
     private static Optional<String> identity(Observation observation) {
@@ -126,7 +126,7 @@ final class PeerResults {
                 && !previousState.isSource()
                 && !previousState.isAwaited()
                 && previousState.waitingRequesters().isEmpty()
-                && !wasRecentlyRequested(result.lastAttempted().orElseThrow())
+                && !wasProbeRecentlyRequested(result.lastAttempted().orElseThrow())
                 && role(previousState) != ProbeSharing.Role.INDEPENDENT;
         return !isAwaitingPeerConfirmation;
     }

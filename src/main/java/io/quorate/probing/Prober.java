@@ -210,7 +210,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
         isDisconnected = false;
         consecutiveUrgentCalls = callEnded.result().failure().isPresent()
                         || (previousPhase == Phase.PROBING
-                                && peerResults.wasRecentlyRequested(
+                                && peerResults.wasProbeRecentlyRequested(
                                         callEnded.result().startedAt()))
                 ? consecutiveUrgentCalls + 1
                 : 0;
@@ -249,7 +249,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
         return switch (peerResults.decide(result, state, services.clock().instant())) {
             case IGNORE -> this;
             case PROBE -> startProbe();
-            case ADOPT -> adopt(result);
+            case ADOPT -> adoptPeerResult(result);
         };
     }
 
@@ -257,7 +257,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
      * Uses another node's result instead of probing. The server is still pinged to keep the connection open, so that an
      * emergency probe does not find it closed or dropped by a firewall.
      */
-    private Behavior<Command> adopt(Observation result) {
+    private Behavior<Command> adoptPeerResult(Observation result) {
         report(result);
         if (peerResults.onResultAdopted(state)) {
             scheduleProbe();
@@ -394,7 +394,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
             return Priority.IMMEDIATE;
         }
         boolean isRequested = isDisconnected
-                || peerResults.wasRecentlyRequested(services.clock().instant());
+                || peerResults.wasProbeRecentlyRequested(services.clock().instant());
         Priority requestPriority =
                 consecutiveUrgentCalls < MAX_HIGH_PRIORITY_CALLS ? Priority.REQUESTED : Priority.REPEATED;
         boolean hasTimedOut = Sources.hasTimedOut(state.observation());

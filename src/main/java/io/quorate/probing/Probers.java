@@ -24,5 +24,5 @@ public interface Probers {
     void setSource(InstanceKey server, boolean isSource);
 
     /** Replaces the set of awaited servers, which must be probed as soon as they become reachable again. */
-    void awaitReturn(Set<InstanceKey> servers);
+    void setAwaitedServers(Set<InstanceKey> servers);
 }

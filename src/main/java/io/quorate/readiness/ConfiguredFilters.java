@@ -24,13 +24,13 @@ import java.util.Map;
  * omitted, because the servers that they match never become known.
  *
  * @param clusters filters on cluster names and aliases
- * @param hosts patterns searched for in the host name
- * @param servers patterns searched for in {@code host:port}
+ * @param hostPatterns patterns searched for in the host name
+ * @param hostPortPatterns patterns searched for in {@code host:port}
  */
 public record ConfiguredFilters(
         Map<String, ClusterFilter> clusters,
-        Map<String, Map<String, UserPattern>> hosts,
-        Map<String, Map<String, UserPattern>> servers) {
+        Map<String, Map<String, UserPattern>> hostPatterns,
+        Map<String, Map<String, UserPattern>> hostPortPatterns) {
 
     public static final ConfiguredFilters NONE = new ConfiguredFilters(Map.of(), Map.of(), Map.of());
 
@@ -74,9 +74,9 @@ public record ConfiguredFilters(
         List<UnmatchedFilterEntry> unmatchedEntries = new ArrayList<>();
         clusters.forEach(
                 (key, filter) -> unmatchedEntries.addAll(UnmatchedFilterEntry.ofClusters(key, filter, knownClusters)));
-        hosts.forEach((key, patterns) -> unmatchedEntries.addAll(
+        hostPatterns.forEach((key, patterns) -> unmatchedEntries.addAll(
                 UnmatchedFilterEntry.ofHosts(key, patterns, fleet.serverKeys(), InstanceKey::host)));
-        servers.forEach((key, patterns) -> unmatchedEntries.addAll(
+        hostPortPatterns.forEach((key, patterns) -> unmatchedEntries.addAll(
                 UnmatchedFilterEntry.ofHosts(key, patterns, fleet.serverKeys(), InstanceKey::toString)));
         fleet.clusters().forEach(cluster -> unmatchedEntries.addAll(unmatchedPolicyEntries(cluster)));
         return unmatchedEntries;

@@ -48,12 +48,12 @@ public final class ObserverAudit {
                         .filter(diagnosis -> diagnosis.code() != DiagnosisCode.NO_PROBLEM)
                         .forEach(diagnosis -> {
                             failingServers.add(diagnosis.key());
-                            recordReconnects(diagnosis);
+                            recordReconnectConclusions(diagnosis);
                         });
                 if (cluster.diagnoses().stream().anyMatch(ObserverAudit::isActionable)) {
                     readiness.failureForecasts(cluster).stream()
                             .filter(readinessForecast -> isActionable(readinessForecast.diagnosis()))
-                            .forEach(readinessForecast -> recordRecovery(readinessForecast, cluster));
+                            .forEach(readinessForecast -> recordRecoveryConclusion(readinessForecast, cluster));
                 }
             }
         }
@@ -64,7 +64,7 @@ public final class ObserverAudit {
         return diagnosis.actionability().recovery().isPresent();
     }
 
-    private void recordReconnects(Diagnosis diagnosis) {
+    private void recordReconnectConclusions(Diagnosis diagnosis) {
         for (EmergencyAction action : diagnosis.emergencyActions()) {
             if (action.kind() == EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS
                     && rememberIfNew(diagnosis, "reconnect")) {
@@ -77,7 +77,7 @@ public final class ObserverAudit {
         }
     }
 
-    private void recordRecovery(ReadinessForecast readinessForecast, ClusterView cluster) {
+    private void recordRecoveryConclusion(ReadinessForecast readinessForecast, ClusterView cluster) {
         Diagnosis diagnosis = readinessForecast.diagnosis();
         List<Check> checks = readinessForecast.checks().stream()
                 .filter(check -> !check.equals(RecoveryGate.OBSERVE_ONLY))

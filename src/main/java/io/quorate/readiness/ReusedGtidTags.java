@@ -39,7 +39,7 @@ final class ReusedGtidTags {
                 fleet.member(status.key())
                         .filter(member -> member.isLastCheckValid() && !isTagged(member))
                         .flatMap(member -> gtidsReusedByFencedServer(member, status, fleet))
-                        .ifPresent(reusedGtids -> changes.add(tag(status.key(), reusedGtids)));
+                        .ifPresent(reusedGtids -> changes.add(putReusedGtidsTag(status.key(), reusedGtids)));
             }
         }
         return changes;
@@ -52,7 +52,7 @@ final class ReusedGtidTags {
                     member.key(), ReplicationGap.TAG, ReplicationGap.diverged().tagValue()));
         }
         if (!isTagged(member)) {
-            diagnosis.facts().reusedGtids().ifPresent(reusedGtids -> changes.add(tag(member.key(), reusedGtids)));
+            diagnosis.facts().reusedGtids().ifPresent(reusedGtids -> changes.add(putReusedGtidsTag(member.key(), reusedGtids)));
         }
     }
 
@@ -83,7 +83,7 @@ final class ReusedGtidTags {
         return server.annotations().tags().containsKey(LostTransactions.REUSED_TAG);
     }
 
-    private static MetadataChange tag(InstanceKey server, GtidSet reusedGtids) {
+    private static MetadataChange putReusedGtidsTag(InstanceKey server, GtidSet reusedGtids) {
         return new MetadataChange.PutTag(server, LostTransactions.REUSED_TAG, reusedGtids.toLine());
     }
 }

@@ -10,12 +10,12 @@ import java.util.function.Supplier;
 public final class UnmatchedFilterReporter {
 
     private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
-    private static final int ROUNDS_BEFORE_WARNING = 5;
+    private static final int CHECKS_BEFORE_WARNING = 5;
 
     private UnmatchedFilterReporter() {}
 
     public static void start(ActorSystem<?> system, ReadModel readModel, Supplier<ConfiguredFilters> filters) {
-        UnmatchedFilterTracker tracker = new UnmatchedFilterTracker(ROUNDS_BEFORE_WARNING);
+        UnmatchedFilterTracker tracker = new UnmatchedFilterTracker(CHECKS_BEFORE_WARNING);
         PeriodicTask.schedule(
                 CHECK_INTERVAL,
                 system,

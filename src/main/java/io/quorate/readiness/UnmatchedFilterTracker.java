@@ -13,26 +13,26 @@ import java.util.Set;
  */
 final class UnmatchedFilterTracker {
 
-    private final int minRounds;
-    private final Map<UnmatchedFilterEntry, Integer> unmatchedRoundCounts = new HashMap<>();
+    private final int minChecks;
+    private final Map<UnmatchedFilterEntry, Integer> unmatchedCheckCounts = new HashMap<>();
     private final Set<UnmatchedFilterEntry> reportedEntries = new HashSet<>();
 
     /**
      * Creates a tracker.
      *
-     * @param minRounds for how many checks an entry must stay unmatched; this allows time for server discovery
+     * @param minChecks for how many checks an entry must stay unmatched; this allows time for server discovery
      */
-    UnmatchedFilterTracker(int minRounds) {
-        this.minRounds = minRounds;
+    UnmatchedFilterTracker(int minChecks) {
+        this.minChecks = minChecks;
     }
 
     /** Records the result of one check, and returns the entries to report. */
     List<UnmatchedFilterEntry> update(List<UnmatchedFilterEntry> unmatchedEntries) {
-        unmatchedRoundCounts.keySet().retainAll(unmatchedEntries);
+        unmatchedCheckCounts.keySet().retainAll(unmatchedEntries);
         reportedEntries.retainAll(unmatchedEntries);
-        unmatchedEntries.forEach(entry -> unmatchedRoundCounts.merge(entry, 1, Integer::sum));
+        unmatchedEntries.forEach(entry -> unmatchedCheckCounts.merge(entry, 1, Integer::sum));
         return unmatchedEntries.stream()
-                .filter(entry -> unmatchedRoundCounts.getOrDefault(entry, 0) >= minRounds)
+                .filter(entry -> unmatchedCheckCounts.getOrDefault(entry, 0) >= minChecks)
                 .filter(reportedEntries::add)
                 .toList();
     }

@@ -54,7 +54,7 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
     Optional<Claim> claim(
             Topology topology, SortedMap<String, String> overrides, ClusterRegistry registry, Instant now) {
         String currentAlias =
-                registry.of(topology.name()).map(ClusterRegistry.Entry::alias).orElse("");
+                registry.findByNameOrMember(topology.name()).map(ClusterRegistry.Entry::alias).orElse("");
         String manualAlias = overrides.getOrDefault(topology.name(), overrides.get(registry.recordedName(topology)));
         if (manualAlias != null) {
             return Optional.of(new Claim(
@@ -86,7 +86,7 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
         if (registry.findByName(registry.recordedName(topology)).isPresent()) {
             return MAX_SERVERS_RANK + RECORDED_PRIMARY_RANK;
         }
-        long remainingServerCount = registry.of(topology.name()).stream()
+        long remainingServerCount = registry.findByNameOrMember(topology.name()).stream()
                 .flatMap(entry -> entry.members().stream())
                 .flatMap(key -> topology.member(key).stream())
                 .filter(Member::isLastCheckValid)

@@ -130,8 +130,8 @@ public final class ClusterView {
      * setting, a cluster filter or an earlier recovery. Empty if nothing blocks the recovery or this node is not the
      * leader.
      */
-    public Optional<String> recoveryRefusalReason(InstanceKey failed) {
-        return Optional.ofNullable(analysis.refusals().get(failed));
+    public Optional<String> recoveryRefusalReason(InstanceKey failedServer) {
+        return Optional.ofNullable(analysis.refusals().get(failedServer));
     }
 
     public AnalysisChangelog changelog() {
@@ -151,7 +151,7 @@ public final class ClusterView {
         return renderCache;
     }
 
-    ClusterView withNaming(ClusterIdentity newIdentity) {
+    ClusterView withIdentity(ClusterIdentity newIdentity) {
         return newIdentity.equals(identity) ? this : new ClusterView(topology, analysis, newIdentity, domain);
     }
 

@@ -16,20 +16,20 @@ import java.util.function.Predicate;
  */
 public final class ControlReplicas {
 
-    private static final int MAX_PER_GROUP = 2;
+    private static final int MAX_PER_CATEGORY = 2;
 
     private final Topology topology;
-    private final Predicate<InstanceKey> isHidden;
+    private final Predicate<InstanceKey> isExcluded;
     private final Comparator<Member> mostReplicasFirst;
 
     /**
      * Selects from the given topology.
      *
-     * @param isHidden matches servers that must not be selected
+     * @param isExcluded matches servers that must not be selected
      */
-    public ControlReplicas(Topology topology, Predicate<InstanceKey> isHidden) {
+    public ControlReplicas(Topology topology, Predicate<InstanceKey> isExcluded) {
         this.topology = topology;
-        this.isHidden = isHidden;
+        this.isExcluded = isExcluded;
         this.mostReplicasFirst =
                 Comparator.comparingInt((Member m) -> -replicas(m).size()).thenComparing(Member::key);
     }
@@ -40,14 +40,14 @@ public final class ControlReplicas {
      */
     public List<Member> selectedReplicas() {
         List<Member> intermediateSources =
-                busiestEligible(membersAtDepth(1, member -> !replicas(member).isEmpty()), MAX_PER_GROUP);
+                eligibleWithMostReplicas(membersAtDepth(1, member -> !replicas(member).isEmpty()), MAX_PER_CATEGORY);
         List<Member> selectedReplicas = new ArrayList<>(intermediateSources);
-        int replicasPerSource = intermediateSources.size() == 1 ? MAX_PER_GROUP : 1;
+        int replicasPerSource = intermediateSources.size() == 1 ? MAX_PER_CATEGORY : 1;
         intermediateSources.forEach(
-                source -> selectedReplicas.addAll(busiestEligible(replicas(source), replicasPerSource)));
-        selectedReplicas.addAll(busiestEligible(membersAtDepth(3, member -> true), MAX_PER_GROUP));
+                source -> selectedReplicas.addAll(eligibleWithMostReplicas(replicas(source), replicasPerSource)));
+        selectedReplicas.addAll(eligibleWithMostReplicas(membersAtDepth(3, member -> true), MAX_PER_CATEGORY));
         selectedReplicas.addAll(
-                busiestEligible(membersAtDepth(1, member -> replicas(member).isEmpty()), MAX_PER_GROUP));
+                eligibleWithMostReplicas(membersAtDepth(1, member -> replicas(member).isEmpty()), MAX_PER_CATEGORY));
         return selectedReplicas.stream().distinct().toList();
     }
 
@@ -78,7 +78,7 @@ public final class ControlReplicas {
                 .toList();
     }
 
-    private List<Member> busiestEligible(List<Member> members, int limit) {
+    private List<Member> eligibleWithMostReplicas(List<Member> members, int limit) {
         return members.stream()
                 .filter(this::isEligible)
                 .sorted(mostReplicasFirst)
@@ -89,6 +89,6 @@ public final class ControlReplicas {
     private boolean isEligible(Member member) {
         return member.isLastCheckValid()
                 && !member.instance().map(Instance::isBinlogServer).orElse(true)
-                && !isHidden.test(member.key());
+                && !isExcluded.test(member.key());
     }
 }

@@ -21,7 +21,7 @@ public final class FleetView {
     private final SortedMap<String, ClusterView> clusters;
     private final Map<InstanceKey, String> clusterOf;
     private final Map<String, String> nameByAlias;
-    private final PMap<InstanceKey, BlockedRecovery> blocked;
+    private final PMap<InstanceKey, BlockedRecovery> blockedRecoveryByServer;
     private final ReplicatedState state;
     private final RenderCache renderCache = new RenderCache();
 
@@ -35,7 +35,7 @@ public final class FleetView {
         this.clusters = clusters;
         this.clusterOf = clusterOf;
         this.nameByAlias = nameByAlias;
-        this.blocked = blockedByKey;
+        this.blockedRecoveryByServer = blockedByKey;
         this.state = state;
     }
 
@@ -112,18 +112,18 @@ public final class FleetView {
      * earlier recovery that blocked it has since been acknowledged or has passed its block period.
      */
     public List<BlockedRecovery> blockedRecoveries(Instant now) {
-        return blocked.values().stream()
-                .filter(this::isRefused)
-                .filter(b -> b.blockingRecoveryId() == 0 || isActive(b.blockingRecoveryId(), now))
+        return blockedRecoveryByServer.values().stream()
+                .filter(this::isStillRefused)
+                .filter(b -> b.blockingRecoveryId() == 0 || mayStillBlock(b.blockingRecoveryId(), now))
                 .sorted(Comparator.comparing(BlockedRecovery::blockedAt).reversed())
                 .toList();
     }
 
-    private boolean isActive(long recoveryId, Instant now) {
+    private boolean mayStillBlock(long recoveryId, Instant now) {
         return state.recoveries().recoveries().stream().anyMatch(r -> r.id() == recoveryId && r.mayBlockAt(now));
     }
 
-    private boolean isRefused(BlockedRecovery blockedRecovery) {
+    private boolean isStillRefused(BlockedRecovery blockedRecovery) {
         return clusterOf(blockedRecovery.failedServer())
                 .flatMap(cluster -> cluster.recoveryRefusalReason(blockedRecovery.failedServer()))
                 .isPresent();
@@ -139,11 +139,11 @@ public final class FleetView {
     }
 
     FleetView withBlockedRecovery(BlockedRecovery blockedRecovery) {
-        PMap<InstanceKey, BlockedRecovery> updatedByKey = blocked.plus(blockedRecovery.failedServer(), blockedRecovery);
+        PMap<InstanceKey, BlockedRecovery> updatedByKey = blockedRecoveryByServer.plus(blockedRecovery.failedServer(), blockedRecovery);
         return new FleetView(clusters, clusterOf, nameByAlias, updatedByKey, state);
     }
 
     PMap<InstanceKey, BlockedRecovery> blockedByKey() {
-        return blocked;
+        return blockedRecoveryByServer;
     }
 }

@@ -51,12 +51,12 @@ final class HistoryEvents {
             return;
         }
         after.recoveries().stream()
-                .filter(r -> !r.isRunning() && wasRunning(before, r))
+                .filter(r -> !r.isRunning() && wasRunningOrIsNew(before, r))
                 .filter(r -> !r.isImported())
                 .forEach(r -> listener.accept(new FleetEvent.RecoveryEnded(r)));
     }
 
-    private static boolean wasRunning(RecoveryHistory before, RecoveryRecord recovery) {
+    private static boolean wasRunningOrIsNew(RecoveryHistory before, RecoveryRecord recovery) {
         return before.recovery(recovery.uid()).map(RecoveryRecord::isRunning).orElse(true)
                 && (recovery.id() >= before.nextId()
                         || before.recovery(recovery.uid()).isPresent());

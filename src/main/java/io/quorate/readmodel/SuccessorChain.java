@@ -38,12 +38,12 @@ public final class SuccessorChain {
 
     /** The server's latest failover with an ID above the given one. */
     private static Optional<RecoveryRecord> latestFailoverAfter(
-            InstanceKey failedServer, long id, List<RecoveryRecord> recoveries) {
+            InstanceKey failedServer, long afterRecoveryId, List<RecoveryRecord> recoveries) {
         return recoveries.stream()
                 .filter(record -> record.failure().key().equals(failedServer))
                 .filter(record ->
                         record.kind().replacesPrimary() && record.successor().isPresent())
-                .filter(record -> record.id() > id)
+                .filter(record -> record.id() > afterRecoveryId)
                 .max(Comparator.comparingLong(RecoveryRecord::id));
     }
 }

@@ -46,7 +46,7 @@ final class ViewBuilder {
     private final Map<String, DeferredUpdate> deferredUpdates = new TreeMap<>();
 
     private TreePMap<String, ClusterView> clusters = TreePMap.empty();
-    private PMap<InstanceKey, String> clusterOf = HashTreePMap.empty();
+    private PMap<InstanceKey, String> clusterNameByServer = HashTreePMap.empty();
     private RecoveryHistory history = RecoveryHistory.EMPTY;
     private ServerStatuses statuses = ServerStatuses.EMPTY;
 
@@ -91,14 +91,14 @@ final class ViewBuilder {
                 applyAndTrack.accept(name, Optional.of(deferredUpdate.update()));
             }
         }
-        Set<String> renamedClusters = new HashSet<>();
-        changedClusters.forEach(name -> renamedClusters.addAll(aliases.replaceClaim(name, claim(name, state, now))));
-        for (String name : renamedClusters) {
-            cluster(name).ifPresent(view -> put(view.withNaming(identityOf(name, state.clusters()))));
+        Set<String> possiblyRenamedClusters = new HashSet<>();
+        changedClusters.forEach(name -> possiblyRenamedClusters.addAll(aliases.replaceClaim(name, claim(name, state, now))));
+        for (String name : possiblyRenamedClusters) {
+            cluster(name).ifPresent(view -> put(view.withIdentity(identityOf(name, state.clusters()))));
             aliases.setDisplayedAlias(
-                    name, cluster(name).filter(view -> !isFenced(view)).map(ClusterView::alias));
+                    name, cluster(name).filter(view -> !hasFencedRoot(view)).map(ClusterView::alias));
         }
-        return new FleetView(clusters, clusterOf, aliases.nameByAlias(), previousView.blockedByKey(), state);
+        return new FleetView(clusters, clusterNameByServer, aliases.nameByAlias(), previousView.blockedByKey(), state);
     }
 
     /**
@@ -199,10 +199,10 @@ final class ViewBuilder {
     private void updateClusterLookup(InstanceKey key) {
         Comparator<String> byPreference = Comparator.comparing((String name) -> isHomeCluster(name, key))
                 .thenComparing(name -> lastSeenIn(name, key));
-        clusterOf = clustersByServer.namesFor(key).stream()
+        clusterNameByServer = clustersByServer.namesFor(key).stream()
                 .reduce((a, b) -> byPreference.compare(b, a) < 0 ? a : b)
-                .map(name -> clusterOf.plus(key, name))
-                .orElseGet(() -> clusterOf.minus(key));
+                .map(name -> clusterNameByServer.plus(key, name))
+                .orElseGet(() -> clusterNameByServer.minus(key));
     }
 
     private boolean isHomeCluster(String name, InstanceKey key) {
@@ -222,11 +222,11 @@ final class ViewBuilder {
     private Optional<ClusterNaming.Claim> claim(String name, ReplicatedState state, Instant now) {
         return cluster(name)
                 .flatMap(view -> naming.claim(view.topology(), state.metadata().aliasOverrides(), state.clusters(), now)
-                        .filter(claim -> !isFenced(view)));
+                        .filter(claim -> !hasFencedRoot(view)));
     }
 
     /** Whether the topology consists of a fenced server and the replicas that were left with it. */
-    private boolean isFenced(ClusterView cluster) {
+    private boolean hasFencedRoot(ClusterView cluster) {
         return InstanceKey.parse(cluster.name())
                 .flatMap(statuses::fenceOf)
                 .filter(status -> cluster.member(status.primary()).isEmpty())
@@ -240,7 +240,7 @@ final class ViewBuilder {
     private ClusterView.ClusterIdentity identityOf(String name, ClusterRegistry registry) {
         Optional<String> id = registry.findByName(name).map(ClusterRegistry.Entry::id);
         SortedMap<String, String> settings =
-                registry.of(name).map(ClusterRegistry.Entry::settings).orElse(Collections.emptySortedMap());
+                registry.findByNameOrMember(name).map(ClusterRegistry.Entry::settings).orElse(Collections.emptySortedMap());
         Optional<ServerStatus> rootStatus = InstanceKey.parse(name).flatMap(statuses::of);
         Optional<ClusterNaming.Claim> winningClaim =
                 aliases.claimOf(name).flatMap(claim -> aliases.winningClaim(claim.alias()));

@@ -115,7 +115,7 @@ final class FenceAction {
             // the cluster without a writable server.
             return;
         }
-        try (FenceAttempts.FenceLock permit = services.activity().fences().acquireLock(key, services.tasks());
+        try (FenceAttempts.FenceLock fenceLock = services.activity().fences().acquireLock(key, services.tasks());
                 ServerGateway gateway = services.gateways().forOperations(key)) {
             if (!isRepairStillValid()) {
                 return;
@@ -135,7 +135,7 @@ final class FenceAction {
      * being recorded.
      */
     private void disableEvents(ServerGateway gateway, Instance server) {
-        List<ScheduledEvents.Name> events = EventHandover.eventsToFence(server);
+        List<ScheduledEvents.Name> events = EventHandover.eventsToDisableWhenFenced(server);
         if (events.isEmpty() || !policy().promotion().movesScheduledEvents()) {
             return;
         }
@@ -146,9 +146,9 @@ final class FenceAction {
         }
     }
 
-    private void resolveUnfinishedFailover(boolean hasCandidateReplicas) {
+    private void resolveUnfinishedFailover(boolean candidateHasReplicas) {
         boolean isPromoted = evidence.isCandidatePromoted()
-                || (hasCandidateReplicas
+                || (candidateHasReplicas
                         && evidence.serverLookup().apply(status.primary()).isEmpty());
         commit(isPromoted ? Event.FENCE : Event.REJOINED, "");
     }
@@ -184,9 +184,9 @@ final class FenceAction {
         }
     }
 
-    private void await(CompletionStage<Outcome> commit) {
+    private void await(CompletionStage<Outcome> pendingCommit) {
         try {
-            services.tasks().await(commit);
+            services.tasks().await(pendingCommit);
         } catch (RuntimeException e) {
             LOG.warn("Failed to store the status of {}; retrying after its next probe: {}", key, e.toString());
         }

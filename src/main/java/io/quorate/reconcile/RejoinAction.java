@@ -153,7 +153,7 @@ final class RejoinAction {
             }
         } else if (!(report instanceof OperationReport.FinishedRun ended)) {
             storeOutcome(List.of(), Optional.of("internal error; see the log file"));
-        } else if (ended.report().interruption().isEmpty()) {
+        } else if (ended.report().guardRejection().isEmpty()) {
             List<RecordSteps.Step> steps = ended.report().all().stream()
                     .flatMap(server -> server.steps().stream())
                     .map(step -> new RecordSteps.Step(step.startedAt(), step.describe()))
@@ -167,13 +167,13 @@ final class RejoinAction {
         return TEMPORARY_REFUSALS.contains(code) || (code == RefusalCode.NO_SUITABLE_SERVER && isStarting);
     }
 
-    private void storeOutcome(List<RecordSteps.Step> steps, Optional<String> refusal) {
+    private void storeOutcome(List<RecordSteps.Step> steps, Optional<String> failureReason) {
         String message = key
-                + refusal.map(reason -> " was not rejoined automatically: " + reason)
+                + failureReason.map(reason -> " was not rejoined automatically: " + reason)
                         .orElse(" rejoined: it replicates from " + status.primary());
         LOG.info("{}", message);
         ServerStatus.Event event =
-                refusal.isPresent() ? ServerStatus.Event.REJOIN_REFUSED : ServerStatus.Event.REJOINED;
+                failureReason.isPresent() ? ServerStatus.Event.REJOIN_REFUSED : ServerStatus.Event.REJOINED;
         recordSteps(steps);
         services.tasks().await(new StatusWriter(services.log(), services.tasks()).commit(status, event, message));
         memory.rejoinEndedRecoveryUid = status.recoveryUid();

@@ -1,7 +1,7 @@
 package io.quorate.reconcile;
 
 import io.quorate.model.InstanceKey;
-import io.quorate.model.LoweredTimeout;
+import io.quorate.model.OriginalNetTimeout;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.LeaderLease;
@@ -119,8 +119,8 @@ final class RepairActions {
             // another step can remove the tag.
             gateway.readStatus();
             long currentTimeout = gateway.netTimeout();
-            Optional<Long> originalTimeout = ServerFacts.tag(services.log().state(), replica, LoweredTimeout.TAG)
-                    .flatMap(LoweredTimeout::parse);
+            Optional<Long> originalTimeout = ServerFacts.tag(services.log().state(), replica, OriginalNetTimeout.TAG)
+                    .flatMap(OriginalNetTimeout::parse);
             if (originalTimeout.isPresent() && lease.rejectionReason().isEmpty()) {
                 if (LoweredTimeouts.isLoweredValue(currentTimeout)) {
                     gateway.restoreNetTimeout(currentTimeout, originalTimeout.get());

@@ -159,7 +159,7 @@ final class ReplicaReconnect {
         return isConnected
                 ? ForcedReconnect.Result.CONNECTED
                 : readChannel()
-                        .map(channelAfter -> ForcedReconnect.resultOf(channelAfter, gateways.isUnresolved(source())))
+                        .map(channelAfter -> ForcedReconnect.resultOf(channelAfter, gateways.isHostNameUnresolved(source())))
                         .orElse(ForcedReconnect.Result.INCONCLUSIVE);
     }
 
@@ -180,7 +180,7 @@ final class ReplicaReconnect {
     private boolean mustNotRestartIoThread(ReplicationChannel currentChannel) {
         boolean isStoppedByOperator = currentChannel.ioThread() == ThreadState.STOPPED
                 && !IoThreadStopReason.of(currentChannel).mayBeRestarted();
-        return isStoppedByOperator || gateways.isUnresolved(replica.key());
+        return isStoppedByOperator || gateways.isHostNameUnresolved(replica.key());
     }
 
     /**

@@ -147,7 +147,7 @@ final class RepointAttempts {
             backOff();
             return new RetryPlanner.Wait(targetKey.get() + " is unreachable");
         }
-        if (target.filter(this::replicatesFromReplica).isPresent()) {
+        if (target.filter(this::wouldCreateCycle).isPresent()) {
             return new RetryPlanner.GiveUp(targetKey.orElseThrow() + " now replicates from it");
         }
         if (ClusterScope.isMultiSource(replica)) {
@@ -169,7 +169,7 @@ final class RepointAttempts {
                         && channel.ioThread() != ThreadState.STOPPED);
         // Remember that the replica should run: an attempt that fails half-way leaves it stopped, which would look like
         // an operator's decision.
-        shouldReplicate |= planner.shouldRun(replica) || isStoppedByReconnect(replica);
+        shouldReplicate |= planner.shouldStartReplication(replica) || isStoppedByReconnect(replica);
         return planner.decide(replica, blockage, target, shouldReplicate);
     }
 
@@ -183,7 +183,7 @@ final class RepointAttempts {
     /**
      * Whether the target replicates from this replica, directly or indirectly. Repointing would then create a cycle.
      */
-    private boolean replicatesFromReplica(Instance target) {
+    private boolean wouldCreateCycle(Instance target) {
         Set<InstanceKey> upstreamServers = new HashSet<>(Set.of(status.failed()));
         Optional<InstanceKey> nextSource = target.channel().map(ReplicationChannel::source);
         while (nextSource.isPresent() && !nextSource.get().isDetached() && upstreamServers.add(nextSource.get())) {

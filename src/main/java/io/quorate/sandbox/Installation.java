@@ -32,7 +32,7 @@ record Installation(
         return distribution.isMariaDb();
     }
 
-    boolean isOracle() {
+    boolean isOracleMySql() {
         return !distribution.isMariaDb();
     }
 

@@ -35,7 +35,7 @@ final class InstallationFinder {
             unpackOnce(distribution, baseFolder);
             installation = unpackedInstallation(distribution, baseFolder);
         } else {
-            installation = FetchedServer.find(distribution, baseFolder);
+            installation = FetchedServerLocator.find(distribution, baseFolder);
         }
         Installation installationWithLibraries =
                 new SharedLibraries(folders.cache(), messages).addMissingLibraries(installation);

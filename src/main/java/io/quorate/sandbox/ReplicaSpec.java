@@ -10,19 +10,19 @@ import java.util.function.UnaryOperator;
  * @param name identifies the replica within the topology
  * @param source the name of the server it replicates from
  * @param serverCustomizer modifies the topology's common server spec
- * @param link the replication channel's settings
+ * @param channelSpec the replication channel's settings
  */
 public record ReplicaSpec(
-        String name, String source, UnaryOperator<ServerSpec> serverCustomizer, ReplicationLink link) {
+        String name, String source, UnaryOperator<ServerSpec> serverCustomizer, ChannelSpec channelSpec) {
 
     /** A read-only replica of the primary, with the topology's common options. */
     public static ReplicaSpec named(String name) {
-        return new ReplicaSpec(name, SandboxTopology.PRIMARY, spec -> spec, ReplicationLink.standard());
+        return new ReplicaSpec(name, SandboxTopology.PRIMARY, spec -> spec, ChannelSpec.standard());
     }
 
     /** Replicates from the named server, which must be declared first. */
     public ReplicaSpec below(String otherSource) {
-        return new ReplicaSpec(name, otherSource, serverCustomizer, link);
+        return new ReplicaSpec(name, otherSource, serverCustomizer, channelSpec);
     }
 
     /** Uses a different version than the rest of the topology. */
@@ -41,12 +41,12 @@ public record ReplicaSpec(
     }
 
     private ReplicaSpec with(UnaryOperator<ServerSpec> change) {
-        return new ReplicaSpec(name, source, spec -> change.apply(serverCustomizer.apply(spec)), link);
+        return new ReplicaSpec(name, source, spec -> change.apply(serverCustomizer.apply(spec)), channelSpec);
     }
 
     /** Sets the replication delay. */
     public ReplicaSpec delayedBy(Duration delay) {
-        return withLink(new ReplicationLink(link.account(), Optional.of(delay), link.heartbeat()));
+        return withChannelSpec(new ChannelSpec(channelSpec.account(), Optional.of(delay), channelSpec.heartbeat()));
     }
 
     /**
@@ -54,10 +54,10 @@ public record ReplicaSpec(
      * this replica.
      */
     public ReplicaSpec withAccount(String account) {
-        return withLink(new ReplicationLink(account, link.delay(), link.heartbeat()));
+        return withChannelSpec(new ChannelSpec(account, channelSpec.delay(), channelSpec.heartbeat()));
     }
 
-    private ReplicaSpec withLink(ReplicationLink newLink) {
-        return new ReplicaSpec(name, source, serverCustomizer, newLink);
+    private ReplicaSpec withChannelSpec(ChannelSpec newChannelSpec) {
+        return new ReplicaSpec(name, source, serverCustomizer, newChannelSpec);
     }
 }

@@ -40,13 +40,13 @@ public final class ReplicationControl {
     }
 
     /** Points the server at the given source and starts replication. */
-    public void replicateFrom(SandboxServer source, ReplicationLink link) {
-        server.execute(sql.stop(), sql.changeSource(source.key(), link), sql.start());
+    public void replicateFrom(SandboxServer source, ChannelSpec channelSpec) {
+        server.execute(sql.stop(), sql.changeSource(source.key(), channelSpec), sql.start());
     }
 
     /** Like {@link #replicateFrom}, but deletes the existing channel first, which may have another name. */
-    public void replaceChannel(SandboxServer source, ReplicationLink link) {
-        server.execute(sql.stop(), sql.reset(channel()), sql.changeSource(source.key(), link), sql.start());
+    public void replaceChannel(SandboxServer source, ChannelSpec channelSpec) {
+        server.execute(sql.stop(), sql.reset(channel()), sql.changeSource(source.key(), channelSpec), sql.start());
     }
 
     /** The name of the first channel; empty for the default channel and for a server that is not a replica. */

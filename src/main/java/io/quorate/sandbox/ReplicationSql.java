@@ -21,25 +21,25 @@ final class ReplicationSql {
      * The statement that points a replica at a source. It uses GTID auto-positioning, and the server's default retry
      * interval and count.
      */
-    String changeSource(InstanceKey source, ReplicationLink link) {
+    String changeSource(InstanceKey source, ChannelSpec channelSpec) {
         String prefix = usesSourceKeyword() ? "SOURCE_" : "MASTER_";
         List<String> clauses = new ArrayList<>(List.of(
                 prefix + "HOST='" + source.host() + "'",
                 prefix + "PORT=" + source.port(),
-                prefix + "USER='" + link.account() + "'",
-                prefix + "PASSWORD='" + link.account() + "'"));
-        link.delay().ifPresent(delay -> clauses.add(prefix + "DELAY=" + delay.toSeconds()));
-        link.heartbeat().ifPresent(period -> clauses.add(prefix + "HEARTBEAT_PERIOD=" + seconds(period)));
+                prefix + "USER='" + channelSpec.account() + "'",
+                prefix + "PASSWORD='" + channelSpec.account() + "'"));
+        channelSpec.delay().ifPresent(delay -> clauses.add(prefix + "DELAY=" + delay.toSeconds()));
+        channelSpec.heartbeat().ifPresent(period -> clauses.add(prefix + "HEARTBEAT_PERIOD=" + seconds(period)));
         if (installation.isMariaDb()) {
             clauses.add("MASTER_USE_GTID=slave_pos");
             // From 11.4, a replica requires TLS by default, which MariaDB sandbox servers do not offer by default.
-            clauses.add(link.usesTls() ? "MASTER_SSL=1, MASTER_SSL_VERIFY_SERVER_CERT=0" : "MASTER_SSL=0");
+            clauses.add(channelSpec.usesTls() ? "MASTER_SSL=1, MASTER_SSL_VERIFY_SERVER_CERT=0" : "MASTER_SSL=0");
         } else {
             clauses.add(prefix + "AUTO_POSITION=1");
             if (installation.version() >= 80_011) {
                 clauses.add("GET_" + prefix + "PUBLIC_KEY=1");
             }
-            if (link.usesTls()) {
+            if (channelSpec.usesTls()) {
                 clauses.add(prefix + "SSL=1");
             } else if (installation.version() >= 80_400) {
                 // Newer versions use TLS by default, which hides the user name from a StallableLink.
@@ -48,10 +48,10 @@ final class ReplicationSql {
         }
         String options = String.join(", ", clauses);
         if (installation.isMariaDb()) {
-            return "CHANGE MASTER '" + link.channel() + "' TO " + options;
+            return "CHANGE MASTER '" + channelSpec.name() + "' TO " + options;
         }
         return (usesSourceKeyword() ? "CHANGE REPLICATION SOURCE TO " : "CHANGE MASTER TO ") + options
-                + " FOR CHANNEL '" + link.channel() + "'";
+                + " FOR CHANNEL '" + channelSpec.name() + "'";
     }
 
     String connectRetry(Duration interval) {
@@ -64,11 +64,11 @@ final class ReplicationSql {
     }
 
     private boolean usesSourceKeyword() {
-        return installation.isOracle() && installation.version() >= 80_023;
+        return installation.isOracleMySql() && installation.version() >= 80_023;
     }
 
     private boolean usesReplicaKeyword() {
-        return installation.isOracle() && installation.version() >= 80_022;
+        return installation.isOracleMySql() && installation.version() >= 80_022;
     }
 
     String start() {
@@ -129,7 +129,7 @@ final class ReplicationSql {
      * shortly before its rows are visible; a global read lock waits for the commit to finish.
      */
     List<String> commitBarrierStatements() {
-        return installation.isOracle() && installation.version() < 80_000
+        return installation.isOracleMySql() && installation.version() < 80_000
                 ? List.of("FLUSH TABLES WITH READ LOCK", "UNLOCK TABLES")
                 : List.of();
     }

@@ -84,13 +84,13 @@ public final class SandboxServer implements AutoCloseable {
 
     /** Sends SIGSTOP. Like a hung host, the server neither responds nor closes its connections. */
     public void pause() {
-        runningProcess().freeze();
+        runningProcess().pause();
         isPaused = true;
     }
 
     /** Sends SIGCONT, which undoes {@link #pause}. */
     public void resume() {
-        runningProcess().thaw();
+        runningProcess().resume();
         isPaused = false;
     }
 

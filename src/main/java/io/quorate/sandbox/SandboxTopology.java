@@ -44,14 +44,14 @@ public final class SandboxTopology implements AutoCloseable {
 
     void setUpReplication(List<ReplicaSpec> replicas) {
         for (ReplicaSpec replica : replicas) {
-            createAccount(replica.link().account());
+            createAccount(replica.channelSpec().account());
         }
         for (ReplicaSpec replica : replicas) {
-            server(replica.name()).replication().replicateFrom(server(replica.source()), replica.link());
+            server(replica.name()).replication().replicateFrom(server(replica.source()), replica.channelSpec());
         }
         for (ReplicaSpec replica : replicas) {
             awaitReplicating(server(replica.name()), REPLICATION_TIMEOUT);
-            if (replica.link().delay().isEmpty()) {
+            if (replica.channelSpec().delay().isEmpty()) {
                 awaitCaughtUp(server(replica.name()), server(replica.source()), REPLICATION_TIMEOUT);
             }
         }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 final class ServerOptions {
 
-    private static final List<String> DISABLED_INSTRUMENTATION = List.of(
+    private static final List<String> ZERO_SIZED_PERFORMANCE_SCHEMA_OPTIONS = List.of(
             "max-digest-length",
             "max-sql-text-length",
             "digests-size",
@@ -129,7 +129,7 @@ final class ServerOptions {
                 "--performance-schema=ON",
                 "--performance-schema-show-processlist=ON",
                 "--performance-schema-max-thread-instances=250"));
-        DISABLED_INSTRUMENTATION.forEach(option -> options.add("--loose-performance-schema-" + option + "=0"));
+        ZERO_SIZED_PERFORMANCE_SCHEMA_OPTIONS.forEach(option -> options.add("--loose-performance-schema-" + option + "=0"));
         return options;
     }
 

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class ServerProcess {
 
     private static final Duration KILL_TIMEOUT = Duration.ofMinutes(1);
-    private static final Duration FREEZE_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration PAUSE_TIMEOUT = Duration.ofMinutes(1);
     private static final int TAIL_BYTES = 3000;
 
     private final Process process;
@@ -76,19 +76,19 @@ final class ServerProcess {
      * Sends SIGSTOP and waits until every thread has stopped. One thread handles the signal and stops the others. On a
      * busy machine it may not be scheduled for a while, and the other threads keep responding until then.
      */
-    void freeze() {
+    void pause() {
         signal("STOP");
-        if (!Poll.until(FREEZE_TIMEOUT, this::isFrozen)) {
+        if (!Poll.until(PAUSE_TIMEOUT, this::isPaused)) {
             throw new SandboxException("Process " + pid() + " is still running after SIGSTOP");
         }
     }
 
-    /** Sends SIGCONT, which undoes {@link #freeze}. */
-    void thaw() {
+    /** Sends SIGCONT, which undoes {@link #pause}. */
+    void resume() {
         signal("CONT");
     }
 
-    private boolean isFrozen() {
+    private boolean isPaused() {
         try (Stream<Path> threads = Files.list(Path.of("/proc", String.valueOf(pid()), "task"))) {
             return threads.allMatch(ServerProcess::isStopped);
         } catch (IOException e) {

@@ -63,17 +63,17 @@ public final class TopologyBuilder {
      *
      * @param servers by name, the primary first
      * @param sources the source of each replica
-     * @param links the channel settings of each replica
+     * @param channelSpecs the channel settings of each replica
      */
     record Blueprint(
-            Map<String, ServerSpec> servers, Map<String, String> sources, Map<String, ReplicationLink> links) {}
+            Map<String, ServerSpec> servers, Map<String, String> sources, Map<String, ChannelSpec> channelSpecs) {}
 
     Blueprint blueprint() {
         Map<String, String> sources = new LinkedHashMap<>();
-        Map<String, ReplicationLink> links = new LinkedHashMap<>();
+        Map<String, ChannelSpec> channelSpecs = new LinkedHashMap<>();
         replicas.forEach(replica -> sources.put(replica.name(), replica.source()));
-        replicas.forEach(replica -> links.put(replica.name(), replica.link()));
-        return new Blueprint(specs(), sources, links);
+        replicas.forEach(replica -> channelSpecs.put(replica.name(), replica.channelSpec()));
+        return new Blueprint(specs(), sources, channelSpecs);
     }
 
     /** Starts all servers, and returns when every replica is replicating and has caught up. */

@@ -67,7 +67,7 @@ public record Recoveries(FleetLookup fleet, Changes changes, Ports ports) {
     /** Releases the server's fence. Completes with whether the server was fenced. */
     public CompletionStage<Boolean> releaseFence(Requester requester, InstanceKey key) {
         Optional<Change> release =
-                StatusWriter.release(ports.log(), key, ports.clock().instant());
+                StatusWriter.fenceReleaseChange(ports.log(), key, ports.clock().instant());
         if (release.isPresent()) {
             return changes.propose(requester, release.get()).thenApply(state -> true);
         }

@@ -22,7 +22,7 @@ public record Tags(FleetLookup fleet, Changes changes) {
     /** The tagged servers that match every selector. */
     public List<InstanceKey> matching(List<TagSelector> selectors) {
         return fleet.state().metadata().tags().entrySet().stream()
-                .filter(entry -> selectors.stream().allMatch(tag -> tag.matches(entry.getValue())))
+                .filter(entry -> selectors.stream().allMatch(selector -> selector.matches(entry.getValue())))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -37,14 +37,14 @@ public record Tags(FleetLookup fleet, Changes changes) {
 
     /** Removes the tag from the servers that match both the selector and {@code scope}, and returns those servers. */
     public CompletionStage<List<InstanceKey>> removeMatching(
-            Requester requester, TagSelector tag, Predicate<InstanceKey> scope) {
-        if (tag.isNegated()) {
-            throw new Rejected(ProblemCode.INVALID_PARAMETER, "A negated tag cannot be removed: '" + tag + "'")
+            Requester requester, TagSelector selector, Predicate<InstanceKey> scope) {
+        if (selector.isNegated()) {
+            throw new Rejected(ProblemCode.INVALID_PARAMETER, "A negated tag cannot be removed: '" + selector + "'")
                     .because(Cause.NEGATED_TAG.of());
         }
-        List<InstanceKey> keys = matching(List.of(tag)).stream().filter(scope).toList();
+        List<InstanceKey> keys = matching(List.of(selector)).stream().filter(scope).toList();
         List<MetadataChange.DeleteTag> deletions = keys.stream()
-                .map(key -> new MetadataChange.DeleteTag(key, tag.name()))
+                .map(key -> new MetadataChange.DeleteTag(key, selector.name()))
                 .toList();
         return changes.proposeAll(requester, deletions).thenApply(count -> keys);
     }

@@ -50,8 +50,8 @@ final class KeyBuilder<T> {
         return this;
     }
 
-    KeyBuilder<T> unsupported(Status.Unsupported feature) {
-        status = feature;
+    KeyBuilder<T> unsupported(Status.Unsupported unsupportedStatus) {
+        status = unsupportedStatus;
         return this;
     }
 

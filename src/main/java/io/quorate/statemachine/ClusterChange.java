@@ -81,7 +81,7 @@ public sealed interface ClusterChange extends Change {
         private ServerStatuses movePrimary(ServerStatuses statuses) {
             return InstanceKey.parse(from)
                     .flatMap(oldPrimary ->
-                            InstanceKey.parse(to).map(newPrimary -> statuses.withPrimaryMoved(oldPrimary, newPrimary)))
+                            InstanceKey.parse(to).map(newPrimary -> statuses.withPrimaryChanged(oldPrimary, newPrimary)))
                     .orElse(statuses);
         }
     }

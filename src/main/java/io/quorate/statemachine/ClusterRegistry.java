@@ -86,7 +86,7 @@ public record ClusterRegistry(SortedMap<String, Entry> byName) {
      * Finds a cluster by name. If there is none, reads the name as a server's {@code host:port} and finds the cluster
      * of that server. This fallback covers a change of primary that is not recorded yet.
      */
-    public Optional<Entry> of(String name) {
+    public Optional<Entry> findByNameOrMember(String name) {
         return findByName(name).or(() -> InstanceKey.parse(name).flatMap(this::findByMember));
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.statemachine;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 
 /**
@@ -12,23 +13,23 @@ public sealed interface HousekeepingChange extends Change {
      * Removes expired entries from all parts of the state.
      *
      * @param at the current time
-     * @param candidatesRegisteredAfter promotion rules that were registered before this time are removed
+     * @param promotionRuleCutoff promotion rules that were registered before this time are removed
      *     ({@code CandidateInstanceExpireMinutes})
-     * @param historyAfter detections, recoveries, steps and audit records from before this time are removed
+     * @param historyCutoff detections, recoveries, steps and audit records from before this time are removed
      *     ({@code AuditPurgeDays})
      */
-    record RemoveExpired(Instant at, Instant candidatesRegisteredAfter, Instant historyAfter)
+    record RemoveExpired(Instant at, @JsonProperty("candidatesRegisteredAfter") Instant promotionRuleCutoff, @JsonProperty("historyAfter") Instant historyCutoff)
             implements HousekeepingChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
             return Transition.done(state.with(state.fleet().withoutExpired(at))
-                    .with(state.metadata().withoutExpired(at, candidatesRegisteredAfter))
+                    .with(state.metadata().withoutExpired(at, promotionRuleCutoff))
                     .with(state.recoveries()
-                            .withoutOlderThan(historyAfter, at)
+                            .withoutOlderThan(historyCutoff, at)
                             .withStatuses(statuses -> statuses.withoutOlderThan(
-                                    historyAfter, state.fleet().known())))
-                    .with(state.registrations().withoutExpired(at, historyAfter))
-                    .with(state.audits().withoutOlderThan(historyAfter))
+                                    historyCutoff, state.fleet().known())))
+                    .with(state.registrations().withoutExpired(at, historyCutoff))
+                    .with(state.audits().withoutOlderThan(historyCutoff))
                     .with(state.operations().withoutExpired(at))
                     .with(state.clusters().withoutExpired(at)));
         }

@@ -25,7 +25,7 @@ public final class KeyValues {
     public static final int MAX_KEY_BYTES = 512;
     public static final int MAX_VALUE_BYTES = 512 * 1024;
 
-    public static final KeyValues EMPTY = new KeyValues(TreePMap.empty(), 0, 0, RecentWrites.from(0));
+    public static final KeyValues EMPTY = new KeyValues(TreePMap.empty(), 0, 0, RecentWrites.startingAfter(0));
 
     /**
      * A stored value.
@@ -51,7 +51,7 @@ public final class KeyValues {
         long bytes = entries.entrySet().stream()
                 .mapToLong(entry -> bytesOf(entry.getKey(), entry.getValue()))
                 .sum();
-        return new KeyValues(PersistentCollections.map(entries), revision, bytes, RecentWrites.from(revision));
+        return new KeyValues(PersistentCollections.map(entries), revision, bytes, RecentWrites.startingAfter(revision));
     }
 
     /** Why a key cannot be stored; empty when it can. */

@@ -48,7 +48,7 @@ final class RecentWrites {
         this.completeAfter = completeAfter;
     }
 
-    static RecentWrites from(long revision) {
+    static RecentWrites startingAfter(long revision) {
         return new RecentWrites(Chain.EMPTY, Chain.EMPTY, revision);
     }
 

@@ -207,7 +207,7 @@ public sealed interface RecoveryChange extends Change {
                             .withDetections(
                                     d -> result.isSuccessful()
                                             && d.failure().key().equals(failedServer),
-                                    d -> d.endedAt(at))),
+                                    d -> d.withActivePeriodEndedAt(at))),
                     recovery.get().id());
         }
     }
@@ -352,7 +352,7 @@ public sealed interface RecoveryChange extends Change {
                     needsAcknowledgement, r -> r.acknowledged(new RecoveryRecord.Acknowledgement(owner, comment, at)));
             if (scope.endsDetections()) {
                 updatedHistory =
-                        updatedHistory.withDetections(d -> scope.covers(d.id(), "", d.failure()), d -> d.endedAt(at));
+                        updatedHistory.withDetections(d -> scope.covers(d.id(), "", d.failure()), d -> d.withActivePeriodEndedAt(at));
             }
             return Transition.done(state.with(updatedHistory), count);
         }

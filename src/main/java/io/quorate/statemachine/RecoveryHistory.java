@@ -98,7 +98,7 @@ public record RecoveryHistory(
 
     private boolean mustRetain(RecoveryRecord recovery) {
         return recovery.isRunning()
-                || statuses.filter(storedStatuses -> storedStatuses.hasPendingReplica(recovery.uid()))
+                || statuses.filter(storedStatuses -> storedStatuses.hasReplicaToRepoint(recovery.uid()))
                         .isPresent();
     }
 

@@ -124,11 +124,11 @@ public record Registrations(
     }
 
     /** Removes expired pools and access tokens, and old Pseudo-GTID injection times. */
-    Registrations withoutExpired(Instant now, Instant injectedAfter) {
+    Registrations withoutExpired(Instant now, Instant injectionCutoff) {
         return new Registrations(
                 filtered(pools, pool -> now.isBefore(pool.expiresAt())),
                 hostAttributes,
-                filtered(pseudoGtidInjections, at -> at.isAfter(injectedAfter)),
+                filtered(pseudoGtidInjections, at -> at.isAfter(injectionCutoff)),
                 filtered(accessTokens, token -> token.isReentrant() || now.isBefore(token.expiresAt())));
     }
 

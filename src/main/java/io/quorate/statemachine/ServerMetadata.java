@@ -115,11 +115,11 @@ public record ServerMetadata(
     }
 
     /** Removes expired downtimes, maintenance locks and promotion rules. */
-    ServerMetadata withoutExpired(Instant now, Instant candidatesRegisteredAfter) {
+    ServerMetadata withoutExpired(Instant now, Instant promotionRuleCutoff) {
         return new ServerMetadata(
                 filtered(downtimes, d -> d.isActiveAt(now)),
                 filtered(maintenances, m -> m.isActiveAt(now)),
-                filtered(candidates, c -> c.registeredAt().isAfter(candidatesRegisteredAfter)),
+                filtered(candidates, c -> c.registeredAt().isAfter(promotionRuleCutoff)),
                 tags,
                 hostnameOverrides,
                 aliasOverrides,

@@ -71,7 +71,7 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
     /** Updates the statuses when a recovery has published its candidate as the primary. */
     ServerStatuses withSuccessorPublished(RecoveryRecord recovery) {
         return of(recovery.failure().key())
-                .filter(status -> fencesOldPrimary(recovery) && hasCandidate(status))
+                .filter(status -> fencesOldPrimary(recovery) && isBeingReplacedByCandidate(status))
                 .map(status -> withPromotionCompleted(recovery, status.primary()))
                 .orElse(this);
     }
@@ -98,22 +98,22 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
 
     private ServerStatuses withPromotionCompleted(RecoveryRecord recovery, InstanceKey successor) {
         InstanceKey failedServer = recovery.failure().key();
-        boolean isRecorded = statusSetBy(recovery.uid(), failedServer)
+        boolean isReplacementRecorded = statusSetBy(recovery.uid(), failedServer)
                 .filter(status -> status.state() != State.REPLACING)
                 .isPresent();
         State state = fencesOldPrimary(recovery) ? State.FENCE_PENDING : State.LOST;
-        return (isRecorded ? this : plus(statusOfFailedPrimary(recovery, successor, state)))
+        return (isReplacementRecorded ? this : plus(statusOfFailedPrimary(recovery, successor, state)))
                 .minus(successor)
-                .withPrimaryMoved(failedServer, successor);
+                .withPrimaryChanged(failedServer, successor);
     }
 
     private ServerStatus statusOfFailedPrimary(RecoveryRecord recovery, InstanceKey primary, State state) {
         InstanceKey failedServer = recovery.failure().key();
-        boolean isOffline = of(failedServer)
+        boolean isInOfflineMode = of(failedServer)
                 .filter(status -> status.isUnresolved() && status.has(Flag.OFFLINE_MODE))
                 .isPresent();
         return ServerStatus.initial(recovery, failedServer, primary, state, timeOf(recovery))
-                .with(Flag.OFFLINE_MODE, isOffline);
+                .with(Flag.OFFLINE_MODE, isInOfflineMode);
     }
 
     /**
@@ -121,11 +121,11 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
      * recorded as the candidate of an unfinished failover. That promotion evidently succeeded, so this method marks the
      * server that {@code from} replaced as {@code FENCE_PENDING}.
      */
-    ServerStatuses withPrimaryMoved(InstanceKey from, InstanceKey to) {
+    ServerStatuses withPrimaryChanged(InstanceKey from, InstanceKey to) {
         ServerStatuses updatedStatuses = this;
         for (ServerStatus status : all()) {
             if (status.primary().equals(from) && !isFenced(to)) {
-                boolean wasReplaced = hasCandidate(status) && !status.key().equals(to);
+                boolean wasReplaced = isBeingReplacedByCandidate(status) && !status.key().equals(to);
                 updatedStatuses = updatedStatuses.plus(status.withPrimary(to)
                         .with(wasReplaced ? State.FENCE_PENDING : status.state(), status.since()));
             }
@@ -166,7 +166,7 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
                 Optional.of(ServerStatus.initial(
                         recovery,
                         key,
-                        of(key).filter(ServerStatuses::hasCandidate)
+                        of(key).filter(ServerStatuses::isBeingReplacedByCandidate)
                                 .map(ServerStatus::primary)
                                 .orElse(key),
                         State.REPLACING,
@@ -205,7 +205,7 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
     }
 
     /** Whether the recovery still has a replica to repoint. Its record must be kept until that is done. */
-    boolean hasPendingReplica(String uid) {
+    boolean hasReplicaToRepoint(String uid) {
         return all().stream()
                 .anyMatch(status -> status.state() == State.REPOINT_PENDING
                         && status.recoveryUid().equals(uid));
@@ -223,7 +223,7 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
         return new ServerStatuses(indexed(byKey).minus(key));
     }
 
-    private static boolean hasCandidate(ServerStatus status) {
+    private static boolean isBeingReplacedByCandidate(ServerStatus status) {
         return status.state() == State.REPLACING && !status.primary().equals(status.key());
     }
 

@@ -21,13 +21,13 @@ final class ChangedServers {
     /** The servers to probe because of the changes between two states of the same replicated log. */
     static Set<InstanceKey> between(ReplicatedState before, ReplicatedState after) {
         Set<InstanceKey> keys = new TreeSet<>();
-        addUnlocked(keys, before.metadata().maintenances(), after.metadata().maintenances());
-        addRecovered(keys, before.recoveries().recoveries(), after);
+        addUnlockedServers(keys, before.metadata().maintenances(), after.metadata().maintenances());
+        addServersOfEndedRecoveries(keys, before.recoveries().recoveries(), after);
         addNewPrimaries(keys, before.clusters(), after.clusters());
         return keys;
     }
 
-    private static void addUnlocked(
+    private static void addUnlockedServers(
             Set<InstanceKey> keys,
             SortedMap<InstanceKey, Maintenance> before,
             SortedMap<InstanceKey, Maintenance> after) {
@@ -36,7 +36,7 @@ final class ChangedServers {
         }
     }
 
-    private static void addRecovered(Set<InstanceKey> keys, List<RecoveryRecord> before, ReplicatedState after) {
+    private static void addServersOfEndedRecoveries(Set<InstanceKey> keys, List<RecoveryRecord> before, ReplicatedState after) {
         if (hasChanged(before, after.recoveries().recoveries())) {
             before.stream()
                     .filter(RecoveryRecord::isRunning)

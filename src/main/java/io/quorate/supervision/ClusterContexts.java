@@ -38,7 +38,7 @@ final class ClusterContexts {
      * primary of a cluster with another ID.
      */
     private static Stream<InstanceKey> recordedMembersOutside(Topology topology, ClusterRegistry clusters) {
-        return clusters.of(topology.name()).stream()
+        return clusters.findByNameOrMember(topology.name()).stream()
                 .flatMap(cluster -> cluster.members().stream()
                         .filter(key -> topology.member(key).isEmpty())
                         .filter(key -> clusters.findByName(key.toString())

@@ -86,14 +86,14 @@ public final class ClusterMatcher {
     }
 
     /** A value, and the time since which it has been unchanged. */
-    private record TimedValue<T>(T value, Instant at) {
+    private record TimedValue<T>(T value, Instant since) {
 
         static <T> TimedValue<T> of(@Nullable TimedValue<T> before, T value, Instant now) {
             return before != null && before.value().equals(value) ? before : new TimedValue<>(value, now);
         }
 
-        boolean hasLasted(Duration time, Instant now) {
-            return !at.plus(time).isAfter(now);
+        boolean hasLasted(Duration duration, Instant now) {
+            return !since.plus(duration).isAfter(now);
         }
     }
 
@@ -140,13 +140,13 @@ public final class ClusterMatcher {
      *     itself
      */
     public List<ClusterChange> changes(
-            Collection<ObservedTopology> clusters,
+            Collection<ObservedTopology> topologies,
             ClusterRegistry registry,
             Set<InstanceKey> knownServers,
             Set<InstanceKey> primariesInRecovery,
             Instant now) {
         Map<String, ObservedTopology> topologiesByName = new TreeMap<>();
-        clusters.forEach(cluster -> topologiesByName.put(cluster.name(), cluster));
+        topologies.forEach(topology -> topologiesByName.put(topology.name(), topology));
         trackMemberships(topologiesByName, now);
         List<Match> matches = findMatches(topologiesByName, registry, primariesInRecovery, now);
         Map<String, Match> bestMatches = new TreeMap<>();
@@ -156,8 +156,8 @@ public final class ClusterMatcher {
 
         RecordedMembers recordedMembers = new RecordedMembers(registry);
         Set<InstanceKey> fencedMembers = topologiesByName.values().stream()
-                .filter(cluster -> cluster.primaryState() == PrimaryState.FENCED)
-                .flatMap(cluster -> cluster.members().stream())
+                .filter(topology -> topology.primaryState() == PrimaryState.FENCED)
+                .flatMap(topology -> topology.members().stream())
                 .collect(Collectors.toSet());
         bestMatches.values().stream()
                 .filter(match -> !match.hasSameName())
@@ -179,27 +179,27 @@ public final class ClusterMatcher {
                         : Stream.of(renameChange(match)))
                 .forEach(changes::add);
         topologiesByName.values().stream()
-                .filter(cluster ->
-                        registry.findByName(cluster.name()).isEmpty() && !bestMatches.containsKey(cluster.name()))
-                .filter(cluster -> !cluster.reachable().isEmpty() && cluster.primaryState() != PrimaryState.FENCED)
-                .filter(cluster -> isStable(cluster, now) || recordedMembers.isDisjointFrom(cluster.members(), cluster))
-                .map(cluster -> new RegisterCluster(
-                        cluster.name(), idGenerator.get(), cluster.alias(), new TreeSet<>(cluster.members())))
+                .filter(topology ->
+                        registry.findByName(topology.name()).isEmpty() && !bestMatches.containsKey(topology.name()))
+                .filter(topology -> !topology.reachable().isEmpty() && topology.primaryState() != PrimaryState.FENCED)
+                .filter(topology -> isStable(topology, now) || recordedMembers.isDisjointFrom(topology.members(), topology))
+                .map(topology -> new RegisterCluster(
+                        topology.name(), idGenerator.get(), topology.alias(), new TreeSet<>(topology.members())))
                 .forEach(changes::add);
         return changes;
     }
 
     private void trackMemberships(Map<String, ObservedTopology> topologiesByName, Instant now) {
         Map<String, TimedValue<Set<InstanceKey>>> updatedMemberships = new HashMap<>();
-        topologiesByName.forEach((name, cluster) ->
-                updatedMemberships.put(name, TimedValue.of(memberships.get(name), cluster.members(), now)));
+        topologiesByName.forEach((name, topology) ->
+                updatedMemberships.put(name, TimedValue.of(memberships.get(name), topology.members(), now)));
         memberships = updatedMemberships;
         splitOffTopologies.keySet().retainAll(topologiesByName.keySet());
         formerNames.retainAll(topologiesByName.keySet());
     }
 
-    private boolean isStable(ObservedTopology cluster, Instant now) {
-        TimedValue<Set<InstanceKey>> membership = memberships.get(cluster.name());
+    private boolean isStable(ObservedTopology topology, Instant now) {
+        TimedValue<Set<InstanceKey>> membership = memberships.get(topology.name());
         return membership != null && membership.hasLasted(STABLE_AFTER, now);
     }
 
@@ -210,10 +210,10 @@ public final class ClusterMatcher {
         Map<InstanceKey, String> topologyNameByServer = new HashMap<>();
         topologiesByName
                 .values()
-                .forEach(cluster -> cluster.reachable().stream()
-                        .filter(key -> !cluster.multiSourceReplicas().contains(key)
-                                || key.toString().equals(cluster.name()))
-                        .forEach(key -> topologyNameByServer.put(key, cluster.name())));
+                .forEach(topology -> topology.reachable().stream()
+                        .filter(key -> !topology.multiSourceReplicas().contains(key)
+                                || key.toString().equals(topology.name()))
+                        .forEach(key -> topologyNameByServer.put(key, topology.name())));
         return topologyNameByServer;
     }
 
@@ -233,13 +233,13 @@ public final class ClusterMatcher {
                     .forEach(topologyName -> sharedCounts.merge(topologyName, 1L, Long::sum));
             recordedTopology.ifPresent(
                     ownTopology -> trackSplits(ownTopology, sharedCounts.keySet(), topologiesByName));
-            long remainingCount = recordedTopology
+            long ownSharedCount = recordedTopology
                             .filter(ownTopology -> ownTopology.primaryState() == PrimaryState.FENCED)
                             .isPresent()
                     ? 0
                     : sharedCounts.getOrDefault(name, 0L);
             Optional<Match> betterMatch = sharedCounts.entrySet().stream()
-                    .filter(sharedCount -> sharedCount.getValue() > remainingCount)
+                    .filter(sharedCount -> sharedCount.getValue() > ownSharedCount)
                     .flatMap(sharedCount -> Stream.ofNullable(topologiesByName.get(sharedCount.getKey()))
                             .filter(other -> mayMoveTo(recordedTopology, other))
                             .map(other -> new Match(name, entry, other, sharedCount.getValue())))
@@ -256,7 +256,7 @@ public final class ClusterMatcher {
                         .ifPresent(matches::add);
             } else {
                 recordedTopology.ifPresent(
-                        ownTopology -> matches.add(new Match(name, entry, ownTopology, remainingCount)));
+                        ownTopology -> matches.add(new Match(name, entry, ownTopology, ownSharedCount)));
             }
         });
         pendingRenames = updatedRenames;
@@ -280,10 +280,10 @@ public final class ClusterMatcher {
      * and a former primary that has returned.
      */
     private boolean isStale(ObservedTopology recordedTopology, ObservedTopology other) {
-        boolean isUnchanged =
+        boolean hasNotGrownSinceSplit =
                 splitOffTopologies.getOrDefault(other.name(), Set.of()).containsAll(other.members());
         boolean isFormerPrimary = other.wasReplaced() || formerNames.contains(other.name());
-        return (recordedTopology.primaryState() == PrimaryState.UNREACHABLE && isUnchanged)
+        return (recordedTopology.primaryState() == PrimaryState.UNREACHABLE && hasNotGrownSinceSplit)
                 || (isFormerPrimary
                         && (recordedTopology.primaryState() == PrimaryState.WRITABLE
                                 || other.primaryState() != PrimaryState.WRITABLE));
@@ -299,20 +299,20 @@ public final class ClusterMatcher {
                 .isPresent()) {
             return false;
         }
-        boolean isWritable = recordedTopology
-                .filter(cluster -> cluster.primaryState() == PrimaryState.WRITABLE)
+        boolean isOwnPrimaryWritable = recordedTopology
+                .filter(topology -> topology.primaryState() == PrimaryState.WRITABLE)
                 .isPresent();
         return other.primaryState() == PrimaryState.WRITABLE
-                || (!isWritable && other.primaryState() == PrimaryState.READ_ONLY);
+                || (!isOwnPrimaryWritable && other.primaryState() == PrimaryState.READ_ONLY);
     }
 
     // ---- changes to the records
 
     private static RenameCluster renameChange(Match match) {
         String alias = match.entry().alias();
-        boolean isDetectable =
+        boolean needsNoAliasOverride =
                 alias.equals(match.name()) || alias.equals(match.topology().claimedAlias());
-        return new RenameCluster(match.name(), match.topology().name(), isDetectable ? "" : alias);
+        return new RenameCluster(match.name(), match.topology().name(), needsNoAliasOverride ? "" : alias);
     }
 
     /**
@@ -364,7 +364,7 @@ public final class ClusterMatcher {
          * Whether none of the given servers belongs to a recorded cluster. A multi-source replica may be in any number
          * of clusters, so it counts only if it is the observed or recorded primary of a cluster.
          */
-        boolean isDisjointFrom(Collection<InstanceKey> servers, ObservedTopology cluster) {
+        boolean isDisjointFrom(Collection<InstanceKey> servers, ObservedTopology topology) {
             Set<InstanceKey> recordedKeys = keys;
             if (recordedKeys == null) {
                 recordedKeys = new HashSet<>();
@@ -375,8 +375,8 @@ public final class ClusterMatcher {
             }
             return servers.stream()
                     .filter(recordedKeys::contains)
-                    .allMatch(key -> cluster.multiSourceReplicas().contains(key)
-                            && !key.toString().equals(cluster.name())
+                    .allMatch(key -> topology.multiSourceReplicas().contains(key)
+                            && !key.toString().equals(topology.name())
                             && registry.findByName(key.toString()).isEmpty());
         }
     }

@@ -31,7 +31,7 @@ final class ClusterRouter {
      * Empty clusters whose supervisor has been asked whether it is idle, and has received no work since. Only these
      * supervisors may be stopped.
      */
-    private final Set<String> retiringClusters = new HashSet<>();
+    private final Set<String> clustersPendingStop = new HashSet<>();
 
     /** For each server, the clusters whose supervisors receive its observations. */
     private final Map<InstanceKey, List<String>> clustersByServer = new HashMap<>();
@@ -101,20 +101,20 @@ final class ClusterRouter {
         observations.put(key, observation);
         Optional<InstanceKey> formerSource = clusters.sourceOf(key);
         Set<InstanceKey> formerOtherSources = clusters.otherSourcesOf(key);
-        MultiSourceViews.Sources links = views.sourcesOf(observation);
-        if (links.hasViewPerCluster()) {
+        MultiSourceViews.Sources sources = views.sourcesOf(observation);
+        if (sources.hasViewPerCluster()) {
             multiSourceReplicas.add(key);
         } else {
             multiSourceReplicas.remove(key);
         }
-        Set<InstanceKey> reassignedServers = clusters.setSource(key, links.homeSource());
-        clusters.setOtherSources(key, links.otherSources()).forEach(this::sendToSupervisors);
+        Set<InstanceKey> reassignedServers = clusters.setSource(key, sources.homeSource());
+        clusters.setOtherSources(key, sources.otherSources()).forEach(this::sendToSupervisors);
         reassignedServers.stream().filter(other -> !other.equals(key)).forEach(this::sendToSupervisors);
         sendToSupervisors(key, onPublished);
-        formerSource.ifPresent(this::onReplicaLeft);
-        formerOtherSources.forEach(this::onReplicaLeft);
-        links.homeSource().ifPresent(this::updatePinging);
-        links.otherSources().forEach(this::updatePinging);
+        formerSource.ifPresent(this::onReplicaMayHaveLeft);
+        formerOtherSources.forEach(this::onReplicaMayHaveLeft);
+        sources.homeSource().ifPresent(this::updatePinging);
+        sources.otherSources().forEach(this::updatePinging);
     }
 
     /** The server is no longer monitored. It stays in its cluster while other servers replicate from it. */
@@ -130,28 +130,28 @@ final class ClusterRouter {
             removeFromClustersExcept(key, Set.of());
         }
         reassignedServers.forEach(this::sendToSupervisors);
-        formerSource.ifPresent(this::onReplicaLeft);
-        formerOtherSources.forEach(this::onReplicaLeft);
+        formerSource.ifPresent(this::onReplicaMayHaveLeft);
+        formerOtherSources.forEach(this::onReplicaMayHaveLeft);
     }
 
     /**
      * @param onIdle called on any thread for each empty cluster that has no work left; must arrange for
-     *     {@link #retire} to be called
+     *     {@link #stopSupervisorIfIdle} to be called
      */
     void findIdle(Consumer<String> onIdle) {
         Set<String> nonEmptyClusters = new HashSet<>();
         clustersByServer.values().forEach(nonEmptyClusters::addAll);
         supervisors.forEach((name, supervisor) -> {
             if (!nonEmptyClusters.contains(name)) {
-                retiringClusters.add(name);
+                clustersPendingStop.add(name);
                 supervisor.ifIdle(() -> onIdle.accept(name));
             }
         });
     }
 
     /** Stops the supervisor, unless it has received a server in the meantime. */
-    void retire(String name) {
-        if (retiringClusters.remove(name)) {
+    void stopSupervisorIfIdle(String name) {
+        if (clustersPendingStop.remove(name)) {
             Optional.ofNullable(supervisors.remove(name)).ifPresent(SupervisedCluster::stop);
         }
     }
@@ -160,7 +160,7 @@ final class ClusterRouter {
      * Called when a replica may have left this source. A source that was never probed is removed from its cluster once
      * it has no replicas.
      */
-    private void onReplicaLeft(InstanceKey source) {
+    private void onReplicaMayHaveLeft(InstanceKey source) {
         if (!observations.containsKey(source) && !clusters.isSource(source)) {
             clusters.remove(source);
             removeFromClustersExcept(source, Set.of());
@@ -195,7 +195,7 @@ final class ClusterRouter {
     }
 
     private SupervisedCluster supervisorOf(String name) {
-        retiringClusters.remove(name);
+        clustersPendingStop.remove(name);
         return supervisors.computeIfAbsent(name, supervisorFactory);
     }
 

@@ -32,7 +32,7 @@ final class DiscoveryProposer {
      */
     private static final Duration REDISCOVERY_BLOCK_PERIOD = Duration.ofHours(1);
 
-    private static final int MAX_OPEN_PROPOSALS = 2;
+    private static final int MAX_PROPOSALS_IN_FLIGHT = 2;
     private static final int MAX_BATCH_SIZE = 1_000;
 
     private final ReplicatedLog log;
@@ -42,7 +42,7 @@ final class DiscoveryProposer {
     private final Set<InstanceKey> pendingServers = new HashSet<>();
     private final Set<InstanceKey> loggedExclusions = new HashSet<>();
     private final Set<InstanceKey> queuedServers = new LinkedHashSet<>();
-    private int openProposals;
+    private int proposalsInFlight;
 
     /** @param mailbox runs tasks on the thread that uses this object */
     DiscoveryProposer(ReplicatedLog log, Supplier<DiscoverySettings> settings, InstantSource clock, Executor mailbox) {
@@ -73,7 +73,7 @@ final class DiscoveryProposer {
      * queue, so that a large fleet is discovered in few commits.
      */
     private void proposeQueued() {
-        if (queuedServers.isEmpty() || openProposals >= MAX_OPEN_PROPOSALS) {
+        if (queuedServers.isEmpty() || proposalsInFlight >= MAX_PROPOSALS_IN_FLIGHT) {
             return;
         }
         Set<InstanceKey> batch = queuedServers.stream().limit(MAX_BATCH_SIZE).collect(Collectors.toSet());
@@ -92,17 +92,17 @@ final class DiscoveryProposer {
     }
 
     /** Replaces the name under which a server was found with the name that the server reports. */
-    void rename(InstanceKey alias, InstanceKey reportedKey) {
-        if (log.leadership().isLeader() && pendingServers.add(alias)) {
+    void rename(InstanceKey discoveredKey, InstanceKey reportedKey) {
+        if (log.leadership().isLeader() && pendingServers.add(discoveredKey)) {
             if (!settings.get().ignores(reportedKey)) {
                 log.propose(new FleetChange.Discover(new TreeSet<>(Set.of(reportedKey))));
             }
-            propose(new FleetChange.Forget(List.of(alias), clock.instant()), Set.of(alias));
+            propose(new FleetChange.Forget(List.of(discoveredKey), clock.instant()), Set.of(discoveredKey));
         }
     }
 
     /** Whether the server's replication user matches an ignore filter. The user is known only after a probe. */
-    boolean isExcludedByUser(Observation observation) {
+    boolean hasIgnoredReplicationUser(Observation observation) {
         return observation
                 .instance()
                 .flatMap(Instance::channel)
@@ -110,7 +110,7 @@ final class DiscoveryProposer {
                 .orElse(false);
     }
 
-    /** Forgets a server that {@link #isExcludedByUser} excludes. */
+    /** Forgets a server that {@link #hasIgnoredReplicationUser} excludes. */
     void forgetExcluded(InstanceKey key) {
         if (log.leadership().isLeader() && pendingServers.add(key)) {
             if (settings.get().logsIgnoredServers() && loggedExclusions.add(key)) {
@@ -123,13 +123,13 @@ final class DiscoveryProposer {
     }
 
     private void propose(FleetChange change, Set<InstanceKey> keys) {
-        openProposals++;
+        proposalsInFlight++;
         log.propose(change).whenComplete((outcome, failure) -> mailbox.execute(() -> onProposalCompleted(keys)));
     }
 
     private void onProposalCompleted(Set<InstanceKey> keys) {
         pendingServers.removeAll(keys);
-        openProposals--;
+        proposalsInFlight--;
         proposeQueued();
     }
 }

@@ -68,13 +68,13 @@ final class EmergencyProber {
     }
 
     /**
-     * @param waitingReplicaActions requests to reconnect the replicas of a source that is reachable again
+     * @param reconnectRequests requests to reconnect the replicas of a source that is reachable again
      * @return the reconnects that were started
      */
     List<ForcedReconnect> runEmergencyActions(
-            List<Diagnosis> diagnoses, List<EmergencyAction> waitingReplicaActions, Topology topology, Instant now) {
+            List<Diagnosis> diagnoses, List<EmergencyAction> reconnectRequests, Topology topology, Instant now) {
         List<ForcedReconnect> startedReconnects = new ArrayList<>();
-        for (EmergencyAction action : waitingReplicaActions) {
+        for (EmergencyAction action : reconnectRequests) {
             boolean isPrimary =
                     topology.roots().stream().anyMatch(root -> root.key().equals(action.source()));
             if (mayChangeServers(topology) && isAutomaticRecoveryEnabled(isPrimary, topology)) {

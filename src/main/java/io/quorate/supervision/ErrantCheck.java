@@ -29,11 +29,11 @@ final class ErrantCheck {
      *
      * @param executedGtids the replica's GTID set at the time {@code probedAt}; to be compared with a later probe of the
      *     source
-     * @param verifiedGtids an earlier GTID set of the replica, which was read before the source's latest probe and can
+     * @param gtidsBeforeSourceProbe an earlier GTID set of the replica, which was read before the source's latest probe and can
      *     therefore be compared with that probe
      */
     private record Suspect(
-            InstanceKey source, GtidSet executedGtids, Instant probedAt, Optional<GtidSet> verifiedGtids) {}
+            InstanceKey source, GtidSet executedGtids, Instant probedAt, Optional<GtidSet> gtidsBeforeSourceProbe) {}
 
     /**
      * Identifies a replica's channel, because a multi-source replica is checked separately for each of its clusters.
@@ -68,7 +68,7 @@ final class ErrantCheck {
             return probe;
         }
         Instance instance = probe.instance().orElseThrow();
-        Lineage lineage = lineage(instance, latestObservations, recoveries);
+        Lineage lineage = ancestorLineage(instance, latestObservations, recoveries);
         Optional<GtidSet> errantGtids = ErrantGtids.of(replicaGtids.get(), sourceGtids.get(), lineage);
         if (errantGtids.filter(set -> !set.isEmpty()).isPresent()) {
             Suspect suspect = updateSuspect(previousSuspect, probe, source.orElseThrow());
@@ -77,8 +77,8 @@ final class ErrantCheck {
                     replicaGtids.get(),
                     sourceGtids.get(),
                     lineage,
-                    localWriters(instance, latestObservations, recoveries),
-                    suspect.verifiedGtids());
+                    replicaAndReplacedPrimaries(instance, latestObservations, recoveries),
+                    suspect.gtidsBeforeSourceProbe());
         }
         return errantGtids
                 .map(set -> probe.withInstance(instance.withGtid(instance.gtid().withErrant(set))))
@@ -106,7 +106,7 @@ final class ErrantCheck {
     }
 
     /** The identities of the replica itself and of the primaries that its source has replaced. */
-    private static Lineage localWriters(
+    private static Lineage replicaAndReplacedPrimaries(
             Instance replica,
             Map<InstanceKey, Observation> latestObservations,
             Function<InstanceKey, List<RecoveryRecord>> recoveries) {
@@ -125,7 +125,7 @@ final class ErrantCheck {
                 .withServerIds(writers.stream().map(Instance::serverId).toList());
     }
 
-    private static Lineage lineage(
+    private static Lineage ancestorLineage(
             Instance instance,
             Map<InstanceKey, Observation> latestObservations,
             Function<InstanceKey, List<RecoveryRecord>> recoveries) {

@@ -79,11 +79,11 @@ public final class LastKnownTopology {
         if (observation.isLastCheckValid() && server.key().equals(observation.key())) {
             LastKnownServer currentRecord =
                     toRecord.apply(server, observation.lastSeen().orElseThrow());
-            boolean isOutdated = storedRecord == null
+            boolean isRecordOutdated = storedRecord == null
                     || currentRecord.differsFrom(storedRecord)
                     || predatesRestart(storedRecord, observation);
-            boolean mustKeepRecord = storedRecord != null && updateRoleTag(storedRecord, isOutdated, observation);
-            if (isOutdated && !mustKeepRecord && log.leadership().isLeader() && log.supports(Formats.V2)) {
+            boolean mustKeepRecord = storedRecord != null && updateRoleTag(storedRecord, isRecordOutdated, observation);
+            if (isRecordOutdated && !mustKeepRecord && log.leadership().isLeader() && log.supports(Formats.V2)) {
                 pendingRecords.put(observation.key(), currentRecord);
                 writeNextBatch();
             } else {
@@ -103,7 +103,7 @@ public final class LastKnownTopology {
                 && PrimaryRole.recordedIn(storedRecord).isPresent()
                 && observation
                         .instance()
-                        .filter(storedRecord.identity()::hasSameDataIn)
+                        .filter(storedRecord.identity()::matches)
                         .isPresent();
     }
 
@@ -115,12 +115,12 @@ public final class LastKnownTopology {
      *
      * @return whether the record must stay as it is until the tag is committed
      */
-    private boolean updateRoleTag(LastKnownServer storedRecord, boolean isOutdated, Observation observation) {
+    private boolean updateRoleTag(LastKnownServer storedRecord, boolean isRecordOutdated, Observation observation) {
         InstanceKey key = observation.key();
         ReplicatedState state = log.state();
         Map<String, String> tags = state.metadata().tags().get(key);
         String tag = tags == null ? null : tags.get(PrimaryRole.TAG);
-        if ((tag == null && !isOutdated) || !log.leadership().isLeader()) {
+        if ((tag == null && !isRecordOutdated) || !log.leadership().isLeader()) {
             return false;
         }
         boolean isFenced = state.recoveries().serverStatuses().isFenced(key);
@@ -133,7 +133,7 @@ public final class LastKnownTopology {
         Instance server = observation.instance().orElseThrow();
         boolean isRestored =
                 PrimaryRole.parse(tag).filter(role -> role.isRestoredOn(server)).isPresent();
-        if (isFenced || server.isReplica() || (isRestored && !isOutdated)) {
+        if (isFenced || server.isReplica() || (isRestored && !isRecordOutdated)) {
             log.propose(new MetadataChange.DeleteTag(key, PrimaryRole.TAG));
         }
         return false;

@@ -43,7 +43,7 @@ final class MultiSourceViews {
 
     Sources sourcesOf(Observation observation) {
         Instance server = observation.instance().orElse(null);
-        boolean isPrimary = server != null && isPromoted(server);
+        boolean isPrimary = server != null && isPromotedMultiSourceReplica(server);
         if (server == null || !(isPrimary || ClusterScope.isMultiSource(server))) {
             return new Sources(observation.upstream(), Set.of(), false);
         }
@@ -60,7 +60,7 @@ final class MultiSourceViews {
      * state of a multi-source replica after its promotion, which leaves its other channels running. Its cluster must
      * not be merged into the clusters of those channels.
      */
-    private boolean isPromoted(Instance server) {
+    private boolean isPromotedMultiSourceReplica(Instance server) {
         if (server.channels().isEmpty() || server.isGroupSecondary()) {
             return false;
         }
@@ -94,7 +94,7 @@ final class MultiSourceViews {
             views.put(
                     homeCluster,
                     view(observation, fullInstance.channel().orElseThrow(), true, clusters, latestObservations));
-        } else if (isPromoted(fullInstance)) {
+        } else if (isPromotedMultiSourceReplica(fullInstance)) {
             views.put(
                     homeCluster,
                     observation.withClusterView(

@@ -46,7 +46,7 @@ final class RecentRearrangement {
         if (wasStable || now.minus(MAX_DELAY).isAfter(changedAt.isAfter(failedAt) ? changedAt : failedAt)) {
             return Set.of();
         }
-        return view.state().clusters().of(failedServer.toString()).stream()
+        return view.state().clusters().findByNameOrMember(failedServer.toString()).stream()
                 .flatMap(entry -> entry.members().stream())
                 .filter(key -> !failedServer.equals(sourceByReplica.get(key))
                         && view.state().fleet().known().contains(key))

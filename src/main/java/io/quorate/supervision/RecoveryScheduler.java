@@ -63,7 +63,7 @@ final class RecoveryScheduler {
      * Some failures are recovered by changing server settings. This map holds, for each such failed server, when the
      * planner first found that no setting needs to change.
      */
-    private final Map<InstanceKey, Instant> nothingToAdjustSince = new HashMap<>();
+    private final Map<InstanceKey, Instant> noSettingToChangeSince = new HashMap<>();
 
     /**
      * @param onEnded receives the UID of each ended recovery, on any thread; must arrange for {@link #onRecoveryEnded} to be
@@ -99,7 +99,7 @@ final class RecoveryScheduler {
                 .collect(Collectors.toSet());
         boolean isLeader = isLeader();
         blockReasons.keySet().removeIf(key -> !isLeader || !recoverableServers.contains(key));
-        nothingToAdjustSince.keySet().retainAll(recoverableServers);
+        noSettingToChangeSince.keySet().retainAll(recoverableServers);
         diagnoses.forEach(diagnosis -> scheduleRecoveries(diagnosis, topology, now));
     }
 
@@ -110,13 +110,13 @@ final class RecoveryScheduler {
                 && diagnosis.isDetected()
                 && !isShownBelowOldPrimary(key, topology)
                 && !runner.isBusy(key, requestedKind)
-                && !hasJustEnded(key, now);
-        if (!mayStart || (requestedKind.isPresent() && probeStaleServers(key, topology, now))) {
+                && !hasRecoveryJustEnded(key, now);
+        if (!mayStart || (requestedKind.isPresent() && requestProbesIfStale(key, topology, now))) {
             return;
         }
         FailureSummary failure = votes.addTo(summary(diagnosis, topology));
         if (requestedKind.isPresent()
-                && votes.isRequired(diagnosis)
+                && votes.requiresVote(diagnosis)
                 && !isConfirmedByVote(failure, requestedKind.get(), topology, now)) {
             return;
         }
@@ -144,7 +144,7 @@ final class RecoveryScheduler {
      * Whether the retry delay after the server's last recovery is still running. Also true if the runner has finished a
      * recovery whose call to {@link #onRecoveryEnded} is still queued.
      */
-    private boolean hasJustEnded(InstanceKey key, Instant now) {
+    private boolean hasRecoveryJustEnded(InstanceKey key, Instant now) {
         return now.isBefore(earliestRetryAt.getOrDefault(key, Instant.MIN))
                 || (startedRecoveries.containsValue(key) && !runner.isBusy(key, Optional.empty()));
     }
@@ -165,7 +165,7 @@ final class RecoveryScheduler {
     }
 
     /** Requests probes of servers whose source may be outdated. Returns whether the recovery must wait for them. */
-    private boolean probeStaleServers(InstanceKey failedServer, Topology topology, Instant now) {
+    private boolean requestProbesIfStale(InstanceKey failedServer, Topology topology, Instant now) {
         Set<InstanceKey> staleServers = rearrangement.serversToProbe(
                 failedServer,
                 topology,
@@ -205,14 +205,14 @@ final class RecoveryScheduler {
     private boolean shouldWaitForFreshProbes(
             FailureSummary failure, RecoveryKind kind, Topology topology, Instant now) {
         ClusterPolicy policy = services.policy(topology.name());
-        boolean hasNothingToAdjust =
+        boolean hasNoSettingToChange =
                 RecoveryKindRule.of(kind, policy.recovery()).rejectionReason().isEmpty()
                         && rule(kind, failure, topology, now).rejectionReason().isPresent();
-        if (!hasNothingToAdjust) {
-            nothingToAdjustSince.remove(failure.key());
+        if (!hasNoSettingToChange) {
+            noSettingToChangeSince.remove(failure.key());
             return false;
         }
-        Instant since = nothingToAdjustSince.computeIfAbsent(failure.key(), key -> now);
+        Instant since = noSettingToChangeSince.computeIfAbsent(failure.key(), key -> now);
         return now.isBefore(since.plus(policy.analysis().pollPeriod().multipliedBy(2)));
     }
 
@@ -303,7 +303,7 @@ final class RecoveryScheduler {
      * @return the description of a temporary obstacle, in which case the caller must retry; empty if the command was
      *     handled
      */
-    Optional<String> recover(RecoverCommand command, Diagnosis diagnosis, Topology topology) {
+    Optional<String> tryRecover(RecoverCommand command, Diagnosis diagnosis, Topology topology) {
         InstanceKey key = diagnosis.key();
         Optional<RecoveryKind> kind = diagnosis.code().recovery();
         Optional<String> obstacle = kind.flatMap(k -> runner.cancelAndFindObstacle(key, topology.name(), k));

@@ -45,7 +45,7 @@ final class SourceChanges {
                 .filter(source -> observation.instance().orElseThrow().isReadOnly())
                 .ifPresent(source -> serversWithOutdatedSource.add(source.key()));
         Set<InstanceKey> relatedServers = new HashSet<>();
-        state.clusters().of(key.toString()).ifPresent(entry -> relatedServers.addAll(entry.members()));
+        state.clusters().findByNameOrMember(key.toString()).ifPresent(entry -> relatedServers.addAll(entry.members()));
         previousObservation.upstream().ifPresent(relatedServers::add);
         observation.upstream().ifPresent(relatedServers::add);
         relatedServers.removeIf(other -> other.equals(key) || !latestObservations.containsKey(other));
@@ -60,7 +60,7 @@ final class SourceChanges {
      * Whether an unreachable server's last probe still shows a source that has since become its replica. The two
      * servers would wrongly look like co-primaries.
      */
-    boolean isOutdated(Observation observation) {
+    boolean hasOutdatedSource(Observation observation) {
         return serversWithOutdatedSource.contains(observation.key())
                 && !observation.isLastCheckValid()
                 && observation.upstream().isPresent();
@@ -68,7 +68,7 @@ final class SourceChanges {
 
     /** The observation without its source if that source is outdated; otherwise the observation unchanged. */
     Observation withoutOutdatedSource(Observation observation) {
-        return isOutdated(observation)
+        return hasOutdatedSource(observation)
                 ? observation.withInstance(
                         Promotions.withoutSource(observation.instance().orElseThrow()))
                 : observation;

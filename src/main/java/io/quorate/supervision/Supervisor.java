@@ -196,10 +196,10 @@ final class Supervisor implements SupervisedCluster {
         }
         Duration pollPeriod = settings.pollPeriod();
         return topology.members().stream()
-                .allMatch(member -> isSteady(member) && member.observation().isCheckedWithin(pollPeriod, now));
+                .allMatch(member -> isHealthyWithoutDowntimeOrMaintenance(member) && member.observation().isCheckedWithin(pollPeriod, now));
     }
 
-    private static boolean isSteady(Member member) {
+    private static boolean isHealthyWithoutDowntimeOrMaintenance(Member member) {
         Annotations annotations = member.annotations();
         return member.isLastCheckValid()
                 && (member.observation().upstream().isEmpty() || member.isReplicating())
@@ -242,7 +242,7 @@ final class Supervisor implements SupervisedCluster {
      * of such clusters request several reviews a second, and must not delay a cluster that can be recovered.
      */
     private void requestReview() {
-        Urgency urgency = isWaitingForAnyReply() ? Urgency.DEFERRED : Urgency.NORMAL;
+        Urgency urgency = hasNoReplySinceSourceTimedOut() ? Urgency.DEFERRED : Urgency.NORMAL;
         if (!queuedReviews.add(urgency)) {
             return;
         }
@@ -260,7 +260,7 @@ final class Supervisor implements SupervisedCluster {
     }
 
     /** Whether a source has timed out, and no server of the cluster has answered since. */
-    private boolean isWaitingForAnyReply() {
+    private boolean hasNoReplySinceSourceTimedOut() {
         Instant lastReply = Instant.MIN;
         Instant timedOutSince = Instant.MIN;
         for (Observation observation : observations.values()) {
@@ -317,7 +317,7 @@ final class Supervisor implements SupervisedCluster {
         Instant now = now();
         Diagnosis diagnosis = Analyzer.diagnoseServer(
                 failedMember.get(), topology, services.policy(name).analysis(), memory, now);
-        scheduler.recover(command, diagnosis, topology).ifPresent(obstacle -> {
+        scheduler.tryRecover(command, diagnosis, topology).ifPresent(obstacle -> {
             if (now.isBefore(deadline)) {
                 commandsPendingUntil = now.plus(OBSTACLE_TIMEOUT);
                 mailbox.schedule(command, COMMAND_RETRY_INTERVAL, () -> tryRecover(command, deadline));

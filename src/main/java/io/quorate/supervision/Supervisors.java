@@ -56,7 +56,7 @@ public final class Supervisors {
     private static final Logger LOG = LoggerFactory.getLogger(Supervisors.class);
 
     private static final Duration HOUSEKEEPING_INTERVAL = Duration.ofMinutes(1);
-    private static final Duration INTERRUPTED_CHECK_INTERVAL = Duration.ofMillis(500);
+    private static final Duration INTERRUPTED_RECOVERY_CHECK_INTERVAL = Duration.ofMillis(500);
 
     /**
      * From this fleet size on, newly discovered servers are collected for a moment before the set of monitored servers
@@ -120,7 +120,7 @@ public final class Supervisors {
                 (name, onInterrupted) ->
                         Supervisor.start(name, services, mailbox.child("supervisor-" + name), onInterrupted));
         mailbox.repeat(HOUSEKEEPING_INTERVAL, supervisors::runHousekeeping);
-        mailbox.repeat(INTERRUPTED_CHECK_INTERVAL, supervisors::checkInterruptedRecoveries);
+        mailbox.repeat(INTERRUPTED_RECOVERY_CHECK_INTERVAL, supervisors::checkInterruptedRecoveries);
         return supervisors;
     }
 
@@ -138,7 +138,7 @@ public final class Supervisors {
     }
 
     /** Runs the action after the observations that are queued now. Used to measure the backlog. */
-    public void afterBacklog(Runnable action) {
+    public void runAfterBacklog(Runnable action) {
         mailbox.execute(action);
     }
 
@@ -153,20 +153,20 @@ public final class Supervisors {
             proposer.rename(key, reportedKey.get());
             return;
         }
-        if (proposer.isExcludedByUser(observation)) {
+        if (proposer.hasIgnoredReplicationUser(observation)) {
             proposer.forgetExcluded(key);
             onPublished.ifPresent(reply -> reply.accept(Observation.unprobed(key)));
             return;
         }
         handleSourceChange(observation);
         List<RecoveryRecord> recoveries = log.state().recoveries().involving(key);
-        Observation withCurrentSource =
+        Observation observationWithCurrentSource =
                 Promotions.withoutReplacedSource(sourceChanges.withoutOutdatedSource(observation), recoveries);
-        Observation withSemiSync =
-                Promotions.withInheritedSemiSync(withCurrentSource, recoveries, router.observations());
+        Observation observationWithSemiSync =
+                Promotions.withInheritedSemiSync(observationWithCurrentSource, recoveries, router.observations());
         // The errant transactions of a multi-source replica are computed later, separately for each of its clusters.
-        boolean hasViewPerCluster = views.sourcesOf(withSemiSync).hasViewPerCluster();
-        Observation completeObservation = hasViewPerCluster ? withSemiSync : withErrantGtids(withSemiSync);
+        boolean hasViewPerCluster = views.sourcesOf(observationWithSemiSync).hasViewPerCluster();
+        Observation completeObservation = hasViewPerCluster ? observationWithSemiSync : withErrantGtids(observationWithSemiSync);
         router.route(completeObservation, onPublished);
         completeObservation.instance().ifPresent(instance -> proposer.proposeRelated(instance, monitoredServers));
         // Called last, so that a failing listener cannot keep the observation from its supervisor.
@@ -198,7 +198,7 @@ public final class Supervisors {
         observation
                 .upstream()
                 .map(router.observations()::get)
-                .filter(sourceChanges::isOutdated)
+                .filter(sourceChanges::hasOutdatedSource)
                 .ifPresent(source -> router.route(sourceChanges.withoutOutdatedSource(source), Optional.empty()));
     }
 
@@ -230,7 +230,7 @@ public final class Supervisors {
             reply.accept(observation);
             return;
         }
-        if (proposer.isExcludedByUser(observation)) {
+        if (proposer.hasIgnoredReplicationUser(observation)) {
             probers.watch(monitoredServers);
             reply.accept(Observation.unprobed(observation.key()));
             return;
@@ -316,7 +316,7 @@ public final class Supervisors {
     }
 
     private void runHousekeeping() {
-        router.findIdle(cluster -> mailbox.execute(() -> router.retire(cluster)));
+        router.findIdle(cluster -> mailbox.execute(() -> router.stopSupervisorIfIdle(cluster)));
         if (!log.leadership().isLeader()) {
             return;
         }

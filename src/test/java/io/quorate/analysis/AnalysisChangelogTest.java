@@ -79,7 +79,7 @@ class AnalysisChangelogTest {
     }
 
     @Test
-    void changesExpire() {
+    void entriesExpireAfterTheRetentionPeriod() {
         AnalysisChangelog changelog =
                 afterAnalyzing(afterAnalyzing(AnalysisChangelog.EMPTY, HEALTHY_TOPOLOGY, 0), DEAD_PRIMARY_TOPOLOGY, 1);
         Topology topology = Topologies.parse("db9\n+ db2", NOW);

@@ -26,8 +26,8 @@ class AnalysisMemoryTest {
                 .updatedWith(topologyAt(1, "io-connecting"))
                 .updatedWith(topologyAt(3, "io-connecting"));
 
-        assertThat(memory.stateSince(key("db2"))).contains(NOW.plusSeconds(1));
-        assertThat(memory.updatedWith(topologyAt(4, "")).stateSince(key("db2"))).contains(NOW.plusSeconds(4));
+        assertThat(memory.ioStateSince(key("db2"))).contains(NOW.plusSeconds(1));
+        assertThat(memory.updatedWith(topologyAt(4, "")).ioStateSince(key("db2"))).contains(NOW.plusSeconds(4));
     }
 
     @Test
@@ -36,7 +36,7 @@ class AnalysisMemoryTest {
 
         Topology topologyWithFailedProbe =
                 Topologies.parse("db1\n+ db2 io-connecting timeout failing=1s seen=2s", NOW.plusSeconds(2));
-        assertThat(memory.updatedWith(topologyWithFailedProbe).stateSince(key("db2")))
+        assertThat(memory.updatedWith(topologyWithFailedProbe).ioStateSince(key("db2")))
                 .contains(NOW);
     }
 
@@ -69,7 +69,7 @@ class AnalysisMemoryTest {
         AnalysisMemory memory = EMPTY_MEMORY.updatedWith(topologyAt(0, "io-connecting"));
         Topology topologyWithNewSource = Topologies.parse("db1\ndb9\n+ db2 seen=0s io-connecting", NOW.plusSeconds(5));
 
-        assertThat(memory.updatedWith(topologyWithNewSource).stateSince(key("db2")))
+        assertThat(memory.updatedWith(topologyWithNewSource).ioStateSince(key("db2")))
                 .contains(NOW.plusSeconds(5));
     }
 
@@ -77,7 +77,7 @@ class AnalysisMemoryTest {
     void ignoresProbesFromBeforeTheNodeStarted() {
         assertThat(AnalysisMemory.startingAt(NOW.plusSeconds(1))
                         .updatedWith(topologyAt(0, ""))
-                        .stateSince(key("db2")))
+                        .ioStateSince(key("db2")))
                 .isEmpty();
     }
 
@@ -86,7 +86,7 @@ class AnalysisMemoryTest {
         assertThat(EMPTY_MEMORY
                         .updatedWith(topologyAt(0, ""))
                         .updatedWith(Topologies.parse("db1", NOW))
-                        .stateSince(key("db2")))
+                        .ioStateSince(key("db2")))
                 .isEmpty();
     }
 

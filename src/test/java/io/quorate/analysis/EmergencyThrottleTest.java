@@ -22,7 +22,7 @@ class EmergencyThrottleTest {
     }
 
     private static final EmergencyAction PROBE_REPLICAS =
-            action(EmergencyAction.Kind.RE_READ_REPLICAS, Duration.ofMillis(200));
+            action(EmergencyAction.Kind.PROBE_REPLICAS, Duration.ofMillis(200));
     private static final EmergencyAction RESTART_IO_THREADS =
             action(EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS, Duration.ofSeconds(30));
 
@@ -84,7 +84,7 @@ class EmergencyThrottleTest {
                 .tryAcquire(key("db2"), PROBE_REPLICAS, NOW)
                 .updatedThrottle();
         EmergencyAction sourceProbe = new EmergencyAction(
-                EmergencyAction.Kind.RE_READ_SOURCE, List.of(key("db2")), key("db2"), Duration.ofSeconds(1), "a test");
+                EmergencyAction.Kind.PROBE_SOURCE, List.of(key("db2")), key("db2"), Duration.ofSeconds(1), "a test");
 
         assertThat(throttle.tryAcquire(sourceProbe, NOW.plusMillis(500)).targets())
                 .isEmpty();

@@ -25,7 +25,7 @@ class RandomTopologyTest {
                 defaults.pollPeriod(),
                 defaults.maxProbeDuration(),
                 defaults.reasonableLag(),
-                defaults.lockedSemiSyncAfter(),
+                defaults.semiSyncLockThreshold(),
                 true,
                 true,
                 true,
@@ -40,7 +40,7 @@ class RandomTopologyTest {
 
     private static void forEachTopology(BiConsumer<String, Topology> check) {
         for (long seed = 1; seed <= TOPOLOGY_COUNT; seed++) {
-            String topologyText = new RandomTopologyText(seed).generate();
+            String topologyText = new RandomTopologyGenerator(seed).generate();
             check.accept("seed " + seed + ":\n" + topologyText, Topologies.parse(topologyText));
         }
     }
@@ -139,7 +139,7 @@ class RandomTopologyTest {
     @Test
     void randomTopologiesCoverEveryStatelessDiagnosis() {
         List<DiagnosisCode> uncoveredCodes = new ArrayList<>(List.of(DiagnosisCode.values()));
-        uncoveredCodes.removeIf(code -> !RuleTableFixtures.isProduced(code));
+        uncoveredCodes.removeIf(code -> !RuleTableFixtures.isProducedByAnyRule(code));
         // The next diagnosis needs two probes, but a random topology holds only one probe per server.
         uncoveredCodes.remove(DiagnosisCode.LOCKED_SEMI_SYNC_PRIMARY);
         // A single random topology cannot produce these diagnoses.

@@ -9,7 +9,7 @@ final class RuleTableFixtures {
     private RuleTableFixtures() {}
 
     /** Whether any rule produces the given diagnosis code. */
-    static boolean isProduced(DiagnosisCode code) {
+    static boolean isProducedByAnyRule(DiagnosisCode code) {
         return code != DiagnosisCode.PRIMARY_WITHOUT_REPLICAS;
     }
 

@@ -40,7 +40,7 @@ class RuleTableTest {
         assertThat(Rules.all())
                 .extracting(Rule::code)
                 .containsExactlyInAnyOrderElementsOf(Arrays.stream(DiagnosisCode.values())
-                        .filter(code -> RuleTableFixtures.isProduced(code) && code != DiagnosisCode.NO_PROBLEM)
+                        .filter(code -> RuleTableFixtures.isProducedByAnyRule(code) && code != DiagnosisCode.NO_PROBLEM)
                         .toList());
     }
 }

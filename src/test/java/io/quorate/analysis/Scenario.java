@@ -176,7 +176,7 @@ public record Scenario(
                 defaults.pollPeriod(),
                 defaults.maxProbeDuration(),
                 defaults.reasonableLag(),
-                defaults.lockedSemiSyncAfter(),
+                defaults.semiSyncLockThreshold(),
                 settings.contains("exact-semi-sync"),
                 settings.contains("recover-non-writable"),
                 settings.contains("replace-unable-to-write"),

@@ -133,7 +133,7 @@ class ScenarioTest {
     void eachCodeHasAScenarioAndANearMiss() {
         Set<String> codes = new TreeSet<>();
         Arrays.stream(DiagnosisCode.values())
-                .filter(RuleTableFixtures::isProduced)
+                .filter(RuleTableFixtures::isProducedByAnyRule)
                 .forEach(code -> codes.add(code.apiName()));
         Arrays.stream(StructureWarning.values()).forEach(warning -> codes.add(warning.apiName()));
 

@@ -15,7 +15,7 @@ class WaitingReplicasTest {
      * Returns the replicas that the node would reconnect this many seconds after their source becomes reachable again.
      * The node has not forced any reconnect yet.
      */
-    private static List<InstanceKey> replicasToReconnect(String sourceFailure, String replicaAttributes, int seconds) {
+    private static List<InstanceKey> replicasToReconnect(String sourceFailure, String replicaAttributes, int secondsAfterOutage) {
         Topology topologyAfterOutage = Topologies.parse("db1\n+ db2 " + replicaAttributes);
         AnalysisMemory memory = AnalysisMemory.startingAt(Instant.EPOCH)
                 .updatedWith(
@@ -24,13 +24,13 @@ class WaitingReplicasTest {
                         "db1 failing=4s " + sourceFailure + "\n+ db2 " + replicaAttributes,
                         Topologies.NOW.minusSeconds(2)))
                 .updatedWith(topologyAfterOutage);
-        return WaitingReplicas.of(topologyAfterOutage, memory, Topologies.NOW.plusSeconds(seconds)).stream()
+        return WaitingReplicas.of(topologyAfterOutage, memory, Topologies.NOW.plusSeconds(secondsAfterOutage)).stream()
                 .flatMap(action -> action.targets().stream())
                 .toList();
     }
 
     @Test
-    void aReplicaThatFailedDuringAStallIsReconnectedOnlyShortlyAfterTheStall() {
+    void aReplicaThatFailedDuringAStallIsReconnectedOnlyIfTheStallEndedRecently() {
         assertThat(replicasToReconnect("timeout", "io-error", 0)).containsExactly(Topologies.key("db2"));
         assertThat(replicasToReconnect("timeout", "io-error", 20)).isEmpty();
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class TopologyTextTest {
 
-    private static TopologyText text(Topology topology) {
+    private static TopologyText renderer(Topology topology) {
         return new TopologyText(topology, Thresholds.DEFAULTS, NOW);
     }
 
@@ -28,7 +28,7 @@ class TopologyTextTest {
 
     @Test
     void indentsReplicasAndAlignsDescriptions() {
-        assertThat(text(CHAIN).renderPlain()).isEqualTo("""
+        assertThat(renderer(CHAIN).renderPlain()).isEqualTo("""
                         db1:3306              [unknown,invalid,8.0.31,rw,ROW,>>,GTID]
                         + db2:3306            [0s,ok,8.0.31,ro,ROW,>>,GTID]
                           - longer-name3:3306 [null,nonreplicating,8.0.31,ro,ROW,>>,GTID]""");
@@ -36,7 +36,7 @@ class TopologyTextTest {
 
     @Test
     void separatesTabulatedColumnsWithBars() {
-        assertThat(text(CHAIN).renderTable()).isEqualTo("""
+        assertThat(renderer(CHAIN).renderTable()).isEqualTo("""
                         db1:3306             |unknown|invalid       |8.0.31|rw|ROW|>>,GTID
                         + db2:3306           |     0s|ok            |8.0.31|ro|ROW|>>,GTID
                           - longer-name3:3306|   null|nonreplicating|8.0.31|ro|ROW|>>,GTID""");
@@ -57,7 +57,7 @@ class TopologyTextTest {
                         SampleServers.successfulProbe(SampleServers.primary("db1", "", "db2")),
                         SampleServers.successfulProbe(SampleServers.replica("db2", "db1"))),
                 serverKey -> serverKey.equals(key("db2")) ? annotationsWithTags : Annotations.NONE);
-        assertThat(text(topology).renderWithTags()).isEqualTo("""
+        assertThat(renderer(topology).renderWithTags()).isEqualTo("""
                         db1:3306   [0s,ok,8.0.31,rw,ROW,>>,GTID] []
                         + db2:3306 [0s,ok,8.0.31,ro,ROW,>>,GTID] [in_service,role=backup]""");
     }
@@ -69,7 +69,7 @@ class TopologyTextTest {
                 SampleServers.successfulProbe(SampleServers.replica("db1", "db2", "db2")),
                 SampleServers.successfulProbe(SampleServers.replica("db2", "db1", "db1", "db3")),
                 SampleServers.successfulProbe(SampleServers.replica("db3", "db2")));
-        assertThat(text(coPrimaries).renderPlain()).isEqualTo("""
+        assertThat(renderer(coPrimaries).renderPlain()).isEqualTo("""
                         + db1:3306   [0s,ok,8.0.31,ro,ROW,>>,GTID]
                         + db2:3306   [0s,ok,8.0.31,ro,ROW,>>,GTID]
                           + db3:3306 [0s,ok,8.0.31,ro,ROW,>>,GTID]""");

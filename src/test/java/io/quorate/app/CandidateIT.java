@@ -20,7 +20,7 @@ class CandidateIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @EachVersion
-    void aDelayedReplicaIsNotPromotedAndIsRepointedLater(ServerDistribution distribution) {
+    void aDelayedReplicaIsRepointedLaterInsteadOfBeingPromoted(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(
                 distribution,
                 builder -> builder.replica(ReplicaSpec.named("delayed").delayedBy(Duration.ofHours(1)))

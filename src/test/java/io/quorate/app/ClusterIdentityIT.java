@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.RecoveryRecord;
 import io.quorate.readmodel.ClusterView;
-import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import java.util.List;
@@ -42,8 +42,8 @@ class ClusterIdentityIT {
             thirdPrimary.replication().reset();
             thirdPrimary.execute("SET GLOBAL super_read_only = 0", "SET GLOBAL read_only = 0");
             otherReplicas.get(1).replication().stop();
-            otherReplicas.get(1).replication().replicateFrom(thirdPrimary, ReplicationLink.standard());
-            secondPrimary.replication().replicateFrom(thirdPrimary, ReplicationLink.standard());
+            otherReplicas.get(1).replication().replicateFrom(thirdPrimary, ChannelSpec.standard());
+            secondPrimary.replication().replicateFrom(thirdPrimary, ChannelSpec.standard());
             awaitPrimary(fixture, id, thirdPrimary);
             assertThat(fixture.recoveries()).hasSize(1);
         }

@@ -131,7 +131,7 @@ class ConstraintIT {
 
     /** A replica may not understand the binary log of a source that runs a newer version. */
     @Test
-    void aNewerVersionReplicaIsNotPromotedOverAnOlderVersionReplica() {
+    void theReplicaWithTheOlderVersionIsPromoted() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_5_7,
                 builder -> builder.replica(ReplicaSpec.named("newer").withDistribution(ServerDistribution.MYSQL_8_0))
@@ -202,7 +202,7 @@ class ConstraintIT {
 
     /** The replica with the last rows runs without {@code log_replica_updates}, so its binary log lacks them. */
     @Test
-    void refusesAFailoverWhenTheLastRowsCannotBeCopiedFromTheirOnlyReplica() {
+    void refusesAFailoverWhenTheOnlyReplicaWithTheLastRowsCannotPassThemOn() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
                 builder -> builder.replica(ReplicaSpec.named("nonlogging").with("log-replica-updates=OFF"))

@@ -19,7 +19,7 @@ class DeadPrimaryIT {
 
     @Test
     @Tag("smoke")
-    void replacesAPrimaryThatIsKilledAsSmokeTest() {
+    void smokeTestReplacesAKilledPrimary() {
         replacesAPrimaryThatIsKilled(ServerDistribution.MYSQL_8_0);
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.sandbox.ReplicaSpec;
-import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
@@ -53,13 +53,13 @@ class DiscoveryIT {
             SandboxServer secondServer = fixture.server("replica1");
             SandboxServer thirdServer = fixture.server("low");
 
-            firstServer.replication().replicateFrom(secondServer, ReplicationLink.standard());
+            firstServer.replication().replicateFrom(secondServer, ChannelSpec.standard());
             FailoverFixture.awaitThat("the node sees two co-primaries in one cluster")
                     .until(() -> fixture.member(firstServer).isCoPrimary()
                             && fixture.member(secondServer).isCoPrimary()
                             && clusterNameOf(fixture, firstServer).equals(clusterNameOf(fixture, thirdServer)));
 
-            firstServer.replication().replicateFrom(thirdServer, ReplicationLink.standard());
+            firstServer.replication().replicateFrom(thirdServer, ChannelSpec.standard());
             FailoverFixture.awaitThat("the node sees the ring as one cluster")
                     .until(() -> fixture.member(firstServer)
                                     .observation()

@@ -109,9 +109,9 @@ class DuringRecoveryIT {
     }
 
     /** The replica's new rows stay unapplied in its relay log until the statement's connection is closed. */
-    private static void receiveWithoutApplying(FailoverFixture fixture, SandboxServer replica, Statement lockHolder)
+    private static void receiveWithoutApplying(FailoverFixture fixture, SandboxServer replica, Statement lockStatement)
             throws SQLException {
-        lockHolder.execute("LOCK TABLES " + WriteLoad.TABLE + " READ");
+        lockStatement.execute("LOCK TABLES " + WriteLoad.TABLE + " READ");
         fixture.awaitMoreRows(30);
         fixture.load().stop();
         FailoverFixture.awaitThat("the rows are received")
@@ -130,7 +130,7 @@ class DuringRecoveryIT {
 
     /** The stalled replica is recorded as lost. */
     @EachVersion
-    void promotesAnotherReplicaWhenTheBestCandidatesNetworkStalls(ServerDistribution distribution) {
+    void promotesAnotherReplicaWhenTheLinkToTheBestCandidateStalls(ServerDistribution distribution) {
         HookGate gate = new HookGate(folder);
         try (FailoverFixture fixture = FailoverFixture.start(
                 distribution,

@@ -316,16 +316,16 @@ final class FailoverFixture implements AutoCloseable {
     }
 
     /** Waits until the node sees this server as reachable, with this many reachable and replicating replicas. */
-    void awaitHealthy(SandboxServer primary, int replicaCount) {
-        awaitThat(primary + " is seen with " + replicaCount + " replicas")
+    void awaitHealthy(SandboxServer source, int replicaCount) {
+        awaitThat(source + " is seen with " + replicaCount + " replicas")
                 .until(() -> node.readModel()
                         .view()
-                        .clusterOf(primary.key())
+                        .clusterOf(source.key())
                         .map(ClusterView::topology)
-                        .filter(topology -> topology.member(primary.key())
+                        .filter(topology -> topology.member(source.key())
                                 .filter(Member::isLastCheckValid)
                                 .isPresent())
-                        .filter(topology -> topology.replicasOf(primary.key()).stream()
+                        .filter(topology -> topology.replicasOf(source.key()).stream()
                                         .filter(Member::isLastCheckValid)
                                         .filter(Member::isReplicating)
                                         .count()

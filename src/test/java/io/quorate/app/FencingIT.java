@@ -8,7 +8,7 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
-import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import java.io.IOException;
@@ -32,7 +32,7 @@ class FencingIT {
     }
 
     @Test
-    void theOldPrimaryStaysFencedAndWithoutTheAliasUntilReleased() {
+    void theOldPrimaryStaysFencedUntilReleasedAndNeverRegainsTheAlias() {
         try (FailoverFixture fixture = start(Map.of("InstancePollSeconds", 1))) {
             SandboxServer originalPrimary = fixture.primary();
             SandboxServer replica1 = fixture.server("replica1");
@@ -112,7 +112,7 @@ class FencingIT {
                                 .anyMatch(step -> step.startsWith(originalPrimary.key() + ": disconnect")));
                 fixture.operator().command("refresh/" + path(originalPrimary));
                 if (observedChanges == ObservedChanges.ONLY_ORIGINAL_PRIMARY_AS_REPLICA) {
-                    originalPrimary.replication().replicateFrom(replica2, ReplicationLink.standard());
+                    originalPrimary.replication().replicateFrom(replica2, ChannelSpec.standard());
                     fixture.operator().command("refresh/" + path(originalPrimary));
                     fixture.awaitHealthy(replica2, 2);
                     originalPrimary.replication().stop();
@@ -172,7 +172,7 @@ class FencingIT {
             replica.replication().stop();
         }
         primary.execute("SET GLOBAL read_only = 0");
-        replicas.forEach(replica -> replica.replication().replicateFrom(primary, ReplicationLink.standard()));
+        replicas.forEach(replica -> replica.replication().replicateFrom(primary, ChannelSpec.standard()));
     }
 
     private static void awaitPrimary(FailoverFixture fixture, SandboxServer primary) {

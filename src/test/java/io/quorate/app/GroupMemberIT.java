@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sandbox.FreePort;
-import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxException;
 import io.quorate.sandbox.SandboxServer;
@@ -44,7 +44,7 @@ class GroupMemberIT {
                                     + " WHERE MEMBER_PORT = " + secondMember.port())
                             .equals(Optional.of("ONLINE")));
             replica.execute("SET GLOBAL super_read_only = 1");
-            replica.replication().replicateFrom(secondMember, ReplicationLink.standard());
+            replica.replication().replicateFrom(secondMember, ChannelSpec.standard());
             try (LocalNode node = LocalNode.withSeeds(
                     List.of(replica.key()), Map.of("RecoverIntermediateMasterClusterFilters", List.of("*")))) {
                 await("the node sees all three servers")

@@ -67,7 +67,7 @@ class InterruptedDemoIT {
     @Test
     @Tag("long")
     void cleansUpWhenInterruptedWhileUnpackingServers() throws IOException, InterruptedException {
-        start("-Dquorate.cache=" + emptyCache());
+        start("-Dquorate.cache=" + createCacheWithoutServers());
 
         interruptWhen(() -> isRunning("tar "));
 
@@ -77,7 +77,7 @@ class InterruptedDemoIT {
 
     @Test
     void cleansUpWhenInterruptedWhileInitializingDataDirectories() throws IOException, InterruptedException {
-        start("-Dquorate.cache=" + emptyCache());
+        start("-Dquorate.cache=" + createCacheWithoutServers());
 
         interruptWhen(() -> isRunning("--initialize"));
 
@@ -126,7 +126,7 @@ class InterruptedDemoIT {
     }
 
     /** Creates a cache that holds only the shared libraries, which might otherwise have to be downloaded. */
-    private Path emptyCache() throws IOException {
+    private Path createCacheWithoutServers() throws IOException {
         Path libraries = sharedCache().resolve("servers/lib");
         Path targetFolder = Files.createDirectories(workFolder.resolve("cache/servers/lib"));
         if (Files.isDirectory(libraries)) {

@@ -163,7 +163,7 @@ class MultiSourceIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
     @Tag("long")
-    void aHungSourceIsConfirmedByReconnectingOnlyItsChannel(ServerDistribution distribution) {
+    void confirmsTheFailureOfAHungSourceByReconnectingOnlyItsChannel(ServerDistribution distribution) {
         try (MultiSourceFixture fixture = new MultiSourceFixture(distribution, "replica1")) {
             Channel shopChannel =
                     fixture.awaitReplicationOver(SHOP_CHANNEL, fixture.shop.primary(), fixture.shop.primary());

@@ -137,7 +137,7 @@ class NoGtidIT {
 
     /** Until its SQL thread has worked through the relay log, the candidate seems to be ahead of the other replica. */
     @Test
-    void aPartialTransactionOnABlockedCandidateLosesNoReplica() throws SQLException {
+    void noReplicaIsLostWhenABlockedCandidateHasAPartialTransaction() throws SQLException {
         try (FailoverFixture fixture = FailoverFixture.startWithoutGtid(
                 ServerDistribution.MYSQL_8_0,
                 builder -> builder.primary(ServerSpec::behindLink).replicas(2),

@@ -82,7 +82,7 @@ public final class OperatorClient {
      */
     public JsonNode forecast(String endpoint, InstanceKey server) {
         return read("v2/clusters/" + server + "/" + endpoint).findParents("checks").stream()
-                .filter(candidate -> candidate.path("instance").asText().equals(server.toString()))
+                .filter(forecast -> forecast.path("instance").asText().equals(server.toString()))
                 .findFirst()
                 .orElse(MissingNode.getInstance());
     }

@@ -116,7 +116,7 @@ class PlannedTakeoverIT {
     void withoutGtidTheOldPrimaryReplicatesFromTheRightCoordinates() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(1))) {
-            prepareWriter(fixture);
+            createWriterTableAndAccount(fixture);
             FilePositionReplication.convert(fixture.servers());
             SandboxServer oldPrimary = fixture.primary();
             SandboxServer target = fixture.server("replica1");
@@ -365,11 +365,11 @@ class PlannedTakeoverIT {
     // ---- helpers
 
     private static RetryingWriter prepareAndStartWriter(FailoverFixture fixture) {
-        prepareWriter(fixture);
+        createWriterTableAndAccount(fixture);
         return startWriter(fixture);
     }
 
-    private static void prepareWriter(FailoverFixture fixture) {
+    private static void createWriterTableAndAccount(FailoverFixture fixture) {
         if (fixture.primary().distribution().isMariaDb()) {
             // On MariaDB, the write load's account bypasses read_only.
             fixture.awaitMoreRows(1);

@@ -78,7 +78,7 @@ class PrimaryRoleIT {
     }
 
     @Test
-    void aTakeoverMovesSemiSyncEvenIfTheTargetHasNotCachedThePassword() {
+    void aTakeoverTransfersSemiSyncSettingsEvenIfTheTargetHasNotCachedThePassword() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_4,
                 builder -> builder.replicas(2).with("plugin-load-add=semisync_source.so;semisync_replica.so"))) {

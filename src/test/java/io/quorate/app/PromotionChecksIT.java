@@ -104,7 +104,7 @@ class PromotionChecksIT {
     }
 
     @EachVersion
-    void theLeaderCleansUpAForcedReconnectThatACrashInterrupted(ServerDistribution version) {
+    void theLeaderCleansUpAfterAForcedReconnectInterruptedByACrash(ServerDistribution version) {
         try (FailoverFixture fixture = FailoverFixture.start(version, builder -> builder.replicas(1))) {
             SandboxServer replica = fixture.server("replica1");
             FailoverFixture.stopIoThread(replica);

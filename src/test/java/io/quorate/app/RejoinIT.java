@@ -149,7 +149,7 @@ class RejoinIT {
     }
 
     @Test
-    void refusesToRejoinWithErrantTransactionsAndExportsThem() {
+    void aServerWithErrantTransactionsCannotRejoinButTheTransactionsCanBeExported() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
             SandboxServer formerPrimary = fixture.primary();

@@ -14,7 +14,7 @@ class RelocationIT {
 
     @Test
     @Tag("smoke")
-    void movesOneReplicaAsSmokeTest() {
+    void smokeTestMovesOneReplica() {
         movesOneReplica(ServerDistribution.MYSQL_8_0);
     }
 

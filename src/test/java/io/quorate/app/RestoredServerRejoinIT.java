@@ -3,7 +3,7 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import java.io.IOException;
@@ -70,7 +70,7 @@ class RestoredServerRejoinIT {
             newPrimary.replication().reset();
             newPrimary.execute("SET GLOBAL read_only = OFF");
             insert(newPrimary, 5);
-            fixture.server("replica2").replication().replicateFrom(newPrimary, ReplicationLink.standard());
+            fixture.server("replica2").replication().replicateFrom(newPrimary, ChannelSpec.standard());
             fixture.awaitHealthy(newPrimary, 1);
             deleteFiles(formerPrimary.dataFolder());
             copy(backup, formerPrimary.dataFolder());

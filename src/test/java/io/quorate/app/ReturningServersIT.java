@@ -280,7 +280,7 @@ class ReturningServersIT {
 
     // https://github.com/cybozu-go/moco/issues/419
     @Test
-    void aShortDisconnectionMakesNoReplicaErrant() {
+    void replicasAreNotReportedAsErrantWhileThePrimaryIsBrieflyUnreachable() {
         try (ThreeServerFixture cluster = ThreeServerFixture.of(MYSQL_8_0, TopologyBuilder::behindLinks)) {
             StallableLink link = cluster.originalPrimary.link().orElseThrow();
             cluster.fixture.awaitProbeRounds(2);

@@ -147,7 +147,7 @@ class RowsAfterRoleChangesIT {
 
     // https://github.com/vitessio/vitess/issues/16724
     @Test
-    void rowsOfAnEarlierPrimaryThatOneReplicaLacksAreNotErrant() {
+    void anEarlierPrimarysRowsAreNotTreatedAsErrantWhenOneReplicaLacksThem() {
         try (ThreeServerFixture cluster = ThreeServerFixture.of(MYSQL_8_0)) {
             cluster.fixture.setPromotionRule("replica2", PromotionRule.PREFER);
             cluster.takeOver(cluster.originalPrimary, cluster.replica1);

@@ -32,7 +32,7 @@ class StallIT {
             primary.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (2000000000)");
 
             primary.link().orElseThrow().stallAllBut("repl");
-            endDowntime(fixture);
+            awaitFailureAndEndDowntime(fixture);
 
             fixture.awaitFailingFor(primary, Duration.ofSeconds(3));
             fixture.assertNothingWasDone();
@@ -50,7 +50,7 @@ class StallIT {
             restartPrimaryDuringDowntime(fixture);
 
             fixture.primary().kill();
-            endDowntime(fixture);
+            awaitFailureAndEndDowntime(fixture);
 
             awaitThat("a recovery starts")
                     .atMost(LESS_THAN_CONNECT_RETRY)
@@ -132,7 +132,7 @@ class StallIT {
      * Ends the primary's downtime once the node has seen the primary fail again. If the downtime ended earlier, the
      * node would reconnect the replicas.
      */
-    private static void endDowntime(FailoverFixture fixture) {
+    private static void awaitFailureAndEndDowntime(FailoverFixture fixture) {
         awaitThat("the node sees the failure")
                 .until(() -> !fixture.member(fixture.primary()).isLastCheckValid());
         fixture.operator().command("end-downtime/" + hostPortPath(fixture.primary()));

@@ -40,7 +40,7 @@ class StuckReplicaIT {
             RecoveryRecord recovery;
             try (Connection backupSession = lockedReplica.connect()) {
                 execute(backupSession, READ_LOCK);
-                killPrimaryOnceReceivedBy(fixture, unlockedReplica);
+                killPrimaryOnceReplicaHasAllRows(fixture, unlockedReplica);
 
                 recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
 
@@ -134,7 +134,7 @@ class StuckReplicaIT {
                 Connection backupSession = fixture.server("replica2").connect()) {
             execute(backupSession, "LOCK INSTANCE FOR BACKUP");
             fixture.setPromotionRule("replica2", PromotionRule.PREFER_NOT);
-            killPrimaryOnceReceivedBy(fixture, fixture.server("replica1"));
+            killPrimaryOnceReplicaHasAllRows(fixture, fixture.server("replica1"));
 
             RecoveryRecord recovery = fixture.awaitRecovery();
 
@@ -152,7 +152,7 @@ class StuckReplicaIT {
             SandboxServer unlockedReplica = fixture.server("replica2");
             try (Connection backupSession = lockedReplica.connect()) {
                 execute(backupSession, "BACKUP STAGE START", "BACKUP STAGE BLOCK_COMMIT");
-                killPrimaryOnceReceivedBy(fixture, unlockedReplica);
+                killPrimaryOnceReplicaHasAllRows(fixture, unlockedReplica);
 
                 RecoveryRecord recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
 
@@ -202,7 +202,7 @@ class StuckReplicaIT {
             RecoveryRecord recovery;
             try (Connection reader = lockedReplica.connect()) {
                 execute(reader, "BEGIN", "SELECT * FROM " + WriteLoad.TABLE + " LOCK IN SHARE MODE");
-                killPrimaryOnceReceivedBy(fixture, fixture.server("replica2"));
+                killPrimaryOnceReplicaHasAllRows(fixture, fixture.server("replica2"));
 
                 recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
 
@@ -219,7 +219,7 @@ class StuckReplicaIT {
         try (FailoverFixture fixture = FailoverFixture.start(MYSQL_8_0, builder -> builder.replicas(2))) {
             SandboxServer hungReplica = fixture.server("replica1");
             hungReplica.pause();
-            killPrimaryOnceReceivedBy(fixture, fixture.server("replica2"));
+            killPrimaryOnceReplicaHasAllRows(fixture, fixture.server("replica2"));
             RecoveryRecord recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
 
             hungReplica.resume();
@@ -305,7 +305,7 @@ class StuckReplicaIT {
     }
 
     /** Writes more rows first, so that a locked applier has a transaction to block on. */
-    private static void killPrimaryOnceReceivedBy(FailoverFixture fixture, SandboxServer replica) {
+    private static void killPrimaryOnceReplicaHasAllRows(FailoverFixture fixture, SandboxServer replica) {
         fixture.awaitMoreRows(20);
         fixture.load().stop();
         awaitThat(replica + " has all rows")

@@ -128,7 +128,7 @@ class UnappliedRelayLogsIT {
     // https://github.com/cybozu-go/moco/issues/731
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_10_11"})
-    void aTakeoverKeepsRelayLogsThatTheTargetCannotSendAgain(ServerDistribution distribution) {
+    void refusesATakeoverIfTheTargetPurgedTransactionsThatAReplicaHasNotApplied(ServerDistribution distribution) {
         try (ThreeServerFixture cluster = ThreeServerFixture.of(distribution)) {
             cluster.replica2.execute("STOP REPLICA SQL_THREAD");
             cluster.rows.write(cluster.originalPrimary, 20);

@@ -81,7 +81,7 @@ class UnstoredAccountIT {
     }
 
     @Test
-    void refusesToStopReplicasWithoutTheCredentialsQuery() {
+    void refusesToStopReplicasIfNoCredentialsQueryIsConfigured() {
         try (FailoverFixture fixture = start(ServerDistribution.MYSQL_8_0, Map.of())) {
             SandboxServer replica1 = fixture.server("replica1");
             for (SandboxServer replica : fixture.servers().replicas()) {

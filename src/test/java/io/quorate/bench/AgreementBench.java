@@ -71,9 +71,9 @@ public final class AgreementBench {
 
     private static void countProbes(List<AgreementBench> benches, Duration countingPeriod) {
         Waiting.pause(Duration.ofSeconds(12));
-        benches.forEach(bench -> bench.probeCount = -bench.probesPerReplica());
+        benches.forEach(bench -> bench.probeCount = -bench.probeCountPerReplica());
         Waiting.pause(countingPeriod);
-        benches.forEach(bench -> bench.probeCount += bench.probesPerReplica());
+        benches.forEach(bench -> bench.probeCount += bench.probeCountPerReplica());
         Report.line(
                 "full probes per replica in %d s: %s; ProbeAssignment ratio shared/all: %.2f",
                 countingPeriod.toSeconds(),
@@ -82,7 +82,7 @@ public final class AgreementBench {
     }
 
     /** Reads the probe count from the replicas' status counters: each full probe reads the replica status once. */
-    private double probesPerReplica() {
+    private double probeCountPerReplica() {
         return replicas().stream()
                 .map(server -> server.queryColumn("SHOW GLOBAL STATUS LIKE 'Com_show_slave_status'", "Value"))
                 .mapToLong(count -> Long.parseLong(count.orElseThrow()))
@@ -137,8 +137,8 @@ public final class AgreementBench {
         }
         cluster.awaitRecovery(failedPrimary, primary);
         failedPrimary.start();
-        Waiting.until("the old primary replicates", () -> FailingCluster.rejoin(failedPrimary, primary));
-        ClusterNode leader = cluster.group().leader();
+        Waiting.until("the old primary replicates", () -> FailingCluster.tryRejoin(failedPrimary, primary));
+        ClusterNode leader = cluster.raftCluster().leader();
         leader.get("/api/end-downtime/" + failedPrimary.key().host() + "/" + failedPrimary.port());
         leader.get("/api/ack-all-recoveries?comment=benchmark");
     }

@@ -2,7 +2,7 @@ package io.quorate.bench;
 
 import io.quorate.cluster.LoopbackNetwork;
 import io.quorate.cluster.Network;
-import io.quorate.cluster.NodeGroup;
+import io.quorate.cluster.QuorateCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -123,13 +123,13 @@ public final class ApiBench {
                     "/api/instance/" + FleetServer.host(42, 7) + "/3306", "/api/clusters-info", "/api/all-instances");
             for (int i = 0; i < WARM_UP_ROUNDS; i++) {
                 for (String path : paths) {
-                    runLoad(CLIENTS, duration.dividedBy(2), client -> readConnection(port, path));
+                    runLoad(CLIENTS, duration.dividedBy(2), client -> openReadConnection(port, path));
                 }
             }
             Report.line("%s", label);
             for (String path : paths) {
-                LoadResult allClientsResult = runLoad(CLIENTS, duration, client -> readConnection(port, path));
-                LoadResult singleClientResult = runLoad(1, duration.dividedBy(2), client -> readConnection(port, path));
+                LoadResult allClientsResult = runLoad(CLIENTS, duration, client -> openReadConnection(port, path));
+                LoadResult singleClientResult = runLoad(1, duration.dividedBy(2), client -> openReadConnection(port, path));
                 Report.line(
                         "  %-34s %8.0f/s with %d clients, p99 %.2f ms; with 1 client p50 %.2f ms, p99 %.2f ms; %d kB",
                         path,
@@ -156,7 +156,7 @@ public final class ApiBench {
         throw new IOException("the server exited before it printed its port");
     }
 
-    private static Connection readConnection(int port, String path) throws IOException {
+    private static Connection openReadConnection(int port, String path) throws IOException {
         KeepAliveClient client = new KeepAliveClient(port, path);
         return new Connection() {
             @Override
@@ -181,16 +181,16 @@ public final class ApiBench {
 
     private void measureChanges(String label, boolean isAudited) throws Exception {
         try (Network network = new LoopbackNetwork(3);
-                NodeGroup group = NodeGroup.of(
+                QuorateCluster raftCluster = QuorateCluster.of(
                                 network,
-                                KeyValueBench.options()
+                                KeyValueBench.nodeOptions()
                                         .with("AuditToBackendDB", Boolean.toString(isAudited))
                                         .with("MySQLHostnameResolveMethod", "\"none\"")
                                         // A long timeout prevents elections during the measurement on a busy machine.
                                         .with("RaftElectionTimeoutMillis", "5000"))
                         .start()) {
-            InetSocketAddress leader = group.leader().httpAddress();
-            ConnectionFactory connectionFactory = client -> writeConnection(leader, client);
+            InetSocketAddress leader = raftCluster.leader().httpAddress();
+            ConnectionFactory connectionFactory = client -> openWriteConnection(leader, client);
             runLoad(CLIENTS, WRITE_WARM_UP, connectionFactory);
             LoadResult loadResult = runLoad(CLIENTS, duration, connectionFactory);
             Report.line(
@@ -203,7 +203,7 @@ public final class ApiBench {
         }
     }
 
-    private static Connection writeConnection(InetSocketAddress leader, int client) {
+    private static Connection openWriteConnection(InetSocketAddress leader, int client) {
         TagsAndDowntimes changes = new TagsAndDowntimes(leader, client);
         return new Connection() {
             @Override

@@ -4,7 +4,7 @@ import io.quorate.bench.KeyValueLoad.Kind;
 import io.quorate.cluster.ClusterNode;
 import io.quorate.cluster.LoopbackNetwork;
 import io.quorate.cluster.Network;
-import io.quorate.cluster.NodeGroup;
+import io.quorate.cluster.QuorateCluster;
 import io.quorate.cluster.RaftStats;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,9 +27,9 @@ public final class CatchUpBench {
         int entries = args.length > 0 ? Integer.parseInt(args[0]) : 100_000;
         Report.begin("Catch-up of a node that missed " + entries + " log entries, 3 nodes on loopback");
         try (Network network = new LoopbackNetwork(3);
-                NodeGroup group = NodeGroup.of(network, KeyValueBench.options()).start()) {
-            ClusterNode leader = group.leader();
-            ClusterNode laggingNode = group.anyFollower();
+                QuorateCluster raftCluster = QuorateCluster.of(network, KeyValueBench.nodeOptions()).start()) {
+            ClusterNode leader = raftCluster.leader();
+            ClusterNode laggingNode = raftCluster.anyFollower();
             laggingNode.terminate();
             long initialCommitIndex = raftStat(leader, "commit_index");
             while (raftStat(leader, "commit_index") < initialCommitIndex + entries) {

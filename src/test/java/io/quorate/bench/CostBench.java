@@ -2,7 +2,7 @@ package io.quorate.bench;
 
 import io.quorate.cluster.ClusterNode;
 import io.quorate.cluster.LoopbackNetwork;
-import io.quorate.cluster.NodeGroup;
+import io.quorate.cluster.QuorateCluster;
 import io.quorate.cluster.NodeOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -82,24 +82,24 @@ public final class CostBench {
     }
 
     private void run() throws Exception {
-        Map<String, NodeGroup> groups = new LinkedHashMap<>();
+        Map<String, QuorateCluster> raftClusters = new LinkedHashMap<>();
         try {
             for (Map.Entry<String, Path> installation : installations.entrySet()) {
                 NodeOptions options = NodeOptions.fromInstallation(installation.getValue())
                         .with("MySQLHostnameResolveMethod", "\"none\"")
                         // A long timeout prevents elections during the measurement on a busy machine.
                         .with("RaftElectionTimeoutMillis", "5000");
-                groups.put(
+                raftClusters.put(
                         installation.getKey(),
-                        NodeGroup.of(new LoopbackNetwork(3), options).start());
+                        QuorateCluster.of(new LoopbackNetwork(3), options).start());
             }
             for (Workload workload : Workload.values()) {
                 for (int round = 0; round <= rounds; round++) {
-                    for (Map.Entry<String, NodeGroup> group : groups.entrySet()) {
-                        Measurement measurement = measure(group.getValue(), workload);
+                    for (Map.Entry<String, QuorateCluster> raftClusterEntry : raftClusters.entrySet()) {
+                        Measurement measurement = measure(raftClusterEntry.getValue(), workload);
                         // Round 0 is the JIT warm-up.
                         if (round > 0) {
-                            results.computeIfAbsent(workload.label + " " + group.getKey(), k -> new ArrayList<>())
+                            results.computeIfAbsent(workload.label + " " + raftClusterEntry.getKey(), k -> new ArrayList<>())
                                     .add(measurement);
                         }
                     }
@@ -107,14 +107,14 @@ public final class CostBench {
                 installations.keySet().forEach(installation -> report(workload.label, installation));
             }
         } finally {
-            groups.values().forEach(NodeGroup::close);
+            raftClusters.values().forEach(QuorateCluster::close);
         }
     }
 
-    private Measurement measure(NodeGroup group, Workload workload)
+    private Measurement measure(QuorateCluster raftCluster, Workload workload)
             throws IOException, InterruptedException, ExecutionException {
-        ClusterNode leader = group.leader();
-        ClusterNode follower = group.others(leader).get(0);
+        ClusterNode leader = raftCluster.leader();
+        ClusterNode follower = raftCluster.others(leader).get(0);
         ProcessCost leaderBefore = ProcessCost.of(leader.process().pid());
         ProcessCost followerBefore = ProcessCost.of(follower.process().pid());
         long[] latencyNanos = runLoad(workload, leader.httpAddress());

@@ -2,7 +2,7 @@ package io.quorate.bench;
 
 import io.quorate.app.WriteLoad;
 import io.quorate.model.InstanceKey;
-import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxException;
 import io.quorate.sandbox.SandboxServer;
@@ -71,7 +71,7 @@ final class FailingCluster implements AutoCloseable {
         nodes.awaitRecoveries();
         failedPrimary.kill();
         failedPrimary.start();
-        Waiting.until("the old primary replicates", () -> rejoin(failedPrimary, primary));
+        Waiting.until("the old primary replicates", () -> tryRejoin(failedPrimary, primary));
         nodes.allowNextFailover(failedPrimary.key());
         nodes.awaitCluster(primary.key(), REPLICAS);
         return failover;
@@ -97,10 +97,10 @@ final class FailingCluster implements AutoCloseable {
     }
 
     /** Makes the server a replica of the source. Returns false if that failed and the caller must retry. */
-    static boolean rejoin(SandboxServer server, SandboxServer source) {
+    static boolean tryRejoin(SandboxServer server, SandboxServer source) {
         try {
             server.execute("SET GLOBAL read_only = ON");
-            server.replication().replicateFrom(source, ReplicationLink.standard());
+            server.replication().replicateFrom(source, ChannelSpec.standard());
             SandboxTopology.awaitCaughtUp(server, source, Waiting.TIMEOUT);
             return true;
         } catch (SandboxException e) {

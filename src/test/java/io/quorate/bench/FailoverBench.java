@@ -145,16 +145,16 @@ public final class FailoverBench implements Callable<Integer> {
         Waiting.pause(Duration.ofSeconds(settleSeconds));
     }
 
-    private void recordResult(String name, Path installation, FailingCluster.Failover run) {
+    private void recordResult(String name, Path installation, FailingCluster.Failover failover) {
         Report.line(
                 "%s at %s: writable %.0f ms, replicated %.0f ms, CPU %.0f ms  %s",
                 name,
-                run.signalledAt(),
-                run.millisToWritable(),
-                run.millisToReplicated(),
-                run.cpuMillis(),
+                failover.signalledAt(),
+                failover.millisToWritable(),
+                failover.millisToReplicated(),
+                failover.cpuMillis(),
                 installation);
-        recordResult(name + ", ms to writable", installation, run.millisToWritable());
+        recordResult(name + ", ms to writable", installation, failover.millisToWritable());
     }
 
     private void recordResult(String name, Path installation, double value) {

@@ -4,7 +4,7 @@ import io.quorate.app.WriteLoad;
 import io.quorate.bench.fleet.SimulatedFleet;
 import io.quorate.cluster.ClusterNode;
 import io.quorate.cluster.LoopbackNetwork;
-import io.quorate.cluster.NodeGroup;
+import io.quorate.cluster.QuorateCluster;
 import io.quorate.cluster.NodeOptions;
 import io.quorate.model.InstanceKey;
 import io.quorate.sandbox.Sandbox;
@@ -93,8 +93,8 @@ public final class FleetBench {
                         .replicas(3)
                         .start();
                 SimulatedFleet fleet = new SimulatedFleet(intOption("servers") / SimulatedFleet.CLUSTER_SIZE);
-                NodeGroup group =
-                        NodeGroup.of(new LoopbackNetwork(intOption("nodes")), nodeOptions(fleet, realCluster))) {
+                QuorateCluster nodeProcesses =
+                        QuorateCluster.of(new LoopbackNetwork(intOption("nodes")), nodeOptions(fleet, realCluster))) {
             realCluster
                     .primary()
                     .execute(
@@ -103,27 +103,27 @@ public final class FleetBench {
                             "CREATE USER " + FirstWriter.ACCOUNT + "@'%' IDENTIFIED BY '" + FirstWriter.ACCOUNT + "'",
                             "GRANT SELECT, INSERT ON app.* TO " + FirstWriter.ACCOUNT + "@'%'");
             long startNanos = System.nanoTime();
-            group.nodes().forEach(ClusterNode::start);
-            ClusterNode leader = group.leader();
+            nodeProcesses.nodes().forEach(ClusterNode::start);
+            ClusterNode leader = nodeProcesses.leader();
             try {
                 int serverCount = fleet.servers(cluster -> true).size();
                 Report.line("leader elected after %.1f s", secondsSince(startNanos));
-                await(group, "discovery", () -> fleet.probedServerCount() >= serverCount / 2);
+                await(nodeProcesses, "discovery", () -> fleet.probedServerCount() >= serverCount / 2);
                 Report.line("half of the servers probed after %.1f s", secondsSince(startNanos));
-                await(group, "discovery", () -> fleet.probedServerCount() == serverCount);
+                await(nodeProcesses, "discovery", () -> fleet.probedServerCount() == serverCount);
                 Report.line(
                         "all servers probed %.1f s after the start; leader: node %d, pid %d",
                         secondsSince(startNanos),
                         leader.number(),
                         leader.process().pid());
                 Waiting.pause(Duration.ofSeconds(intOption("warmup")));
-                measure("steady state", fleet, group, intOption("seconds"));
+                measure("steady state", fleet, nodeProcesses, intOption("seconds"));
                 if (intOption("mass") > 0) {
-                    failSimulatedPrimaries(fleet, group);
+                    failSimulatedPrimaries(fleet, nodeProcesses);
                 } else {
                     failRealPrimary(fleet, realCluster);
                 }
-                measure("after the failure", fleet, group, 8);
+                measure("after the failure", fleet, nodeProcesses, 8);
                 Report.line(
                         "simulated servers promoted: %d; writable: %d; overload warnings: %d; load average: %s",
                         fleet.promotedCount(),
@@ -174,13 +174,13 @@ public final class FleetBench {
         return nodeCommand;
     }
 
-    private static void measure(String phase, SimulatedFleet fleet, NodeGroup group, int seconds) {
+    private static void measure(String phase, SimulatedFleet fleet, QuorateCluster nodeProcesses, int seconds) {
         fleet.resetCounters();
         long startNanos = System.nanoTime();
         Duration simulatorCpuBefore = fleet.cpuTime();
         List<Double> cpuSecondsBefore =
-                group.nodes().stream().map(FleetBench::cpuSeconds).toList();
-        List<ProcessCost> costsBefore = group.nodes().stream()
+                nodeProcesses.nodes().stream().map(FleetBench::cpuSeconds).toList();
+        List<ProcessCost> costsBefore = nodeProcesses.nodes().stream()
                 .map(node -> ProcessCost.of(node.process().pid()))
                 .toList();
         Waiting.pause(Duration.ofSeconds(seconds));
@@ -194,7 +194,7 @@ public final class FleetBench {
                 probes / elapsedSeconds,
                 fleet.pingCount() / elapsedSeconds,
                 fleet.cpuTime().minus(simulatorCpuBefore).toMillis() / 1e3 / elapsedSeconds);
-        for (ClusterNode node : group.nodes()) {
+        for (ClusterNode node : nodeProcesses.nodes()) {
             long pid = node.process().pid();
             String statusFile = "/proc/" + pid + "/status";
             double usedCpuSeconds = cpuSeconds(node) - cpuSecondsBefore.get(node.number());
@@ -204,9 +204,9 @@ public final class FleetBench {
                     usedCpuSeconds / elapsedSeconds,
                     ProcessCost.of(pid).minus(costsBefore.get(node.number())).cpuMillis() / 1e3 / elapsedSeconds,
                     1e3 * usedCpuSeconds / probes,
-                    Machine.kilobytes(statusFile, "VmRSS") / 1024,
-                    Machine.kilobytes(statusFile, "VmHWM") / 1024,
-                    Machine.kilobytes(statusFile, "Threads"));
+                    Machine.readProcField(statusFile, "VmRSS") / 1024,
+                    Machine.readProcField(statusFile, "VmHWM") / 1024,
+                    Machine.readProcField(statusFile, "Threads"));
         }
     }
 
@@ -225,21 +225,21 @@ public final class FleetBench {
         }
     }
 
-    private void failSimulatedPrimaries(SimulatedFleet fleet, NodeGroup group) {
+    private void failSimulatedPrimaries(SimulatedFleet fleet, QuorateCluster nodeProcesses) {
         List<InstanceKey> failedPrimaries = fleet.primaries(cluster -> cluster < intOption("mass"));
         long killedAt = System.nanoTime();
         fleet.kill(failedPrimaries);
         for (int count : List.of(1, failedPrimaries.size() / 2, failedPrimaries.size())) {
-            await(group, count + " promotions", () -> fleet.promotedCount() >= count);
+            await(nodeProcesses, count + " promotions", () -> fleet.promotedCount() >= count);
             Report.line(
                     "%d of %d clusters writable after %.1f s", count, failedPrimaries.size(), secondsSince(killedAt));
         }
-        await(group, "repointing", () -> fleet.repointedCount() == 2L * failedPrimaries.size());
+        await(nodeProcesses, "repointing", () -> fleet.repointedCount() == 2L * failedPrimaries.size());
         Report.line("all replicas repointed after %.1f s", secondsSince(killedAt));
     }
 
-    private static void await(NodeGroup group, String description, BooleanSupplier condition) {
-        group.await(description, () -> {
+    private static void await(QuorateCluster nodeProcesses, String description, BooleanSupplier condition) {
+        nodeProcesses.await(description, () -> {
             Waiting.pause(Duration.ofMillis(100));
             return condition.getAsBoolean();
         });

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cluster.ClusterNode;
 import io.quorate.cluster.LoopbackNetwork;
-import io.quorate.cluster.NodeGroup;
+import io.quorate.cluster.QuorateCluster;
 import io.quorate.cluster.NodeOptions;
 import io.quorate.cluster.PlainHttp;
 import io.quorate.model.InstanceKey;
@@ -27,11 +27,11 @@ final class FreshNodes implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final NodeGroup group;
+    private final QuorateCluster nodeProcesses;
 
     /** If {@code nodeCount} is 1, the node runs without Raft. */
     FreshNodes(Path installation, int nodeCount, InstanceKey seed) {
-        group = NodeGroup.of(
+        nodeProcesses = QuorateCluster.of(
                 new LoopbackNetwork(nodeCount),
                 NodeOptions.fromInstallation(installation)
                         .with("RaftEnabled", Boolean.toString(nodeCount > 1))
@@ -40,11 +40,11 @@ final class FreshNodes implements AutoCloseable {
                         .with("MySQLHostnameResolveMethod", "\"none\"")
                         .with("RecoverMasterClusterFilters", "[\"*\"]")
                         .with("DiscoverySeeds", "[\"" + seed + "\"]"));
-        group.nodes().forEach(ClusterNode::start);
+        nodeProcesses.nodes().forEach(ClusterNode::start);
     }
 
     ClusterNode leader() {
-        return group.leader();
+        return nodeProcesses.leader();
     }
 
     /** Waits until the leader sees a healthy cluster below this primary. */
@@ -81,14 +81,14 @@ final class FreshNodes implements AutoCloseable {
     /** The CPU time of all nodes so far, without their JIT compilers. */
     double cpuMillis() {
         return cpuMillisWithJit()
-                - group.nodes().stream()
+                - nodeProcesses.nodes().stream()
                         .mapToDouble(node ->
                                 ProcessCost.compilerMillis(node.process().pid()))
                         .sum();
     }
 
     double cpuMillisWithJit() {
-        return group.nodes().stream()
+        return nodeProcesses.nodes().stream()
                 .mapToLong(node ->
                         node.process().info().totalCpuDuration().orElseThrow().toMillis())
                 .sum();
@@ -114,11 +114,11 @@ final class FreshNodes implements AutoCloseable {
     /** Keeps the nodes' logs in the folder that the system property {@code quorate.bench.logs} names, if any. */
     @Override
     public void close() throws IOException {
-        try (group) {
+        try (nodeProcesses) {
             String folder = System.getProperty("quorate.bench.logs");
             if (folder != null) {
-                group.nodes().forEach(node -> node.process().destroy());
-                for (ClusterNode node : group.nodes()) {
+                nodeProcesses.nodes().forEach(node -> node.process().destroy());
+                for (ClusterNode node : nodeProcesses.nodes()) {
                     node.awaitExit();
                     Files.writeString(Path.of(folder, node.process().pid() + ".log"), node.logOutput());
                 }

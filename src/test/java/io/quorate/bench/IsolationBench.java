@@ -4,7 +4,7 @@ import io.quorate.app.process.TemporaryFolder;
 import io.quorate.cluster.NodeOptions;
 import io.quorate.demo.DataCenters;
 import io.quorate.sandbox.DataCenterNetwork;
-import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxException;
 import io.quorate.sandbox.SandboxHost;
@@ -66,15 +66,15 @@ public final class IsolationBench {
                     "%5d  %13s  %30d  %31d  %8d  %4.1f%n",
                     round,
                     isLeader ? "leader" : "follower",
-                    isolation.lastOldWrite().toMillis(),
-                    isolation.firstNewWrite().toMillis(),
+                    isolation.lastWriteOnOldPrimary().toMillis(),
+                    isolation.firstWriteOnNewPrimary().toMillis(),
                     isolation.gap().toMillis(),
                     ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
             splitBrainRounds += isolation.gap().isNegative() ? 1 : 0;
             if (round < rounds) {
-                rejoinOldPrimary(dataCenters, primaryIndex, isolation.successor());
+                rejoinOldPrimary(dataCenters, primaryIndex, isolation.successorDataCenter());
             }
-            primaryIndex = isolation.successor();
+            primaryIndex = isolation.successorDataCenter();
         }
         return splitBrainRounds;
     }
@@ -95,7 +95,7 @@ public final class IsolationBench {
                     oldPrimary.execute(
                             "RESET MASTER",
                             "SET GLOBAL gtid_purged = '" + source.replication().position() + "'");
-                    oldPrimary.replication().replicateFrom(source, ReplicationLink.standard());
+                    oldPrimary.replication().replicateFrom(source, ChannelSpec.standard());
                 });
         dataCenters.awaitHealthy(primaryIndex);
         Awaitility.await()

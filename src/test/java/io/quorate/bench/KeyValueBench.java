@@ -5,7 +5,7 @@ import io.quorate.bench.KeyValueLoad.Kind;
 import io.quorate.bench.KeyValueLoad.Outcome;
 import io.quorate.cluster.LoopbackNetwork;
 import io.quorate.cluster.Network;
-import io.quorate.cluster.NodeGroup;
+import io.quorate.cluster.QuorateCluster;
 import io.quorate.cluster.NodeOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -82,8 +82,8 @@ public final class KeyValueBench {
                 }
             }
             try (Network network = new LoopbackNetwork(3);
-                    NodeGroup group = NodeGroup.of(network, options()).start()) {
-                InetSocketAddress leader = group.leader().httpAddress();
+                    QuorateCluster raftCluster = QuorateCluster.of(network, nodeOptions()).start()) {
+                InetSocketAddress leader = raftCluster.leader().httpAddress();
                 measure("quorate", quorateResults, () -> new HraftdConnection(leader));
             }
         }
@@ -91,7 +91,7 @@ public final class KeyValueBench {
     }
 
     /** Returns options that start nodes with {@code bin/quorate}, which creates its CDS archive on the first run. */
-    static NodeOptions options() throws IOException {
+    static NodeOptions nodeOptions() throws IOException {
         return NodeOptions.fromInstallation(
                 Path.of(System.getProperty("quorate.home", ".")).toAbsolutePath());
     }

@@ -37,16 +37,16 @@ final class Machine {
     }
 
     private static long memoryGigabytes() {
-        return kilobytes("/proc/meminfo", "MemTotal") / 1024 / 1024;
+        return readProcField("/proc/meminfo", "MemTotal") / 1024 / 1024;
     }
 
     /** Memory that new processes can have without swapping, in MB. */
     static long availableMegabytes() {
-        return kilobytes("/proc/meminfo", "MemAvailable") / 1024;
+        return readProcField("/proc/meminfo", "MemAvailable") / 1024;
     }
 
     /** The number in a line such as {@code VmRSS:  1234 kB}, without its unit; 0 if the file has no such line. */
-    static long kilobytes(String file, String name) {
+    static long readProcField(String file, String name) {
         String digits = firstLine(file, name).replaceAll("[^0-9]", "");
         return digits.isEmpty() ? 0 : Long.parseLong(digits);
     }

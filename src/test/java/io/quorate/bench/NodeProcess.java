@@ -91,7 +91,7 @@ final class NodeProcess implements AutoCloseable {
 
     /** Memory of the process that is in RAM, in MB. */
     double residentMegabytes() {
-        return Machine.kilobytes("/proc/" + process.pid() + "/status", "VmRSS") / 1024.0;
+        return Machine.readProcField("/proc/" + process.pid() + "/status", "VmRSS") / 1024.0;
     }
 
     /** The CPU time that the process has used so far. */

@@ -1,7 +1,7 @@
 package io.quorate.bench;
 
 import io.quorate.cluster.NodeSoak;
-import io.quorate.cluster.NodeSoak.Round;
+import io.quorate.cluster.NodeSoak.PassedRound;
 import io.quorate.cluster.NodeSoak.SoakOptions;
 import io.quorate.sandbox.Sandbox;
 import java.time.Duration;
@@ -34,7 +34,7 @@ public final class NodeSoakBench {
         Duration timeLimit = Duration.ofSeconds(scripts.remove(BUSY_MACHINE) ? 120 : 30);
         SoakOptions soakOptions = new SoakOptions(seed, firstRound, rounds, timeLimit, continuesAfterFailure, scripts);
         Report.begin("Node soak: " + rounds + " rounds with seed " + seed + ", time limit " + timeLimit.toSeconds() + " s");
-        List<Round> passedRounds = new ArrayList<>();
+        List<PassedRound> passedRounds = new ArrayList<>();
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
             NodeSoak.run(
                     sandbox,
@@ -51,14 +51,14 @@ public final class NodeSoakBench {
                 "%n%d of %d rounds passed; load average after: %s", passedRounds.size(), rounds, Machine.loadAverage());
         if (!passedRounds.isEmpty()) {
             Report.line("Seconds, median (min to max)");
-            Report.line("until every node is healthy  %s", summary(passedRounds, Round::healingTime));
-            Report.line("failover                     %s", summary(passedRounds, Round::failoverTime));
-            Report.line("round                        %s", summary(passedRounds, Round::totalTime));
+            Report.line("until every node is healthy  %s", summary(passedRounds, PassedRound::healingTime));
+            Report.line("failover                     %s", summary(passedRounds, PassedRound::failoverTime));
+            Report.line("round                        %s", summary(passedRounds, PassedRound::totalTime));
         }
         System.exit(passedRounds.size() == rounds ? 0 : 1);
     }
 
-    private static void print(Round round) {
+    private static void print(PassedRound round) {
         Report.line(
                 "%4d  healthy after %4.1f s, failover %4.1f s, round %3.0f s  %s",
                 round.number(),
@@ -69,7 +69,7 @@ public final class NodeSoakBench {
         round.exitReasons().forEach(exit -> Report.line("      %s", exit));
     }
 
-    private static String summary(List<Round> rounds, Function<Round, Duration> durationOf) {
+    private static String summary(List<PassedRound> rounds, Function<PassedRound, Duration> durationOf) {
         return new Series(rounds.stream()
                         .map(durationOf)
                         .mapToDouble(NodeSoakBench::seconds)

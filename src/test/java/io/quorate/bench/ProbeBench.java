@@ -91,16 +91,16 @@ public final class ProbeBench {
     }
 
     static JdbcServerGateways gateways() {
-        MySqlSettings.NameResolution names = MySqlSettings.NameResolution.DEFAULT;
+        MySqlSettings.NameResolution defaultResolution = MySqlSettings.NameResolution.DEFAULT;
         MySqlSettings settings = withNameResolution(
                 MySqlSettingsFixtures.withAccount("quorate", Secret.of("quorate")),
                 new MySqlSettings.NameResolution(
-                        names.resolve(),
+                        defaultResolution.resolve(),
                         MySqlSettings.NameResolution.OwnNameSource.AS_CONNECTED,
-                        names.rejectPattern(),
-                        names.expiry(),
-                        names.dnsTimeout(),
-                        names.defaultPort()));
+                        defaultResolution.rejectPattern(),
+                        defaultResolution.expiry(),
+                        defaultResolution.dnsTimeout(),
+                        defaultResolution.defaultPort()));
         return singleAccountGateways(settings, InstantSource.system());
     }
 

@@ -3,7 +3,7 @@ package io.quorate.bench;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.soak.Soak;
-import io.quorate.soak.Soak.Round;
+import io.quorate.soak.Soak.RoundResult;
 import io.quorate.soak.Soak.SoakOption;
 import io.quorate.soak.Soak.SoakPlan;
 import java.time.Duration;
@@ -47,7 +47,7 @@ public final class SoakBench {
         Report.begin("Soak: " + rounds + " random failures of " + distribution
                 + (soakOptions.isEmpty() ? "" : ", " + soakOptions) + ", 4 replicas, three nodes, default settings");
         Report.line("seed %d", seed);
-        List<Round> passedRounds = new ArrayList<>();
+        List<RoundResult> passedRounds = new ArrayList<>();
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
             SoakPlan soakPlan =
                     new SoakPlan(distribution, soakOptions, seed, firstRound, rounds, Duration.ofDays(1), scripts);
@@ -78,8 +78,8 @@ public final class SoakBench {
         System.exit(0);
     }
 
-    private static void report(List<Round> passedRounds) {
-        Map<String, List<Round>> roundsByFault = passedRounds.stream()
+    private static void report(List<RoundResult> passedRounds) {
+        Map<String, List<RoundResult>> roundsByFault = passedRounds.stream()
                 .collect(Collectors.groupingBy(
                         round -> round.fault() + (round.wasPrimaryReplaced() ? "" : " (primary unchanged)"),
                         TreeMap::new,
@@ -95,8 +95,8 @@ public final class SoakBench {
         Report.line(
                 "rounds passed %d, primaries replaced %d, lost rows (on no reachable server) %d, load average after %s",
                 passedRounds.size(),
-                passedRounds.stream().filter(Round::wasPrimaryReplaced).count(),
-                passedRounds.stream().mapToInt(Round::lostRows).sum(),
+                passedRounds.stream().filter(RoundResult::wasPrimaryReplaced).count(),
+                passedRounds.stream().mapToInt(RoundResult::lostRows).sum(),
                 Machine.loadAverage());
         Report.line(
                 "mean length of a round: %.1f s",
@@ -107,6 +107,6 @@ public final class SoakBench {
                         / 1000);
         Report.line(
                 "rows acknowledged by a replaced primary after it resumed and before it was fenced: %d",
-                passedRounds.stream().mapToInt(Round::rowsBeforeFencing).sum());
+                passedRounds.stream().mapToInt(RoundResult::rowsBeforeFencing).sum());
     }
 }

@@ -126,7 +126,7 @@ class CommandLineTest {
     }
 
     @Test
-    void prefixesScriptErrorsWithProgramNameAndPid() {
+    void prefixesErrorsWithProgramNameAndPidInTheLegacySyntax() {
         assertThat(run("-c", "instance")).isEqualTo(1);
         assertThat(terminal.stderr())
                 .matches("quorate-client\\[\\d+]: instance must be provided \\(-i HOST\\[:PORT]\\)");

@@ -111,7 +111,7 @@ class LegacyCommandLineTest {
     }
 
     @Test
-    void parsesConfigAndIgnoreRaftSetupFlags() {
+    void parsesTheConfigFlagAndTheIgnoreRaftSetupFlag() {
         LegacyCommandLine commandLine = LegacyCommandLine.parse(
                 List.of("-config", "a.json", "--config=b.json", "-ignore-raft-setup", "-c", "clusters"));
         assertThat(commandLine.configFiles()).containsExactly("a.json", "b.json");

@@ -69,7 +69,7 @@ final class SampleNode {
             case "raft-leader" -> Reply.json("\"10.0.0.1:10008\"");
             case "raft-health" -> Reply.json("\"healthy\"");
             case "refused" -> Reply.error(500, "can't   do that", "null");
-            default -> answerChange(pathSegments);
+            default -> answerTopologyOrMetadataRequest(pathSegments);
         };
     }
 
@@ -81,7 +81,7 @@ final class SampleNode {
         };
     }
 
-    private static Reply answerChange(List<String> pathSegments) {
+    private static Reply answerTopologyOrMetadataRequest(List<String> pathSegments) {
         return switch (pathSegments.get(0)) {
             case "relocate-replicas", "move-up-replicas", "repoint-replicas", "heuristic-cluster-pool-instances" ->
                 Reply.ok(SERVERS);
@@ -97,11 +97,11 @@ final class SampleNode {
             case "submit-masters-to-kv-stores" ->
                 Reply.ok("[{\"Key\":\"mysql/master/shop\",\"Value\":\"db1:3306\"},"
                         + "{\"Key\":\"mysql/master/shop/port\",\"Value\":\"3306\"}]");
-            default -> answerRecovery(pathSegments);
+            default -> answerOtherRequest(pathSegments);
         };
     }
 
-    private static Reply answerRecovery(List<String> pathSegments) {
+    private static Reply answerOtherRequest(List<String> pathSegments) {
         return switch (pathSegments.get(0)) {
             case "can-replicate-from", "can-replicate-from-gtid" ->
                 Reply.json("{\"Code\":\"OK\",\"Message\":\""

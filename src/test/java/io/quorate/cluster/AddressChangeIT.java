@@ -30,7 +30,7 @@ class AddressChangeIT {
     private static Path folder;
 
     private static final List<String> ADDRESSES = new ArrayList<>();
-    private static NodeGroup group;
+    private static QuorateCluster raftCluster;
     private static KeyClient keyClient;
 
     /** The configuration files contain only host names, no IP addresses. */
@@ -38,25 +38,25 @@ class AddressChangeIT {
     static void start() {
         NETWORK.nodeHosts().forEach(nodeHost -> ADDRESSES.add(nodeHost.peerAddress()));
         writeHostsFile();
-        group = NodeGroup.of(
+        raftCluster = QuorateCluster.of(
                 NETWORK,
                 NodeOptions.fromClasspath().withJvmOption("-Djdk.net.hosts.file=" + hostsFile()),
                 HOST_NAMES,
                 Map.of());
-        group.nodes().forEach(node -> {
+        raftCluster.nodes().forEach(node -> {
             String name = HOST_NAMES.get(node.number());
             node.configFile()
                     .set("RaftBind", NodeConfigFile.jsonString(name))
                     .set("ListenAddress", NodeConfigFile.jsonString(name + ":" + NETWORK.httpPort()))
                     .set("HTTPAdvertise", NodeConfigFile.jsonString("http://" + name + ":" + NETWORK.httpPort()));
         });
-        group.start();
-        keyClient = new KeyClient(group);
+        raftCluster.start();
+        keyClient = new KeyClient(raftCluster);
     }
 
     @AfterAll
     static void stop() {
-        group.close();
+        raftCluster.close();
         NETWORK.close();
     }
 
@@ -77,35 +77,35 @@ class AddressChangeIT {
 
     @Test
     void theClusterFindsANodeAtItsNewAddress() {
-        ClusterNode movedNode = group.anyFollower();
+        ClusterNode movedNode = raftCluster.anyFollower();
         keyClient.write(movedNode, "before-move", "1");
         movedNode.kill();
         ADDRESSES.set(movedNode.number(), NETWORK.secondAddress(movedNode.number()));
         writeHostsFile();
         movedNode.setHttpHost(ADDRESSES.get(movedNode.number()));
         movedNode.start();
-        group.awaitHealthy();
+        raftCluster.awaitHealthy();
         assertThat(keyClient.read(movedNode, "before-move")).isEqualTo("1");
 
         // With the third node down, a write needs the moved node's acknowledgement.
-        ClusterNode thirdNode = group.others(movedNode, group.leader()).get(0);
+        ClusterNode thirdNode = raftCluster.others(movedNode, raftCluster.leader()).get(0);
         thirdNode.kill();
         keyClient.write(movedNode, "needs-moved-node", "2");
         thirdNode.start();
-        group.awaitHealthy();
+        raftCluster.awaitHealthy();
 
         assertRequestsAreForwardedToNewAddress(movedNode, thirdNode);
     }
 
     private static void assertRequestsAreForwardedToNewAddress(ClusterNode movedNode, ClusterNode thirdNode) {
         String name = HOST_NAMES.get(movedNode.number()) + ":" + NETWORK.raftPort();
-        group.await("leadership is transferred to " + name, () -> {
+        raftCluster.await("leadership is transferred to " + name, () -> {
             if (!movedNode.isLeader()) {
                 thirdNode.request("POST", "/api/v2/raft/transfer/" + name, "", "");
             }
             return movedNode.isLeader();
         });
-        group.await(
+        raftCluster.await(
                 thirdNode + " forwards requests to " + name,
                 () -> thirdNode
                         .get("/api/headers?consistency=leader")

@@ -26,7 +26,7 @@ class AuthenticationIT {
     private static final String NO_CREDENTIALS = "";
 
     private static final Network NETWORK = new LoopbackNetwork(4);
-    private static final NodeGroup GROUP = NodeGroup.of(
+    private static final QuorateCluster RAFT_CLUSTER = QuorateCluster.of(
             NETWORK,
             NodeOptions.fromClasspath()
                     .with("AuthenticationMethod", "\"multi\"")
@@ -35,26 +35,26 @@ class AuthenticationIT {
 
     @BeforeAll
     static void start() {
-        GROUP.nodes().forEach(node -> node.useCredentials(USER, PASSWORD));
+        RAFT_CLUSTER.nodes().forEach(node -> node.useCredentials(USER, PASSWORD));
         String nodes = NodeConfigFile.jsonArray(
                 members().stream().map(ClusterNode::raftAddress).toList());
         members().forEach(node -> node.configFile().set("RaftNodes", nodes));
-        GROUP.node(2).configFile().set("AuthenticationMethod", "\"basic\"");
-        GROUP.start(members());
+        RAFT_CLUSTER.node(2).configFile().set("AuthenticationMethod", "\"basic\"");
+        RAFT_CLUSTER.start(members());
     }
 
     @AfterAll
     static void stop() {
-        GROUP.close();
+        RAFT_CLUSTER.close();
         NETWORK.close();
     }
 
     private static List<ClusterNode> members() {
-        return GROUP.nodes().subList(0, 3);
+        return RAFT_CLUSTER.nodes().subList(0, 3);
     }
 
     private static List<ClusterNode> followers() {
-        ClusterNode leader = GROUP.leaderAmong(members());
+        ClusterNode leader = RAFT_CLUSTER.awaitLeaderAmong(members());
         return members().stream().filter(node -> node != leader).toList();
     }
 
@@ -64,7 +64,7 @@ class AuthenticationIT {
      */
     private static Response request(ClusterNode node, String method, String path, String headers, String body) {
         Deque<Response> responses = new ArrayDeque<>();
-        GROUP.await(node + " knows the leader", () -> {
+        RAFT_CLUSTER.await(node + " knows the leader", () -> {
             responses.add(requestOnce(node, method, path, headers, body));
             return responses.getLast().status() != 503;
         });
@@ -75,7 +75,7 @@ class AuthenticationIT {
         try (PlainHttp http = node.connect()) {
             return http.send(method, path, headers, body);
         } catch (IOException e) {
-            throw new AssertionError(node + " does not answer " + path + "\n" + GROUP.logTails(), e);
+            throw new AssertionError(node + " does not answer " + path + "\n" + RAFT_CLUSTER.logTails(), e);
         }
     }
 
@@ -84,7 +84,7 @@ class AuthenticationIT {
     void aFollowerForwardsAnAuthenticatedWriteExactlyOnce() {
         String authorization = PlainHttp.basicAuthHeader(USER, PASSWORD);
         // The first leader writes the key quorate/series, which also increments the revision.
-        GROUP.await("the key quorate/series exists", () -> keyListJson().contains("\"quorate/series\""));
+        RAFT_CLUSTER.await("the key quorate/series exists", () -> keyListJson().contains("\"quorate/series\""));
         long revision = revision();
         for (ClusterNode follower : followers()) {
             Response writeResponse =
@@ -107,7 +107,7 @@ class AuthenticationIT {
 
     private static String keyListJson() {
         return request(
-                        GROUP.leaderAmong(members()),
+                        RAFT_CLUSTER.awaitLeaderAmong(members()),
                         "GET",
                         "/hraftd/list",
                         PlainHttp.basicAuthHeader(USER, PASSWORD),
@@ -146,7 +146,7 @@ class AuthenticationIT {
     }
 
     private static String keysAndTags() {
-        ClusterNode leader = GROUP.leaderAmong(members());
+        ClusterNode leader = RAFT_CLUSTER.awaitLeaderAmong(members());
         String authorization = PlainHttp.basicAuthHeader(USER, PASSWORD);
         return request(leader, "GET", "/hraftd/list", authorization, "").body()
                 + request(leader, "GET", "/api/tags/db1/3306", authorization, "")
@@ -170,7 +170,7 @@ class AuthenticationIT {
     @Test
     @Order(4)
     void aJoiningNodeMustAuthenticate() {
-        ClusterNode joiningNode = GROUP.node(3);
+        ClusterNode joiningNode = RAFT_CLUSTER.node(3);
         joiningNode
                 .configFile()
                 .set("RaftNodes", "[]")
@@ -178,10 +178,10 @@ class AuthenticationIT {
                 .set(
                         "RaftJoin",
                         NodeConfigFile.jsonArray(List.of(
-                                "http://" + GROUP.node(0).httpAddress().getHostString() + ":" + NETWORK.httpPort())))
+                                "http://" + RAFT_CLUSTER.node(0).httpAddress().getHostString() + ":" + NETWORK.httpPort())))
                 .set("RaftJoinTimeoutSeconds", "8");
         joiningNode.start();
-        GROUP.await(joiningNode + " exits", () -> !joiningNode.isRunning());
+        RAFT_CLUSTER.await(joiningNode + " exits", () -> !joiningNode.isRunning());
         assertThat(joiningNode.process().exitValue()).isEqualTo(1);
         assertThat(joiningNode.logOutput())
                 .contains("(refused: the credentials are missing or wrong)")
@@ -192,18 +192,18 @@ class AuthenticationIT {
                 .set("HTTPAuthPassword", NodeConfigFile.jsonString(PASSWORD))
                 .set("RaftJoinTimeoutSeconds", "60");
         joiningNode.start();
-        GROUP.await("the joining node is a voter", () -> RaftStats.voterCount(GROUP.leaderAmong(members())) == 4);
-        GROUP.await("the joining node is healthy", joiningNode::isHealthy);
+        RAFT_CLUSTER.await("the joining node is a voter", () -> RaftStats.voterCount(RAFT_CLUSTER.awaitLeaderAmong(members())) == 4);
+        RAFT_CLUSTER.await("the joining node is healthy", joiningNode::isHealthy);
     }
 
     @Test
     @Order(5)
     void aFollowerForwardsTheUserNameWithProxyAuthentication() {
-        GROUP.nodes().stream().filter(ClusterNode::isRunning).forEach(node -> {
+        RAFT_CLUSTER.nodes().stream().filter(ClusterNode::isRunning).forEach(node -> {
             node.configFile().set("AuthenticationMethod", "\"proxy\"").set("PowerAuthUsers", "[\"alice\"]");
             node.kill();
         });
-        GROUP.start(members());
+        RAFT_CLUSTER.start(members());
         String aliceHeader = "X-Forwarded-User: alice\r\n";
         String bobHeader = "X-Forwarded-User: bob\r\n";
         for (ClusterNode follower : followers()) {

@@ -41,11 +41,11 @@ class BlockedNodeIT {
     @Test
     void aNodeWithBlockedOutputStillServesRequestsAndExitsOnSigterm() {
         try (Network network = new LoopbackNetwork(1);
-                NodeGroup group = NodeGroup.of(network, withBlockedOutput().with("RaftEnabled", "false"))) {
-            ClusterNode node = group.node(0);
+                QuorateCluster nodes = QuorateCluster.of(network, withBlockedOutput().with("RaftEnabled", "false"))) {
+            ClusterNode node = nodes.node(0);
             node.start();
             await(
-                    group,
+                    nodes,
                     "the node reports log_output_blocked",
                     () -> problemCodes(node).contains("log_output_blocked"));
             assertThat(status(node, "/api/health")).isEqualTo(200);
@@ -61,25 +61,25 @@ class BlockedNodeIT {
         SmallDisk.freezingUnavailabilityReason().ifPresent(Assumptions::abort);
         try (SmallDisk disk = SmallDisk.mountFreezable(64);
                 Network network = new LoopbackNetwork(3);
-                NodeGroup group = NodeGroup.of(
+                QuorateCluster nodes = QuorateCluster.of(
                         network,
                         withBlockedOutput(),
                         network.nodeHosts().stream().map(NodeHost::peerAddress).toList(),
                         Map.of(0, disk.folder().resolve("data")))) {
-            group.start();
-            ClusterNode node = group.node(0);
+            nodes.start();
+            ClusterNode node = nodes.node(0);
             String id = HealthApi.json(node, "/api/v2/raft").path("self").asText();
-            await(group, "node 0 leads", () -> {
+            await(nodes, "node 0 leads", () -> {
                 node.request("POST", "/api/v2/raft/transfer/" + id, "", "");
                 return node.isLeader();
             });
 
             disk.freeze();
             try {
-                await(group, "the node fails its health check", () -> status(node, "/api/health") == 500);
+                await(nodes, "the node fails its health check", () -> status(node, "/api/health") == 500);
                 assertThat(status(node, "/api/raft-health")).isNotEqualTo(200);
-                group.leaderAmong(group.others(node));
-                await(group, "the node exits", () -> hasExited(node));
+                nodes.awaitLeaderAmong(nodes.others(node));
+                await(nodes, "the node exits", () -> hasExited(node));
             } finally {
                 disk.thaw();
             }
@@ -93,27 +93,27 @@ class BlockedNodeIT {
         SmallDisk.freezingUnavailabilityReason().ifPresent(Assumptions::abort);
         try (SmallDisk disk = SmallDisk.mountFreezable(64);
                 Network network = new LoopbackNetwork(1);
-                NodeGroup group = NodeGroup.of(
+                QuorateCluster nodes = QuorateCluster.of(
                         network,
                         NodeOptions.fromClasspath().with("RaftEnabled", "false"),
                         List.of(network.nodeHosts().get(0).peerAddress()),
                         Map.of(0, disk.folder().resolve("data")))) {
-            ClusterNode node = group.node(0);
+            ClusterNode node = nodes.node(0);
             node.start();
-            group.leader();
+            nodes.leader();
             try {
                 disk.freeze();
                 await(
-                        group,
+                        nodes,
                         "the node reports journal_unwritable",
                         () -> problemCodes(node).contains("journal_unwritable"));
                 assertThat(status(node, "/api/health")).isEqualTo(500);
                 disk.thaw();
-                await(group, "the node is healthy again", () -> status(node, "/api/health") == 200);
+                await(nodes, "the node is healthy again", () -> status(node, "/api/health") == 200);
 
                 disk.freeze();
                 node.process().toHandle().destroy();
-                await(group, "the node exits", () -> hasExited(node));
+                await(nodes, "the node exits", () -> hasExited(node));
             } finally {
                 disk.thaw();
             }
@@ -132,7 +132,7 @@ class BlockedNodeIT {
         try (MonitoredCluster cluster = new MonitoredCluster(
                 TestServers.topology(ServerDistribution.MYSQL_8_0), "quorate-multi-dc.conf.json", options)) {
             cluster.start(ClusterNode::start);
-            ClusterNode leader = cluster.group().node(0);
+            ClusterNode leader = cluster.raftCluster().node(0);
             cluster.servers().primary().kill();
             cluster.await("the hook runs", () -> Files.exists(hookStartedFolder));
             assertThat(status(leader, "/api/health")).isEqualTo(200);

@@ -19,11 +19,11 @@ public record Certificates(Path folder) {
     /**
      * The PEM files of an issued certificate.
      *
-     * @param chain the issued certificate
+     * @param certificate the issued certificate
      * @param key its private key, in PKCS #8
      * @param authority the CA's certificate
      */
-    public record IssuedCertificate(Path chain, Path key, Path authority) {}
+    public record IssuedCertificate(Path certificate, Path key, Path authority) {}
 
     public void createAuthority(String name) throws IOException, InterruptedException {
         List<String> arguments = new ArrayList<>(List.of("req", "-x509", "-days", "2", "-subj", "/CN=" + name));

@@ -9,16 +9,16 @@ final class CheckedWorkload implements AutoCloseable {
     private final RecordingClients clients;
     private final LeaderCheckPoller leaderPoller;
 
-    private CheckedWorkload(NodeGroup group, String name) {
-        this.leaderPoller = new LeaderCheckPoller(group);
-        this.clients = new RecordingClients(group, name);
+    private CheckedWorkload(QuorateCluster nodeProcesses, String name) {
+        this.leaderPoller = new LeaderCheckPoller(nodeProcesses);
+        this.clients = new RecordingClients(nodeProcesses, name);
     }
 
     /** Starts any stopped nodes, and waits until the cluster is healthy and serves the clients. */
-    static CheckedWorkload begin(NodeGroup group, String name) {
-        group.nodes().stream().filter(node -> !node.isRunning()).forEach(ClusterNode::start);
-        group.awaitHealthy();
-        CheckedWorkload checkedWorkload = new CheckedWorkload(group, name);
+    static CheckedWorkload begin(QuorateCluster nodeProcesses, String name) {
+        nodeProcesses.nodes().stream().filter(node -> !node.isRunning()).forEach(ClusterNode::start);
+        nodeProcesses.awaitHealthy();
+        CheckedWorkload checkedWorkload = new CheckedWorkload(nodeProcesses, name);
         checkedWorkload.awaitProgress();
         return checkedWorkload;
     }

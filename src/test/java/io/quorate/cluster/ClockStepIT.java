@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxHost;
 import io.quorate.sandbox.SandboxServer;
@@ -45,7 +45,7 @@ class ClockStepIT {
     private final Path folder;
 
     /** A network whose hosts can have a command prefix, which starts the node with a fake clock. */
-    private record PrefixedNetwork(List<NodeHost> nodeHosts, int httpPort, int raftPort) implements Network {
+    private record FakeClockNetwork(List<NodeHost> nodeHosts, int httpPort, int raftPort) implements Network {
         @Override
         public void close() {}
     }
@@ -71,13 +71,13 @@ class ClockStepIT {
     void aBackwardClockStepOnTheNodeDoesNotPreventAFailover() {
         SandboxServer primary = startServers(ServerDistribution.MARIADB_11_4, List.of());
         FakeClock clock = newClock("node");
-        try (NodeGroup group = startNodes(1, clock.commandPrefix())) {
-            ClusterNode node = group.leader();
-            stepClock(group, node, clock, TWO_HOURS_BEHIND);
+        try (QuorateCluster raftCluster = startNodes(1, clock.commandPrefix())) {
+            ClusterNode node = raftCluster.leader();
+            stepClock(raftCluster, node, clock, TWO_HOURS_BEHIND);
             primary.kill();
 
             assertThat(Instant.parse(
-                            awaitFailover(group, node).path("startedAt").asText()))
+                            awaitFailover(raftCluster, node).path("startedAt").asText()))
                     .isCloseTo(Instant.now().plus(TWO_HOURS_BEHIND), within(10, ChronoUnit.MINUTES));
         }
     }
@@ -86,9 +86,9 @@ class ClockStepIT {
     void aDowntimeSurvivesAWrongClockAtStartupAndClockSteps() {
         SandboxServer primary = startServers(ServerDistribution.MARIADB_11_4, List.of());
         FakeClock clock = newClock("node");
-        try (NodeGroup group = startNodes(3, clock.commandPrefix())) {
-            ClusterNode steppedNode = group.node(0);
-            Instant downtimeEnd = beginDowntime(group, group.leader(), primary);
+        try (QuorateCluster raftCluster = startNodes(3, clock.commandPrefix())) {
+            ClusterNode steppedNode = raftCluster.node(0);
+            Instant downtimeEnd = beginDowntime(raftCluster, raftCluster.leader(), primary);
 
             steppedNode.kill();
             clock.setOffset(TWO_HOURS_AHEAD);
@@ -96,7 +96,7 @@ class ClockStepIT {
             // Until a starting node has aligned its clock with the Raft cluster's, it considers the downtime expired
             // and forwards reads to the leader. After that, the node answers reads itself, and the downtime's end time
             // in its answer is shifted by the fake clock's offset.
-            group.await("the restarted node honours the downtime", Duration.ofMinutes(5), () -> {
+            raftCluster.await("the restarted node honours the downtime", Duration.ofMinutes(5), () -> {
                 assertThat(steppedNode.isRunning()).as(steppedNode::logOutput).isTrue();
                 LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
                 JsonNode reportedEnd = get(steppedNode, "instances/" + primary.key() + "/downtime")
@@ -105,29 +105,29 @@ class ClockStepIT {
                         && Instant.parse(reportedEnd.asText()).isAfter(downtimeEnd.plus(TWO_HOURS_AHEAD.dividedBy(2)));
             });
             for (Duration offset : List.of(TWO_HOURS_AHEAD, Duration.ZERO, TWO_HOURS_AHEAD.multipliedBy(2))) {
-                stepClock(group, steppedNode, clock, offset);
+                stepClock(raftCluster, steppedNode, clock, offset);
                 await(
-                        group,
+                        raftCluster,
                         "the skew is reported",
-                        () -> reportsClockSkew(steppedNode, group.node(1), offset.negated()));
+                        () -> reportsClockSkew(steppedNode, raftCluster.node(1), offset.negated()));
                 await(
-                        group,
+                        raftCluster,
                         "another node reports the skew",
-                        () -> reportsClockSkew(group.node(1), steppedNode, offset));
+                        () -> reportsClockSkew(raftCluster.node(1), steppedNode, offset));
                 assertThat(downtimeEnd(steppedNode, primary))
                         .isCloseTo(downtimeEnd.plus(offset), within(5, ChronoUnit.SECONDS));
             }
 
-            sendChange(group, steppedNode, "DELETE", "instances/" + primary.key() + "/downtime", "");
+            sendChange(raftCluster, steppedNode, "DELETE", "instances/" + primary.key() + "/downtime", "");
             sendChange(
-                    group,
+                    raftCluster,
                     steppedNode,
                     "POST",
                     "raft/transfer/" + get(steppedNode, "nodes").path("self").asText(),
                     "");
-            awaitReady(group, steppedNode);
+            awaitReady(raftCluster, steppedNode);
             primary.kill();
-            awaitFailover(group, steppedNode);
+            awaitFailover(raftCluster, steppedNode);
 
             steppedNode.terminate();
             assertThat(steppedNode.process().exitValue()).isZero();
@@ -140,12 +140,12 @@ class ClockStepIT {
     void aClockStepOnTheServersNeitherCausesNorPreventsAFailover(ServerDistribution distribution, int hours) {
         FakeClock clock = newClock("servers");
         SandboxServer primary = startServers(distribution, clock.commandPrefix());
-        try (NodeGroup group = startNodes(1, List.of())) {
-            ClusterNode node = group.leader();
+        try (QuorateCluster raftCluster = startNodes(1, List.of())) {
+            ClusterNode node = raftCluster.leader();
             clock.setOffset(Duration.ofHours(hours));
             for (SandboxServer server : servers) {
                 await(
-                        group,
+                        raftCluster,
                         "the clock of " + server + " has stepped",
                         () -> Math.abs(Long.parseLong(server.queryOne("SELECT UNIX_TIMESTAMP()")
                                                 .orElseThrow())
@@ -153,11 +153,11 @@ class ClockStepIT {
                                 < 600);
             }
             primary.execute("CREATE DATABASE after_step");
-            awaitReady(group, node);
+            awaitReady(raftCluster, node);
             assertThat(get(node, "recoveries").findValues("uid")).isEmpty();
 
             primary.kill();
-            awaitFailover(group, node);
+            awaitFailover(raftCluster, node);
         }
     }
 
@@ -181,14 +181,14 @@ class ClockStepIT {
             SandboxServer replica =
                     sandbox.start(spec.with("read-only=ON", "loose-rpl-semi-sync-slave-enabled=ON"), host);
             servers.add(replica);
-            replica.replication().replicateFrom(primary, ReplicationLink.standard());
+            replica.replication().replicateFrom(primary, ChannelSpec.standard());
             SandboxTopology.awaitReplicating(replica, Duration.ofMinutes(1));
         }
         return primary;
     }
 
     /** @param commandPrefix the command prefix for node 0 */
-    private NodeGroup startNodes(int count, List<String> commandPrefix) {
+    private QuorateCluster startNodes(int count, List<String> commandPrefix) {
         LoopbackNetwork loopback = new LoopbackNetwork(count);
         List<NodeHost> nodeHosts = IntStream.range(0, count)
                 .mapToObj(i -> new NodeHost(
@@ -209,38 +209,38 @@ class ClockStepIT {
                 .with(
                         "DiscoverySeeds",
                         NodeConfigFile.jsonArray(
-                                servers.stream().map(s -> s.key().toString()).toList()));
-        NodeGroup group =
-                NodeGroup.of(new PrefixedNetwork(nodeHosts, loopback.httpPort(), loopback.raftPort()), options);
+                                servers.stream().map(server -> server.key().toString()).toList()));
+        QuorateCluster raftCluster =
+                QuorateCluster.of(new FakeClockNetwork(nodeHosts, loopback.httpPort(), loopback.raftPort()), options);
         try {
-            group.start();
-            group.nodes().forEach(node -> awaitReady(group, node));
-            return group;
+            raftCluster.start();
+            raftCluster.nodes().forEach(node -> awaitReady(raftCluster, node));
+            return raftCluster;
         } catch (RuntimeException | AssertionError e) {
-            group.close();
+            raftCluster.close();
             throw e;
         }
     }
 
-    private void awaitReady(NodeGroup group, ClusterNode node) {
+    private void awaitReady(QuorateCluster raftCluster, ClusterNode node) {
         for (SandboxServer replica : servers.subList(1, servers.size())) {
             await(
-                    group,
+                    raftCluster,
                     node + " reports that " + replica + " is replicating",
                     () -> get(node, "instances/" + replica.key())
                             .path("isReplicating")
                             .asBoolean());
         }
         await(
-                group,
+                raftCluster,
                 "the leader reports that it could replace the primary",
-                () -> whyReport(group.leader()).at("/primary/isRepaired").asBoolean());
+                () -> whyReport(raftCluster.leader()).at("/primary/isRepaired").asBoolean());
     }
 
-    private void stepClock(NodeGroup group, ClusterNode node, FakeClock clock, Duration offset) {
+    private void stepClock(QuorateCluster raftCluster, ClusterNode node, FakeClock clock, Duration offset) {
         clock.setOffset(offset);
         await(
-                group,
+                raftCluster,
                 node + " shows the new time",
                 () -> get(node, "instances/" + servers.get(1).key()).findValuesAsText("lastSeen").stream()
                         .filter(lastSeen -> !lastSeen.equals("null"))
@@ -257,10 +257,10 @@ class ClockStepIT {
                 .anyMatch(skew -> skew.isNumber() && Math.abs(skew.asLong() - expectedSkew.toMillis()) < 2000);
     }
 
-    private static Instant beginDowntime(NodeGroup group, ClusterNode node, SandboxServer server) {
+    private static Instant beginDowntime(QuorateCluster raftCluster, ClusterNode node, SandboxServer server) {
         Instant downtimeEnd = Instant.now().plus(Duration.ofHours(1));
         sendChange(
-                group,
+                raftCluster,
                 node,
                 "PUT",
                 "instances/" + server.key() + "/downtime",
@@ -276,9 +276,9 @@ class ClockStepIT {
         return Instant.parse(downtime.path("until").asText());
     }
 
-    private JsonNode awaitFailover(NodeGroup group, ClusterNode node) {
+    private JsonNode awaitFailover(QuorateCluster raftCluster, ClusterNode node) {
         List<JsonNode> endedRecoveries = new ArrayList<>();
-        await(group, "a recovery has ended", () -> {
+        await(raftCluster, "a recovery has ended", () -> {
             JsonNode lastRecovery = whyReport(node).path("lastRecovery");
             return lastRecovery.at("/result/isSuccessful").isBoolean() && endedRecoveries.add(lastRecovery);
         });
@@ -296,9 +296,9 @@ class ClockStepIT {
         return get(node, "clusters/" + servers.get(1).key() + "/why");
     }
 
-    private static void sendChange(NodeGroup group, ClusterNode node, String method, String path, String body) {
+    private static void sendChange(QuorateCluster raftCluster, ClusterNode node, String method, String path, String body) {
         await(
-                group,
+                raftCluster,
                 method + " " + path,
                 () -> node.request(method, "/api/v2/" + path, "Content-Type: application/json\r\n", body)
                         .filter(response -> response.status() < 300)
@@ -314,8 +314,8 @@ class ClockStepIT {
         }
     }
 
-    private static void await(NodeGroup group, String description, BooleanSupplier condition) {
-        group.await(description, () -> {
+    private static void await(QuorateCluster raftCluster, String description, BooleanSupplier condition) {
+        raftCluster.await(description, () -> {
             LockSupport.parkNanos(Duration.ofMillis(150).toNanos());
             return condition.getAsBoolean();
         });

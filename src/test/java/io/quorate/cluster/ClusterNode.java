@@ -58,7 +58,7 @@ public final class ClusterNode {
         this.raftAddress = raftAddress;
     }
 
-    /** The node's zero-based index in its {@link NodeGroup}. */
+    /** The node's zero-based index in its {@link QuorateCluster}. */
     public int number() {
         return number;
     }

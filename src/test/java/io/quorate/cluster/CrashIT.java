@@ -14,30 +14,30 @@ class CrashIT {
      * The nodes retain Raft log entries across several snapshots. In production this happens when clients write large
      * values.
      */
-    private static final NodeGroup GROUP = NodeGroup.of(
+    private static final QuorateCluster RAFT_CLUSTER = QuorateCluster.of(
             NETWORK,
             NodeOptions.fromClasspath().with("RaftSnapshotEntries", "50").with("RaftKeepEntries", "220"));
 
     @BeforeAll
     static void start() {
-        GROUP.start();
+        RAFT_CLUSTER.start();
     }
 
     @AfterAll
     static void stop() {
-        GROUP.close();
+        RAFT_CLUSTER.close();
         NETWORK.close();
     }
 
     @Test
     void aKilledLeaderIsReplacedAndRejoinsAfterARestart() {
-        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(GROUP, "leader-killed")) {
-            ClusterNode oldLeader = GROUP.leader();
+        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(RAFT_CLUSTER, "leader-killed")) {
+            ClusterNode oldLeader = RAFT_CLUSTER.leader();
             oldLeader.kill();
-            GROUP.leaderAmong(GROUP.others(oldLeader));
+            RAFT_CLUSTER.awaitLeaderAmong(RAFT_CLUSTER.others(oldLeader));
             checkedWorkload.awaitProgress();
             oldLeader.start();
-            GROUP.awaitHealthy();
+            RAFT_CLUSTER.awaitHealthy();
             checkedWorkload.awaitProgress();
             checkedWorkload.verify();
         }
@@ -45,25 +45,25 @@ class CrashIT {
 
     @Test
     void aKilledFollowerDoesNotDisruptTheClusterAndCatchesUp() {
-        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(GROUP, "follower-killed")) {
-            long term = GROUP.term();
-            ClusterNode follower = GROUP.anyFollower();
+        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(RAFT_CLUSTER, "follower-killed")) {
+            long term = RAFT_CLUSTER.term();
+            ClusterNode follower = RAFT_CLUSTER.anyFollower();
             follower.kill();
             checkedWorkload.awaitProgress();
             follower.start();
-            GROUP.awaitHealthy();
-            GROUP.assertAtMostOneElectionSince(term);
+            RAFT_CLUSTER.awaitHealthy();
+            RAFT_CLUSTER.assertAtMostOneElectionSince(term);
             checkedWorkload.verify();
         }
     }
 
     @Test
     void killingAllNodesAtOnceLosesNoAcknowledgedWrite() {
-        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(GROUP, "all-killed")) {
-            GROUP.nodes().forEach(node -> node.process().destroyForcibly());
-            GROUP.nodes().forEach(ClusterNode::awaitExit);
-            GROUP.nodes().forEach(ClusterNode::start);
-            GROUP.awaitHealthy();
+        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(RAFT_CLUSTER, "all-killed")) {
+            RAFT_CLUSTER.nodes().forEach(node -> node.process().destroyForcibly());
+            RAFT_CLUSTER.nodes().forEach(ClusterNode::awaitExit);
+            RAFT_CLUSTER.nodes().forEach(ClusterNode::start);
+            RAFT_CLUSTER.awaitHealthy();
             checkedWorkload.awaitProgress();
             checkedWorkload.verify();
         }
@@ -71,12 +71,12 @@ class CrashIT {
 
     @Test
     void clientsAreServedDuringARollingRestart() {
-        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(GROUP, "rolling-restart")) {
-            for (ClusterNode node : GROUP.nodes()) {
+        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(RAFT_CLUSTER, "rolling-restart")) {
+            for (ClusterNode node : RAFT_CLUSTER.nodes()) {
                 node.terminate();
                 checkedWorkload.awaitProgress();
                 node.start();
-                GROUP.awaitHealthy();
+                RAFT_CLUSTER.awaitHealthy();
             }
             checkedWorkload.verify();
         }
@@ -84,22 +84,22 @@ class CrashIT {
 
     @Test
     void aWipedNodeIsReadmittedAsAVoter() {
-        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(GROUP, "wiped")) {
-            ClusterNode wipedNode = GROUP.anyFollower();
-            long configurationIndexBefore = RaftStats.configurationIndex(GROUP.leader());
+        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(RAFT_CLUSTER, "wiped")) {
+            ClusterNode wipedNode = RAFT_CLUSTER.anyFollower();
+            long configurationIndexBefore = RaftStats.configurationIndex(RAFT_CLUSTER.leader());
             wipedNode.kill();
             wipedNode.wipe();
             wipedNode.start();
-            GROUP.awaitHealthy();
-            GROUP.await(
+            RAFT_CLUSTER.awaitHealthy();
+            RAFT_CLUSTER.await(
                     wipedNode + " is readmitted as a voter",
-                    () -> RaftStats.configurationIndex(GROUP.leader()) > configurationIndexBefore
-                            && RaftStats.voterCount(GROUP.leader()) == 3);
-            List<ClusterNode> others = GROUP.others(wipedNode);
+                    () -> RaftStats.configurationIndex(RAFT_CLUSTER.leader()) > configurationIndexBefore
+                            && RaftStats.voterCount(RAFT_CLUSTER.leader()) == 3);
+            List<ClusterNode> others = RAFT_CLUSTER.others(wipedNode);
             others.get(0).kill();
             checkedWorkload.awaitProgress();
             others.get(0).start();
-            GROUP.awaitHealthy();
+            RAFT_CLUSTER.awaitHealthy();
             checkedWorkload.verify();
         }
     }

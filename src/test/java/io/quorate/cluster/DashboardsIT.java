@@ -50,7 +50,7 @@ class DashboardsIT {
     private static Path folder;
 
     private static SandboxTopology servers;
-    private static NodeGroup group;
+    private static QuorateCluster raftCluster;
     private static Prometheus prometheus;
     private static TmuxConsole console;
     private static JmxClient jmx;
@@ -82,13 +82,13 @@ class DashboardsIT {
                 .with("JmxListenAddress", "\"127.0.0.1:0\"")
                 .with("JmxUser", "\"dba\"")
                 .with("JmxPassword", "\"jmx-secret\"");
-        group = closeAfterAll(NodeGroup.of(closeAfterAll(new LoopbackNetwork(3)), options));
+        raftCluster = closeAfterAll(QuorateCluster.of(closeAfterAll(new LoopbackNetwork(3)), options));
         prometheus = closeAfterAll(new Prometheus(
-                folder, group.nodes().stream().map(DashboardsIT::address).toList()));
-        group.start();
-        console = closeAfterAll(new TmuxConsole(folder, "QUORATE_API=http://" + address(group.leader())));
+                folder, raftCluster.nodes().stream().map(DashboardsIT::address).toList()));
+        raftCluster.start();
+        console = closeAfterAll(new TmuxConsole(folder, "QUORATE_API=http://" + address(raftCluster.leader())));
         Matcher portMatcher = Pattern.compile("Remote JMX listens on \\S+:(\\d+)")
-                .matcher(group.anyFollower().logOutput());
+                .matcher(raftCluster.anyFollower().logOutput());
         assertThat(portMatcher.find()).isTrue();
         jmx = new JmxClient(Integer.parseInt(portMatcher.group(1)), "dba", "jmx-secret");
         await().atMost(Duration.ofSeconds(60))
@@ -96,7 +96,7 @@ class DashboardsIT {
                 .until(() -> jmx.get(SHOP_MBEAN, "ServerCount").equals(3));
         jmx.server()
                 .addNotificationListener(
-                        JmxClient.name("Node"),
+                        JmxClient.objectName("Node"),
                         (notification, handback) -> NOTIFICATIONS.add(notification),
                         null,
                         null);
@@ -118,16 +118,16 @@ class DashboardsIT {
     }
 
     private static void awaitOnEveryNode(String path, Predicate<String> bodyCondition) {
-        group.await(
+        raftCluster.await(
                 path,
-                () -> group.nodes().stream()
+                () -> raftCluster.nodes().stream()
                         .allMatch(node -> node.get(path)
                                 .filter(response -> response.isOk() && bodyCondition.test(response.body()))
                                 .isPresent()));
     }
 
     private static Object awaitNotification(String type, String field) {
-        group.await(
+        raftCluster.await(
                 type,
                 () -> NOTIFICATIONS.stream()
                         .anyMatch(notification -> notification.getType().equals(type)));
@@ -156,7 +156,7 @@ class DashboardsIT {
         console.awaitScreen("└─ ", "readiness +ready");
 
         try (TmuxConsole monochromeConsole =
-                new TmuxConsole(folder, "NO_COLOR=1", "QUORATE_API=http://" + address(group.anyFollower()))) {
+                new TmuxConsole(folder, "NO_COLOR=1", "QUORATE_API=http://" + address(raftCluster.anyFollower()))) {
             monochromeConsole.awaitScreen("shop +healthy");
             assertThat(monochromeConsole.hasColor()).isFalse();
             monochromeConsole.press("C-c");
@@ -179,7 +179,7 @@ class DashboardsIT {
                 "/api/audit",
                 body -> Stream.of("jmx:dba", "begin-downtime", "end-downtime", "enable-global-recoveries")
                         .allMatch(body::contains));
-        assertThat(group.leader().logOutput()).doesNotContain("jmx-secret");
+        assertThat(raftCluster.leader().logOutput()).doesNotContain("jmx-secret");
     }
 
     @Test
@@ -206,7 +206,7 @@ class DashboardsIT {
         prometheus.awaitData("quorate_recoveries_total{cluster='shop', result='success'}");
         assertThat(prometheus.values("sum(quorate_recoveries_total{result='success'}) > 1"))
                 .isEmpty();
-        assertThat(group.nodes())
+        assertThat(raftCluster.nodes())
                 .anyMatch(node ->
                         node.get("/debug/metrics").orElseThrow().body().contains("\"recover.dead_master.success\":1"));
 
@@ -225,7 +225,7 @@ class DashboardsIT {
     @Test
     @Order(4)
     void promtoolAcceptsMetricsAndRulesAndEveryDashboardQueryReturnsData() throws IOException {
-        Prometheus.runPromtool(group.leader().get("/metrics").orElseThrow().body(), "check", "metrics");
+        Prometheus.runPromtool(raftCluster.leader().get("/metrics").orElseThrow().body(), "check", "metrics");
         Prometheus.runPromtool("", "check", "rules", Prometheus.RULES.toString());
         Pattern.compile("quorate_\\w+")
                 .matcher(Files.readString(Prometheus.RULES))
@@ -248,7 +248,7 @@ class DashboardsIT {
         try (JmxClient client = jmx) {
             for (String type : List.of("Node", "Raft", SHOP_MBEAN)) {
                 for (MBeanAttributeInfo attribute :
-                        client.server().getMBeanInfo(JmxClient.name(type)).getAttributes()) {
+                        client.server().getMBeanInfo(JmxClient.objectName(type)).getAttributes()) {
                     assertThat(attribute.getDescriptor().getFieldValue("openType"))
                             .isNotNull();
                     client.get(type, attribute.getName());
@@ -260,7 +260,7 @@ class DashboardsIT {
 
             NOTIFICATIONS.clear();
             Object newLeader = client.call("Raft", "transferLeadership", "");
-            group.await(
+            raftCluster.await(
                     "JMX reports the leader change",
                     () -> NOTIFICATIONS.stream()
                             .anyMatch(notification -> notification.getType().equals("quorate.leader.changed")
@@ -279,7 +279,7 @@ class DashboardsIT {
                 .filter(line -> line.startsWith("Quorate"))
                 .findFirst()
                 .orElseThrow();
-        ClusterNode connectedNode = group.nodes().stream()
+        ClusterNode connectedNode = raftCluster.nodes().stream()
                 .filter(node -> header.contains(address(node)))
                 .findFirst()
                 .orElseThrow();
@@ -287,7 +287,7 @@ class DashboardsIT {
         console.press("n");
         console.awaitScreen("\\AQuorate", "leader +up", "unreachable .*" + address(connectedNode));
 
-        group.others(connectedNode).forEach(ClusterNode::kill);
+        raftCluster.others(connectedNode).forEach(ClusterNode::kill);
         console.awaitScreen("\\ASTALE", "LOG LAG");
         console.press("q");
         console.awaitScreen("exit=0\nrestored");

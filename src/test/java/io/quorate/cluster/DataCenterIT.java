@@ -15,13 +15,13 @@ import org.junit.jupiter.api.TestInstance;
 class DataCenterIT {
 
     private NamespaceNetwork network;
-    private NodeGroup group;
+    private QuorateCluster raftCluster;
 
     @BeforeAll
     void start() {
         NamespaceNetwork.unavailabilityReason().ifPresent(Assumptions::abort);
         network = NamespaceNetwork.open(5);
-        group = NodeGroup.of(network, NodeOptions.fromClasspath()).start();
+        raftCluster = QuorateCluster.of(network, NodeOptions.fromClasspath()).start();
     }
 
     @AfterEach
@@ -33,8 +33,8 @@ class DataCenterIT {
 
     @AfterAll
     void stop() {
-        if (group != null) {
-            group.close();
+        if (raftCluster != null) {
+            raftCluster.close();
         }
         if (network != null) {
             network.close();
@@ -43,33 +43,33 @@ class DataCenterIT {
 
     @Test
     void theMajorityElectsALeaderWhenTheLeadersDataCenterIsPartitioned() {
-        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "data-center-partitioned")) {
-            ClusterNode leader = group.leader();
-            ClusterNode sameDataCenterNode = group.anyFollower();
-            List<ClusterNode> majority = group.others(leader, sameDataCenterNode);
-            network.split(leader.number(), sameDataCenterNode.number());
-            long term = Long.parseLong(RaftStats.term(group.leaderAmong(majority)));
+        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(raftCluster, "data-center-partitioned")) {
+            ClusterNode leader = raftCluster.leader();
+            ClusterNode sameDataCenterNode = raftCluster.anyFollower();
+            List<ClusterNode> majority = raftCluster.others(leader, sameDataCenterNode);
+            network.partition(leader.number(), sameDataCenterNode.number());
+            long term = Long.parseLong(RaftStats.term(raftCluster.awaitLeaderAmong(majority)));
             checkedWorkload.awaitProgress();
             assertThat(leader.isLeader()).isFalse();
             network.heal();
-            group.awaitHealthy();
-            group.assertAtMostOneElectionSince(term);
+            raftCluster.awaitHealthy();
+            raftCluster.assertAtMostOneElectionSince(term);
             checkedWorkload.verify();
         }
     }
 
     @Test
     void theMajorityElectsALeaderWhenTheLeadersDataCenterIsLost() {
-        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "data-center-lost")) {
-            ClusterNode leader = group.leader();
-            ClusterNode sameDataCenterNode = group.anyFollower();
+        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(raftCluster, "data-center-lost")) {
+            ClusterNode leader = raftCluster.leader();
+            ClusterNode sameDataCenterNode = raftCluster.anyFollower();
             leader.kill();
             sameDataCenterNode.kill();
-            group.leaderAmong(group.others(leader, sameDataCenterNode));
+            raftCluster.awaitLeaderAmong(raftCluster.others(leader, sameDataCenterNode));
             checkedWorkload.awaitProgress();
             leader.start();
             sameDataCenterNode.start();
-            group.awaitHealthy();
+            raftCluster.awaitHealthy();
             checkedWorkload.verify();
         }
     }

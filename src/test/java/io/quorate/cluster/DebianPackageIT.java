@@ -40,7 +40,7 @@ class DebianPackageIT {
     }
 
     @Test
-    void theInstalledServiceFailsOverAndItsDataSurvivesUpgradeRemovalAndPurge() throws IOException {
+    void theInstalledServicePerformsAFailoverAndItsDataSurvivesUpgradeRemovalAndPurge() throws IOException {
         Distribution.assumeInstalled("dpkg");
         Path packageFile = Distribution.debianPackage();
         assumeTrue(

@@ -119,7 +119,7 @@ class ExportersIT {
             assertThatThrownBy(() -> new JmxClient(tlsSocketFactory, port, "dba", "wrong"))
                     .isInstanceOf(SecurityException.class);
             await().atMost(Duration.ofMillis(TIMEOUT_MILLIS))
-                    .until(() -> client.server().isRegistered(JmxClient.name("Node")));
+                    .until(() -> client.server().isRegistered(JmxClient.objectName("Node")));
             client.call("Node", "disableRecoveries");
             await().atMost(Duration.ofMillis(TIMEOUT_MILLIS))
                     .until(() -> client.get("Node", "RecoveriesEnabled").equals(false));

@@ -48,11 +48,11 @@ class FatalErrorIT {
                         FailingNode.class.getName()),
                 Map.of("RaftEnabled", "false"));
         try (Network network = new LoopbackNetwork(1);
-                NodeGroup group = NodeGroup.of(network, options)) {
-            ClusterNode node = group.node(0);
+                QuorateCluster nodes = QuorateCluster.of(network, options)) {
+            ClusterNode node = nodes.node(0);
             for (String thread : List.of("quorate-akka.actor.default-dispatcher", "main")) {
                 node.start();
-                group.leader();
+                nodes.leader();
                 try (OutputStream stdin = node.process().getOutputStream()) {
                     stdin.write(thread.getBytes(StandardCharsets.UTF_8));
                 }
@@ -60,7 +60,7 @@ class FatalErrorIT {
             }
 
             node.start();
-            group.leader();
+            nodes.leader();
             // Process.destroy() would also close standard input.
             node.process().toHandle().destroy();
             assertThat(node.awaitExit()).isZero();

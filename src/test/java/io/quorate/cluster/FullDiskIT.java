@@ -43,7 +43,7 @@ class FullDiskIT {
             dataFolders.put(i, disks.get(i).folder().resolve("data"));
         }
         try (Network network = new LoopbackNetwork(NODE_COUNT);
-                NodeGroup group = NodeGroup.of(
+                QuorateCluster raftCluster = QuorateCluster.of(
                                 network,
                                 NodeOptions.fromClasspath(),
                                 network.nodeHosts().stream()
@@ -51,32 +51,32 @@ class FullDiskIT {
                                         .toList(),
                                 dataFolders)
                         .start();
-                CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "full-disk")) {
-            ClusterNode follower = group.anyFollower();
-            fillDiskAndAwaitExit(group, follower);
+                CheckedWorkload checkedWorkload = CheckedWorkload.begin(raftCluster, "full-disk")) {
+            ClusterNode follower = raftCluster.anyFollower();
+            fillDiskAndAwaitExit(raftCluster, follower);
             checkedWorkload.awaitProgress();
-            freeDiskAndRestart(group, follower);
+            freeDiskAndRestart(raftCluster, follower);
 
-            ClusterNode leader = group.leader();
-            fillDiskAndAwaitExit(group, leader);
-            group.leaderAmong(group.others(leader));
+            ClusterNode leader = raftCluster.leader();
+            fillDiskAndAwaitExit(raftCluster, leader);
+            raftCluster.awaitLeaderAmong(raftCluster.others(leader));
             checkedWorkload.awaitProgress();
-            freeDiskAndRestart(group, leader);
+            freeDiskAndRestart(raftCluster, leader);
             checkedWorkload.verify();
         }
     }
 
     /** The clients keep writing, so the node soon hits the full disk. */
-    private void fillDiskAndAwaitExit(NodeGroup group, ClusterNode node) {
+    private void fillDiskAndAwaitExit(QuorateCluster raftCluster, ClusterNode node) {
         disks.get(node.number()).fill();
-        group.await(node + " exits", () -> !node.isRunning());
+        raftCluster.await(node + " exits", () -> !node.isRunning());
         assertThat(node.process().exitValue()).isNotZero();
         assertThat(node.logOutput()).containsIgnoringCase("disk is full");
     }
 
-    private void freeDiskAndRestart(NodeGroup group, ClusterNode node) {
-        disks.get(node.number()).freeSpace();
+    private void freeDiskAndRestart(QuorateCluster raftCluster, ClusterNode node) {
+        disks.get(node.number()).deleteFillerFile();
         node.start();
-        group.awaitHealthy();
+        raftCluster.awaitHealthy();
     }
 }

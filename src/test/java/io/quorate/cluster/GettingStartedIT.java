@@ -1,7 +1,7 @@
 package io.quorate.cluster;
 
-import static io.quorate.cluster.ManualShell.TIMEOUT;
-import static io.quorate.cluster.ManualShell.eventually;
+import static io.quorate.cluster.DocumentedCommandShell.TIMEOUT;
+import static io.quorate.cluster.DocumentedCommandShell.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sandbox.FreePort;
@@ -39,11 +39,11 @@ class GettingStartedIT {
 
     private SandboxTopology topology;
     private Map<String, SandboxServer> servers;
-    private ManualShell shell;
+    private DocumentedCommandShell shell;
 
     @BeforeEach
     void startServers() {
-        shell = new ManualShell(directory, this::replaceExampleNames);
+        shell = new DocumentedCommandShell(directory, this::replaceExampleNames);
         shell.export("export QUORATE_API=http://" + address + " QUORATE_TOPOLOGY_PASSWORD=quorate");
         topology =
                 TestServers.topology(ServerDistribution.MYSQL_8_0).replicas(2).start();

@@ -25,8 +25,8 @@ class HaProxyIT {
     void routesToTheLeaderAcrossALeaderChange() throws IOException {
         Assumptions.assumeTrue(Files.isExecutable(HAPROXY), "HAProxy is not installed (" + HAPROXY + ")");
         try (LoopbackNetwork network = new LoopbackNetwork(3);
-                NodeGroup group =
-                        NodeGroup.of(network, NodeOptions.fromClasspath()).start()) {
+                QuorateCluster raftCluster =
+                        QuorateCluster.of(network, NodeOptions.fromClasspath()).start()) {
             InetSocketAddress proxyAddress = new InetSocketAddress(network.secondAddress(0), FreePort.allocate());
             Process haproxy = new ProcessBuilder(
                             HAPROXY.toString(),
@@ -37,14 +37,14 @@ class HaProxyIT {
                     .redirectOutput(folder.resolve("log").toFile())
                     .start();
             try {
-                awaitRoutingToLeader(group, proxyAddress);
-                ClusterNode oldLeader = group.leader();
+                awaitRoutingToLeader(raftCluster, proxyAddress);
+                ClusterNode oldLeader = raftCluster.leader();
                 oldLeader.kill();
-                group.leaderAmong(group.others(oldLeader));
-                awaitRoutingToLeader(group, proxyAddress);
+                raftCluster.awaitLeaderAmong(raftCluster.others(oldLeader));
+                awaitRoutingToLeader(raftCluster, proxyAddress);
                 oldLeader.start();
-                group.awaitHealthy();
-                awaitRoutingToLeader(group, proxyAddress);
+                raftCluster.awaitHealthy();
+                awaitRoutingToLeader(raftCluster, proxyAddress);
             } finally {
                 haproxy.destroyForcibly();
             }
@@ -78,8 +78,8 @@ class HaProxyIT {
     }
 
     /** Waits until the proxy routes to the leader. Each attempt uses a new connection. */
-    private static void awaitRoutingToLeader(NodeGroup group, InetSocketAddress proxyAddress) {
-        group.await("HAProxy routes to the leader", () -> {
+    private static void awaitRoutingToLeader(QuorateCluster raftCluster, InetSocketAddress proxyAddress) {
+        raftCluster.await("HAProxy routes to the leader", () -> {
             try (PlainHttp http = new PlainHttp(proxyAddress, Duration.ofSeconds(2))) {
                 return http.get("/api/leader-check").isOk()
                         && http.get("/api/raft-state").body().equals("\"Leader\"");

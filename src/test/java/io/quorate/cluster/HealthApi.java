@@ -40,8 +40,8 @@ final class HealthApi {
     }
 
     /** Polls slowly, because health changes once a second at most. */
-    static void await(NodeGroup group, String description, BooleanSupplier condition) {
-        group.await(description, () -> {
+    static void await(QuorateCluster nodes, String description, BooleanSupplier condition) {
+        nodes.await(description, () -> {
             LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
             return condition.getAsBoolean();
         });

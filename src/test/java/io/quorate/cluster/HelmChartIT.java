@@ -134,7 +134,7 @@ class HelmChartIT {
         Files.writeString(
                 root.file("/etc/quorate/quorate.conf.json"),
                 api.get("configmap/quorate").at("/data/quorate.conf.json").asText());
-        Files.copy(tls.chain(), root.file("/etc/quorate-tls/tls.crt"));
+        Files.copy(tls.certificate(), root.file("/etc/quorate-tls/tls.crt"));
         Files.copy(tls.key(), root.file("/etc/quorate-tls/tls.key"));
         Files.copy(tls.authority(), root.file("/etc/quorate-tls/ca.crt"));
         root.run("root", "chown -R " + USER + " /etc/quorate-tls");

@@ -84,15 +84,15 @@ class IsolatedDataCenterIT {
                 dataCenters.healAfterFailover(0);
                 awaitWithTimeout()
                         .untilAsserted(() ->
-                                assertThat(dataCentersReachedVia(writePort)).containsOnly(isolation.successor()));
+                                assertThat(dataCentersReachedVia(writePort)).containsOnly(isolation.successorDataCenter()));
                 awaitWithTimeout()
                         .untilAsserted(() ->
-                                assertThat(dataCentersReachedVia(readPort)).containsOnly(3 - isolation.successor()));
+                                assertThat(dataCentersReachedVia(readPort)).containsOnly(3 - isolation.successorDataCenter()));
                 awaitWithTimeout().until(dataCenters.servers().get(0)::reportsReadOnly);
 
-                dataCenters.killNode(isolation.successor());
+                dataCenters.killNode(isolation.successorDataCenter());
                 awaitWithTimeout()
-                        .untilAsserted(() -> assertThat(warnings(dataCenters, 3 - isolation.successor()))
+                        .untilAsserted(() -> assertThat(warnings(dataCenters, 3 - isolation.successorDataCenter()))
                                 .contains("no_isolation_fence"));
             } finally {
                 proxy.destroyForcibly();

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** Writes and reads single keys, and retries during elections. */
-record KeyClient(NodeGroup group) {
+record KeyClient(QuorateCluster nodes) {
 
     private static final String PATH = "/hraftd/key";
 
     /** Returns once the write is acknowledged. */
     void write(ClusterNode node, String key, String value) {
         String body = "{\"" + key + "\":\"" + value + "\"}";
-        group.await(
+        nodes.await(
                 node + " acknowledges " + body,
                 () -> node.request("POST", PATH, "", body)
                         .filter(Response::isOk)
@@ -23,7 +23,7 @@ record KeyClient(NodeGroup group) {
     /** Does a linearizable read. Returns the text {@code absent} if the key does not exist. */
     String read(ClusterNode node, String key) {
         List<String> values = new ArrayList<>();
-        group.await(node + " reads " + key, () -> {
+        nodes.await(node + " reads " + key, () -> {
             Optional<Response> response = node.get(PATH + "/" + key + "?consistency=linearizable");
             response.filter(Response::isOk)
                     .map(Response::body)

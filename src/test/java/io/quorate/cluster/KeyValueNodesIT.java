@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class KeyValueNodesIT {
 
     private Path folder;
-    private NodeGroup group;
+    private QuorateCluster raftCluster;
     private KeyClient keyClient;
 
     /**
@@ -34,7 +34,7 @@ class KeyValueNodesIT {
         int thirdPort = FreePort.allocate();
         int durablePort = freeHttpPortWithFreeRaftPort();
         String joinAddress = ":" + firstPort;
-        group = new NodeGroup(
+        raftCluster = new QuorateCluster(
                 folder,
                 List.of(
                         node(0, firstPort, "--haddr", ":" + firstPort),
@@ -49,12 +49,12 @@ class KeyValueNodesIT {
                                 "--rjoin",
                                 joinAddress + ",:" + secondPort),
                         node(3, durablePort, "--haddr", ":" + durablePort, "--rmem=false")));
-        keyClient = new KeyClient(group);
+        keyClient = new KeyClient(raftCluster);
     }
 
     @AfterEach
     void stop() {
-        group.close();
+        raftCluster.close();
     }
 
     /** The default Raft port is the HTTP port plus 1000. */
@@ -88,9 +88,9 @@ class KeyValueNodesIT {
 
     @Test
     void aClusterGrowsToThreeNodesSurvivesLeaderLossAndRemovesAMember() {
-        ClusterNode firstNode = group.node(0);
+        ClusterNode firstNode = raftCluster.node(0);
         firstNode.start();
-        group.await("the first node leads", firstNode::isLeader);
+        raftCluster.await("the first node leads", firstNode::isLeader);
         keyClient.write(firstNode, "user1", "batman");
         keyClient.write(firstNode, "user2", "robin");
         assertThat(firstNode.get("/hraftd/key/user1").map(Response::body)).contains("{\"user1\":\"batman\"}");
@@ -104,7 +104,7 @@ class KeyValueNodesIT {
 
     @Test
     void aNodeWithAnOnDiskLogKeepsItsKeysAfterAKill() {
-        ClusterNode durableNode = group.node(3);
+        ClusterNode durableNode = raftCluster.node(3);
         durableNode.start();
         keyClient.write(durableNode, "persisted", "1");
         durableNode.kill();
@@ -123,7 +123,7 @@ class KeyValueNodesIT {
         String authorization = PlainHttp.basicAuthHeader("ann", "p");
         node.start();
         try {
-            group.await(
+            raftCluster.await(
                     "a write with the password succeeds",
                     () -> node.request("POST", "/hraftd/key", authorization, "{\"k\":\"v\"}")
                             .filter(Response::isOk)
@@ -131,7 +131,7 @@ class KeyValueNodesIT {
             assertThat(node.request("GET", "/hraftd/key/k", "", "").map(Response::status))
                     .contains(401);
             assertThat(node.logOutput()).contains("Listening on /127.0.0.1:" + port, "warning: UseMutualTLS");
-            group.await(
+            raftCluster.await(
                     "the write is audited",
                     () -> node.request("GET", "/api/audit", authorization, "")
                             .filter(response -> response.body().contains("ann@127.0.0.1"))
@@ -142,18 +142,18 @@ class KeyValueNodesIT {
     }
 
     private List<ClusterNode> members() {
-        return group.nodes().subList(0, 3);
+        return raftCluster.nodes().subList(0, 3);
     }
 
     private void growToThreeNodes(ClusterNode firstNode) {
-        group.node(1).start();
-        group.node(2).start();
+        raftCluster.node(1).start();
+        raftCluster.node(2).start();
         awaitVoters(firstNode, 3);
-        group.awaitHealthy(members());
+        raftCluster.awaitHealthy(members());
         for (ClusterNode node : members()) {
             assertThat(keyClient.read(node, "user2")).isEqualTo("robin");
         }
-        keyClient.write(group.node(2), "user3", "joker");
+        keyClient.write(raftCluster.node(2), "user3", "joker");
         assertThat(keyClient.read(firstNode, "user3")).isEqualTo("joker");
     }
 
@@ -162,19 +162,19 @@ class KeyValueNodesIT {
      * bootstrap a second cluster.
      */
     private ClusterNode killAndRestartLeader(ClusterNode firstNode) {
-        group.await(
+        raftCluster.await(
                 "the first node knows its peers", () -> readPeersFile(firstNode).split("\",\"").length == 3);
-        ClusterNode leader = group.leader();
+        ClusterNode leader = raftCluster.leader();
         leader.kill();
-        ClusterNode newLeader = group.leaderAmong(group.others(leader));
+        ClusterNode newLeader = raftCluster.awaitLeaderAmong(raftCluster.others(leader));
         assertThat(keyClient.read(newLeader, "user3")).isEqualTo("joker");
         keyClient.write(newLeader, "user4", "wayne");
         leader.start();
-        group.awaitHealthy(members());
+        raftCluster.awaitHealthy(members());
         awaitVoters(newLeader, 3);
         assertThat(keyClient.read(leader, "user4")).isEqualTo("wayne");
-        assertThat(group.nodes().stream().filter(ClusterNode::isLeader)).hasSizeLessThanOrEqualTo(1);
-        return group.leader();
+        assertThat(raftCluster.nodes().stream().filter(ClusterNode::isLeader)).hasSizeLessThanOrEqualTo(1);
+        return raftCluster.leader();
     }
 
     private static String readPeersFile(ClusterNode node) {
@@ -186,13 +186,13 @@ class KeyValueNodesIT {
     }
 
     private void removeMember(ClusterNode leader) {
-        ClusterNode removedNode = group.others(leader).get(0);
+        ClusterNode removedNode = raftCluster.others(leader).get(0);
         String id = removedNode
                 .get("/hraftd/raft/node")
                 .map(response -> response.body().replaceFirst("(?s)^.*\"nodeID\":\"([^\"]+)\".*$", "$1"))
                 .orElseThrow();
         assertThat(id).matches(".+:\\d+,.+:\\d+");
-        ClusterNode contactNode = group.others(leader, removedNode).get(0);
+        ClusterNode contactNode = raftCluster.others(leader, removedNode).get(0);
         Optional<Response> response = contactNode.request("DELETE", "/raft/remove", "", "{\"id\":\"" + id + "\"}");
         assertThat(response.map(Response::body)).contains("{\"ok\":true,\"msg\":\"OK\"}");
         awaitVoters(leader, 2);
@@ -216,6 +216,6 @@ class KeyValueNodesIT {
     }
 
     private void awaitVoters(ClusterNode contactNode, int count) {
-        group.await("there are " + count + " voters", () -> RaftStats.voterCount(contactNode) == count);
+        raftCluster.await("there are " + count + " voters", () -> RaftStats.voterCount(contactNode) == count);
     }
 }

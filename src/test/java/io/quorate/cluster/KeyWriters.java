@@ -34,9 +34,9 @@ final class KeyWriters implements AutoCloseable {
     private volatile String padding = "";
     private volatile boolean isClosed;
 
-    KeyWriters(NodeGroup group) {
-        Duration pause = WRITE_INTERVAL.multipliedBy(group.nodes().size());
-        for (ClusterNode node : group.nodes()) {
+    KeyWriters(QuorateCluster nodeProcesses) {
+        Duration pause = WRITE_INTERVAL.multipliedBy(nodeProcesses.nodes().size());
+        for (ClusterNode node : nodeProcesses.nodes()) {
             Thread writer = new Thread(() -> writeUntilClosed(node, pause), "key-writer-" + node.number());
             writer.setDaemon(true);
             writer.start();

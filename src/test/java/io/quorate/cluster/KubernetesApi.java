@@ -56,12 +56,12 @@ final class KubernetesApi implements AutoCloseable {
                 "--advertise-address=127.0.0.1",
                 "--endpoint-reconciler-type=none",
                 "--secure-port=" + port,
-                "--tls-cert-file=" + tls.chain(),
+                "--tls-cert-file=" + tls.certificate(),
                 "--tls-private-key-file=" + tls.key(),
                 "--token-auth-file=tokens",
                 "--authorization-mode=RBAC",
                 "--service-account-issuer=https://127.0.0.1",
-                "--service-account-key-file=" + tls.chain(),
+                "--service-account-key-file=" + tls.certificate(),
                 "--service-account-signing-key-file=" + tls.key());
         PackagedFailover.await(
                 () -> Commands.run("tail", folder + "/etcd.log", folder + "/kube-apiserver.log"),

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Set;
 
 /** HTTP requests for tests that fill the key-value store. */
-record LargeWrites(NodeGroup group) {
+record LargeWrites(QuorateCluster nodes) {
 
     static final String VALUE = "x".repeat(500_000);
 
     /** Repeats a request while the nodes elect a leader or are busy, and fails if the node has exited. */
     Response send(ClusterNode node, String method, String path, String headers, String body) {
         List<Response> responses = new ArrayList<>();
-        group.await(node + " answers " + method + " " + path.substring(0, Math.min(80, path.length())), () -> {
-            assertThat(node.isRunning()).withFailMessage(group::logTails).isTrue();
+        nodes.await(node + " answers " + method + " " + path.substring(0, Math.min(80, path.length())), () -> {
+            assertThat(node.isRunning()).withFailMessage(nodes::logTails).isTrue();
             node.request(method, path, headers, body)
                     .filter(response -> !Set.of(500, 503, 504).contains(response.status()))
                     .ifPresent(responses::add);
@@ -49,7 +49,7 @@ record LargeWrites(NodeGroup group) {
 
     void assertHasKeys(ClusterNode node, String prefix, int keyCount) {
         for (int i = 0; i < keyCount; i++) {
-            assertThat(new KeyClient(group).read(node, prefix + i).equals(VALUE))
+            assertThat(new KeyClient(nodes).read(node, prefix + i).equals(VALUE))
                     .as("%s%d on %s", prefix, i, node)
                     .isTrue();
         }

@@ -50,14 +50,14 @@ final class LeaderCheckPoller implements AutoCloseable {
         }
     }
 
-    LeaderCheckPoller(NodeGroup group) {
-        this(group, PERIOD);
+    LeaderCheckPoller(QuorateCluster nodeProcesses) {
+        this(nodeProcesses, PERIOD);
     }
 
     /** @param period must be too short for leadership to move away and back */
-    LeaderCheckPoller(NodeGroup group, Duration period) {
+    LeaderCheckPoller(QuorateCluster nodeProcesses, Duration period) {
         this.period = period;
-        this.threads = group.nodes().stream().map(PollingThread::new).toList();
+        this.threads = nodeProcesses.nodes().stream().map(PollingThread::new).toList();
         threads.forEach(Thread::start);
     }
 

@@ -34,7 +34,7 @@ class LinkHealingIT {
 
     private NamespaceNetwork network;
     private HostsFile hosts;
-    private NodeGroup group;
+    private QuorateCluster raftCluster;
     private KeyClient keyClient;
 
     @BeforeAll
@@ -48,15 +48,15 @@ class LinkHealingIT {
         NodeOptions options = NodeOptions.fromClasspath()
                 .withJvmOption(hosts.jvmOption())
                 .with("RaftBind", NodeConfigFile.jsonString("0.0.0.0"));
-        group = NodeGroup.of(network, options, HOST_NAMES, Map.of());
-        group.start();
-        keyClient = new KeyClient(group);
+        raftCluster = QuorateCluster.of(network, options, HOST_NAMES, Map.of());
+        raftCluster.start();
+        keyClient = new KeyClient(raftCluster);
     }
 
     @AfterAll
     void stop() {
-        if (group != null) {
-            group.close();
+        if (raftCluster != null) {
+            raftCluster.close();
         }
         if (network != null) {
             network.close();
@@ -65,7 +65,7 @@ class LinkHealingIT {
 
     @Test
     void aNodeRestartedAtANewAddressCountsTowardsTheQuorum() {
-        ClusterNode movedNode = group.anyFollower();
+        ClusterNode movedNode = raftCluster.anyFollower();
         keyClient.write(movedNode, "before-move", "1");
 
         String address = network.changeAddress(movedNode.number());
@@ -73,41 +73,41 @@ class LinkHealingIT {
         hosts.set(HOST_NAMES.get(movedNode.number()), address);
         movedNode.start();
 
-        group.awaitHealthy();
-        ClusterNode thirdNode = group.others(movedNode).get(0);
+        raftCluster.awaitHealthy();
+        ClusterNode thirdNode = raftCluster.others(movedNode).get(0);
         thirdNode.kill();
         keyClient.write(movedNode, "after-move", "2");
         assertThat(keyClient.read(movedNode, "before-move")).isEqualTo("1");
         thirdNode.start();
-        group.awaitHealthy();
+        raftCluster.awaitHealthy();
     }
 
     @Test
     @Tag("long")
     void aRunningNodeIsFoundAtANewAddress() {
-        ClusterNode movedNode = group.anyFollower();
+        ClusterNode movedNode = raftCluster.anyFollower();
         hosts.set(HOST_NAMES.get(movedNode.number()), network.changeAddress(movedNode.number()));
-        keyClient.write(group.others(movedNode).get(0), "moved-while-running", "1");
+        keyClient.write(raftCluster.others(movedNode).get(0), "moved-while-running", "1");
         assertThat(keyClient.read(movedNode, "moved-while-running")).isEqualTo("1");
-        group.awaitHealthy();
+        raftCluster.awaitHealthy();
     }
 
     @Test
     @Tag("long")
     void aLongOneWayPartitionHealsWithoutWaitingForTcpRetransmission() {
-        ClusterNode leader = group.leader();
-        ClusterNode partitionedNode = group.others(leader).get(0);
-        long term = group.term();
-        group.others(partitionedNode).forEach(other -> network.drop(other.number(), partitionedNode.number()));
+        ClusterNode leader = raftCluster.leader();
+        ClusterNode partitionedNode = raftCluster.others(leader).get(0);
+        long term = raftCluster.term();
+        raftCluster.others(partitionedNode).forEach(other -> network.drop(other.number(), partitionedNode.number()));
         keyClient.write(leader, "partition", "1");
         LockSupport.parkNanos(LONG_PARTITION.toNanos());
 
         network.heal();
 
-        group.await(partitionedNode + " is healthy", RECONNECT_TIMEOUT, partitionedNode::isHealthy);
+        raftCluster.await(partitionedNode + " is healthy", RECONNECT_TIMEOUT, partitionedNode::isHealthy);
         assertThat(keyClient.read(partitionedNode, "partition")).isEqualTo("1");
-        group.assertAtMostOneElectionSince(term);
-        group.await("only two connections from each peer are left", () -> inboundConnections(partitionedNode) == 4);
+        raftCluster.assertAtMostOneElectionSince(term);
+        raftCluster.await("only two connections from each peer are left", () -> inboundConnections(partitionedNode) == 4);
     }
 
     private long inboundConnections(ClusterNode node) {

@@ -18,10 +18,10 @@ class MembershipIT {
     private static final int INITIAL_MEMBER_COUNT = 3;
 
     private final Network network = new LoopbackNetwork(INITIAL_MEMBER_COUNT + 1);
-    private final NodeGroup group = NodeGroup.of(network, NodeOptions.fromClasspath());
+    private final QuorateCluster raftCluster = QuorateCluster.of(network, NodeOptions.fromClasspath());
     private final RaftCommandRunner commands = new RaftCommandRunner(NodeOptions.fromClasspath());
-    private final KeyClient keyClient = new KeyClient(group);
-    private final ClusterNode joiningNode = group.node(INITIAL_MEMBER_COUNT);
+    private final KeyClient keyClient = new KeyClient(raftCluster);
+    private final ClusterNode joiningNode = raftCluster.node(INITIAL_MEMBER_COUNT);
 
     @BeforeEach
     void configureRaftNodes() {
@@ -33,12 +33,12 @@ class MembershipIT {
 
     @AfterEach
     void stop() {
-        group.close();
+        raftCluster.close();
         network.close();
     }
 
     private List<ClusterNode> initialMembers() {
-        return group.nodes().subList(0, INITIAL_MEMBER_COUNT);
+        return raftCluster.nodes().subList(0, INITIAL_MEMBER_COUNT);
     }
 
     private String id(ClusterNode node) {
@@ -53,33 +53,33 @@ class MembershipIT {
     private void awaitVoters(List<ClusterNode> expected) {
         List<String> hosts =
                 expected.stream().map(ClusterNode::raftAddress).sorted().toList();
-        group.awaitHealthy(expected);
-        group.await(
+        raftCluster.awaitHealthy(expected);
+        raftCluster.await(
                 "every node lists the voters " + hosts,
                 () -> expected.stream().allMatch(node -> hosts.equals(RaftStats.voterHosts(node))));
     }
 
     @Test
     void aNodeThatFindsNoClusterExitsAndListsTheAddressesItTried() {
-        ClusterNode initialMember = group.node(0);
+        ClusterNode initialMember = raftCluster.node(0);
         joiningNode
                 .configFile()
-                .set("RaftJoin", NodeConfigFile.jsonArray(List.of(httpUrl(group.node(1)), id(group.node(2)))));
+                .set("RaftJoin", NodeConfigFile.jsonArray(List.of(httpUrl(raftCluster.node(1)), id(raftCluster.node(2)))));
         for (ClusterNode node : List.of(initialMember, joiningNode)) {
             node.configFile().set("RaftJoinTimeoutSeconds", "8");
             node.start();
         }
         assertThat(awaitExitMessage(joiningNode))
                 .contains("within 8 s (RaftJoinTimeoutSeconds)", "this node is " + id(joiningNode))
-                .contains(httpUrl(group.node(1)) + " (cannot be reached", id(group.node(2)) + " (")
+                .contains(httpUrl(raftCluster.node(1)) + " (cannot be reached", id(raftCluster.node(2)) + " (")
                 .contains("in RaftJoin", "quorate raft add");
         assertThat(awaitExitMessage(initialMember))
                 .contains("within 8 s (RaftJoinTimeoutSeconds)", "this node is " + id(initialMember))
-                .contains(id(group.node(1)) + ", " + id(group.node(2)) + " (RaftNodes)");
+                .contains(id(raftCluster.node(1)) + ", " + id(raftCluster.node(2)) + " (RaftNodes)");
     }
 
     private String awaitExitMessage(ClusterNode node) {
-        group.await(node + " exits", () -> !node.isRunning());
+        raftCluster.await(node + " exits", () -> !node.isRunning());
         assertThat(node.process().exitValue()).isEqualTo(1);
         List<String> messages = node.logOutput()
                 .lines()
@@ -91,8 +91,8 @@ class MembershipIT {
 
     @Test
     void raftCommandsAddAndRemoveMembersAndRecoverFromALostQuorum() {
-        group.start(initialMembers());
-        ClusterNode contactNode = group.node(0);
+        raftCluster.start(initialMembers());
+        ClusterNode contactNode = raftCluster.node(0);
         keyClient.write(contactNode, "persisted", "1");
 
         joinThroughRaftJoin(contactNode);
@@ -112,7 +112,7 @@ class MembershipIT {
                 .set("RaftJoin", NodeConfigFile.jsonArray(List.of("http://127.0.0.1:1", httpUrl(contactNode))))
                 .set("RaftJoinTimeoutSeconds", "60");
         joiningNode.start();
-        awaitVoters(group.nodes());
+        awaitVoters(raftCluster.nodes());
         assertThat(keyClient.read(joiningNode, "persisted")).isEqualTo("1");
 
         Outcome statusOutcome = commands.runAgainst(joiningNode, "status");
@@ -136,7 +136,7 @@ class MembershipIT {
                 .set("RaftJoin", "[]")
                 .set(
                         "RaftNodes",
-                        NodeConfigFile.jsonArray(group.nodes().stream()
+                        NodeConfigFile.jsonArray(raftCluster.nodes().stream()
                                 .map(ClusterNode::raftAddress)
                                 .toList()));
 
@@ -147,7 +147,7 @@ class MembershipIT {
         Outcome prematurePromotion = commands.runAgainst(contactNode, "promote", id(joiningNode));
         assertThat(prematurePromotion.status()).as(prematurePromotion.output()).isNotZero();
         joiningNode.start();
-        awaitVoters(group.nodes());
+        awaitVoters(raftCluster.nodes());
         assertThat(keyClient.read(joiningNode, "persisted")).isEqualTo("1");
         Outcome unknownMemberOutcome = commands.runAgainst(contactNode, "remove", "nobody:1");
         assertThat(unknownMemberOutcome.status()).isNotZero();
@@ -155,15 +155,15 @@ class MembershipIT {
     }
 
     private void transferLeadershipAndTakeSnapshot() {
-        ClusterNode follower = group.anyFollower();
+        ClusterNode follower = raftCluster.anyFollower();
         // On a busy machine the first transfer may fail.
-        group.await(
+        raftCluster.await(
                 follower + " is made the leader",
                 () -> commands.runAgainst(follower, "transfer", id(follower))
                                 .output()
                                 .contains("Leader is " + id(follower))
                         || follower.isLeader());
-        group.await(follower + " leads", follower::isLeader);
+        raftCluster.await(follower + " leads", follower::isLeader);
         Outcome snapshotOutcome = commands.runAgainst(follower, "snapshot");
         assertThat(snapshotOutcome.output()).containsPattern("Snapshot taken at index [1-9]");
         assertThat(RaftStats.stat(follower, "last_snapshot_index")).isNotEqualTo("0");
@@ -173,9 +173,9 @@ class MembershipIT {
     }
 
     private void recoverFromSingleSurvivor() {
-        ClusterNode survivor = group.node(0);
-        ClusterNode wipedMember = group.node(1);
-        ClusterNode staleMember = group.node(2);
+        ClusterNode survivor = raftCluster.node(0);
+        ClusterNode wipedMember = raftCluster.node(1);
+        ClusterNode staleMember = raftCluster.node(2);
         initialMembers().forEach(ClusterNode::kill);
         Outcome dryRun = commands.recover(survivor);
         assertThat(dryRun.status()).as(dryRun.output()).isEqualTo(2);
@@ -184,7 +184,7 @@ class MembershipIT {
         assertThat(recoverOutcome.status()).as(recoverOutcome.output()).isZero();
 
         survivor.start();
-        group.await(survivor + " is the leader of a one-node cluster", survivor::isLeader);
+        raftCluster.await(survivor + " is the leader of a one-node cluster", survivor::isLeader);
         assertThat(keyClient.read(survivor, "persisted")).isEqualTo("1");
         assertOldMemberIsRefused(survivor, staleMember);
 
@@ -204,7 +204,7 @@ class MembershipIT {
                         .status())
                 .isZero();
         staleMember.start();
-        group.await(
+        raftCluster.await(
                 staleMember + " is refused",
                 () -> survivor.logOutput().contains("belongs to Raft cluster")
                         && staleMember.logOutput().contains("belongs to Raft cluster"));

@@ -1,6 +1,6 @@
 package io.quorate.cluster;
 
-import static io.quorate.cluster.ManualShell.eventually;
+import static io.quorate.cluster.DocumentedCommandShell.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -44,11 +44,11 @@ class MigrationRecipeIT {
     private Path directory;
 
     private SandboxTopology topology;
-    private ManualShell shell;
+    private DocumentedCommandShell shell;
 
     @BeforeEach
     void startServersAndWriteOrchestratorFiles() throws IOException, SQLException {
-        shell = new ManualShell(directory, this::replaceExampleNames);
+        shell = new DocumentedCommandShell(directory, this::replaceExampleNames);
         topology =
                 TestServers.topology(ServerDistribution.MYSQL_8_0).replicas(2).start();
         topology.primary()
@@ -79,7 +79,7 @@ class MigrationRecipeIT {
                                 "RecoverMasterClusterFilters",
                                 List.of("*"),
                                 "PostMasterFailoverProcesses",
-                                List.of("echo {successorPort} >" + hookOutput())));
+                                List.of("echo {successorPort} >" + hookOutputFile())));
     }
 
     @AfterEach
@@ -93,16 +93,16 @@ class MigrationRecipeIT {
     @Test
     void aNodeMigratedWithTheDocumentedCommandsFailsOverAndRunsTheExistingHook() throws Exception {
         ManualPage page = ManualPage.read("docs/migrating.md");
-        String configurationCheck = page.commands().get(0);
-        assertThat(configurationCheck).startsWith("quorate check-config ");
-        shell.run(configurationCheck);
+        String checkConfigCommand = page.commands().get(0);
+        assertThat(checkConfigCommand).startsWith("quorate check-config ");
+        shell.run(checkConfigCommand);
         runObserveSection(page.section("1. Observe"));
         runImportSection(page.section("2. Import"));
-        runSwitchSection(page.section("3. Switch"));
+        runSwitchToQuorateSection(page.section("3. Switch"));
 
-        assertThat(hookOutput()).doesNotExist();
+        assertThat(hookOutputFile()).doesNotExist();
         SandboxServer primary = PackagedFailover.killPrimaryAndAwaitFailover(topology, shell::nodeLog);
-        eventually(() -> assertThat(hookOutput()).hasContent(Integer.toString(primary.port())));
+        eventually(() -> assertThat(hookOutputFile()).hasContent(Integer.toString(primary.port())));
     }
 
     private void runObserveSection(ManualPage section) throws IOException, InterruptedException {
@@ -135,14 +135,14 @@ class MigrationRecipeIT {
         }
     }
 
-    private void runSwitchSection(ManualPage section) throws IOException, InterruptedException, SQLException {
+    private void runSwitchToQuorateSection(ManualPage section) throws IOException, InterruptedException, SQLException {
         assertThat(section.commands()).anyMatch(command -> command.startsWith("quorate import "));
         for (String command : section.commands()) {
             if (command.equals("quorate-client readiness CLUSTER")) {
                 assertReadinessReportsObserveOnlyAndMissingPrivilege(command);
                 topology.primary().execute("GRANT RELOAD ON *.* TO orchestrator@'%'");
             } else if (command.startsWith("quorate hooks ")) {
-                assertThat(shell.run(command)).contains(hookOutput().toString());
+                assertThat(shell.run(command)).contains(hookOutputFile().toString());
             } else if (command.startsWith("quorate import ")) {
                 allowRecoveriesInOrchestrator();
                 shell.run(command);
@@ -187,7 +187,7 @@ class MigrationRecipeIT {
         return directory.resolve("observe.json");
     }
 
-    private Path hookOutput() {
+    private Path hookOutputFile() {
         return directory.resolve("successor-port");
     }
 }

@@ -28,11 +28,11 @@ public final class MonitoredCluster implements AutoCloseable {
             Set.of("SQLite3DataFile", "RaftDataDir", "RaftBind", "RaftNodes");
 
     private final SandboxTopology servers;
-    private final NodeGroup group;
+    private final QuorateCluster raftCluster;
 
     /** @param options node options, whose settings override those of the sample configuration file */
     public MonitoredCluster(TopologyBuilder topology, String sampleFileName, NodeOptions options) throws IOException {
-        Map<String, String> settings = SampleSettings.withoutListeners(sampleFileName);
+        Map<String, String> settings = SampleSettings.withoutListenerSettings(sampleFileName);
         settings.keySet().removeAll(HOST_SPECIFIC_KEYS);
         settings.putAll(options.settings());
         servers = topology.replicas(2).start();
@@ -40,14 +40,14 @@ public final class MonitoredCluster implements AutoCloseable {
                 .execute(
                         "CREATE USER " + FOLLOWER_ACCOUNT + "@'%' IDENTIFIED BY 'quorate'",
                         "GRANT ALL ON *.* TO " + FOLLOWER_ACCOUNT + "@'%'");
-        group = NodeGroup.of(new LoopbackNetwork(3), new NodeOptions(options.program(), settings));
-        for (ClusterNode node : group.nodes()) {
+        raftCluster = QuorateCluster.of(new LoopbackNetwork(3), new NodeOptions(options.program(), settings));
+        for (ClusterNode node : raftCluster.nodes()) {
             node.configFile()
                     .set("DataCenter", NodeConfigFile.jsonString(DATA_CENTERS.get(node.number())))
                     .set("NodeId", NodeConfigFile.jsonString(id(node.number())))
                     .set(
                             "RaftNodes",
-                            NodeConfigFile.jsonArray(group.nodes().stream()
+                            NodeConfigFile.jsonArray(raftCluster.nodes().stream()
                                     .map(member -> id(member.number()) + "@" + member.raftAddress())
                                     .toList()))
                     .set(
@@ -68,21 +68,21 @@ public final class MonitoredCluster implements AutoCloseable {
     }
 
     public void start(Consumer<ClusterNode> starter) {
-        group.nodes().forEach(starter);
-        group.awaitHealthy();
+        raftCluster.nodes().forEach(starter);
+        raftCluster.awaitHealthy();
         await(
                 "node 0 is the preferred leader",
-                () -> group.node(0)
+                () -> raftCluster.node(0)
                         .request("POST", "/api/v2/raft/members/n0/priority/100", "", "")
                         .filter(response -> response.status() == 200)
                         .isPresent());
-        await("node 0 leads", group.node(0)::isLeader);
+        await("node 0 leads", raftCluster.node(0)::isLeader);
         awaitReady(servers.primary());
     }
 
     /** Waits until every node sees both replicas replicating from this primary, and the leader could fail it over. */
     public void awaitReady(SandboxServer primary) {
-        for (ClusterNode node : group.nodes()) {
+        for (ClusterNode node : raftCluster.nodes()) {
             await(
                     node + " sees the replicas of " + primary,
                     () -> servers.servers().stream()
@@ -102,8 +102,8 @@ public final class MonitoredCluster implements AutoCloseable {
         return servers;
     }
 
-    public NodeGroup group() {
-        return group;
+    public QuorateCluster raftCluster() {
+        return raftCluster;
     }
 
     JsonNode whyReport(int node, SandboxServer server) {
@@ -125,7 +125,7 @@ public final class MonitoredCluster implements AutoCloseable {
     /** An API v2 document; empty if the node does not answer. */
     JsonNode get(int node, String path) {
         try {
-            return JSON.readTree(group.node(node)
+            return JSON.readTree(raftCluster.node(node)
                     .get("/api/v2/" + path)
                     .map(PlainHttp.Response::body)
                     .orElse("{}"));
@@ -136,7 +136,7 @@ public final class MonitoredCluster implements AutoCloseable {
 
     /** Polls slowly, because the requests are expensive. */
     void await(String description, BooleanSupplier condition) {
-        group.await(description, () -> {
+        raftCluster.await(description, () -> {
             LockSupport.parkNanos(Duration.ofMillis(150).toNanos());
             return condition.getAsBoolean();
         });
@@ -145,7 +145,7 @@ public final class MonitoredCluster implements AutoCloseable {
     @Override
     public void close() {
         try (servers) {
-            group.close();
+            raftCluster.close();
         }
     }
 }

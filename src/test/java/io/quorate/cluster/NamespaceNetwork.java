@@ -114,28 +114,28 @@ public final class NamespaceNetwork implements Network {
         return namePrefix + "c";
     }
 
-    private String clientsBridge() {
+    private String clientBridge() {
         return namePrefix + "d";
     }
 
     private void create() {
-        for (String bridge : List.of(peerBridge(), partitionBridge(), clientsBridge())) {
+        for (String bridge : List.of(peerBridge(), partitionBridge(), clientBridge())) {
             Commands.run("ip", "link", "add", bridge, "type", "bridge");
             Commands.run("ip", "link", "set", bridge, "up");
         }
-        Commands.run("ip", "addr", "add", hostAddress() + "/25", "dev", clientsBridge());
+        Commands.run("ip", "addr", "add", hostAddress() + "/25", "dev", clientBridge());
         for (int node = 1; node <= nodeHosts.size(); node++) {
             Commands.run("ip", "netns", "add", namespace(node));
             runIpInNamespace(node, "link", "set", "lo", "up");
             createLink(node, peerLink(node), "eth0", peerAddressOf(node), peerBridge());
-            createLink(node, clientLink(node), "eth1", clientAddressOf(node), clientsBridge());
+            createLink(node, clientLink(node), "eth1", clientAddressOf(node), clientBridge());
         }
     }
 
-    private void createLink(int node, String port, String device, String address, String bridge) {
-        Commands.run("ip", "link", "add", port, "type", "veth", "peer", "name", device, "netns", namespace(node));
-        Commands.run("ip", "link", "set", port, "master", bridge);
-        Commands.run("ip", "link", "set", port, "up");
+    private void createLink(int node, String bridgePort, String device, String address, String bridge) {
+        Commands.run("ip", "link", "add", bridgePort, "type", "veth", "peer", "name", device, "netns", namespace(node));
+        Commands.run("ip", "link", "set", bridgePort, "master", bridge);
+        Commands.run("ip", "link", "set", bridgePort, "up");
         runIpInNamespace(node, "addr", "add", address + "/25", "dev", device);
         runIpInNamespace(node, "link", "set", device, "up");
     }
@@ -147,7 +147,7 @@ public final class NamespaceNetwork implements Network {
     }
 
     /** Partitions these nodes from the others. They stay connected to each other. */
-    public void split(int... nodes) {
+    public void partition(int... nodes) {
         for (int node : nodes) {
             Commands.run("ip", "link", "set", peerLink(node + 1), "master", partitionBridge());
         }
@@ -217,13 +217,13 @@ public final class NamespaceNetwork implements Network {
         return "iifname eth0 ip saddr & 0.0.0." + (ADDRESS_STEP - 1) + " == 0.0.0." + (node + 1);
     }
 
-    private void addRule(int node, String hook, String rule) {
+    private void addRule(int node, String chainHook, String rule) {
         nodesWithRules.add(node);
         runInNamespace(
                 node,
                 "nft",
                 "add table %1$s; add chain %1$s %2$s { type filter hook %2$s priority 0; }; add rule %1$s %2$s %3$s"
-                        .formatted(TABLE, hook, rule));
+                        .formatted(TABLE, chainHook, rule));
     }
 
     private String runInNamespace(int node, String... command) {

@@ -23,7 +23,7 @@ public final class NodeClassPath {
     private static final Path TARGET = Path.of("target").toAbsolutePath();
     private static final Path JAR = TARGET.resolve("quorate.jar");
     private static final String MAIN_CLASS = "io.quorate.app.Main";
-    private static final List<String> OPTIONS = isJarFresh() ? cdsOptions() : List.of("-cp", ownClassPath());
+    private static final List<String> OPTIONS = isJarUpToDate() ? cdsOptions() : List.of("-cp", testClassPath());
 
     private NodeClassPath() {}
 
@@ -34,7 +34,7 @@ public final class NodeClassPath {
     }
 
     /** Uses absolute paths, because each node has its own working directory. */
-    private static String ownClassPath() {
+    private static String testClassPath() {
         return String.join(
                 ":",
                 Stream.of(System.getProperty("java.class.path").split(":"))
@@ -42,7 +42,7 @@ public final class NodeClassPath {
                         .toList());
     }
 
-    private static boolean isJarFresh() {
+    private static boolean isJarUpToDate() {
         try (Stream<Path> classes = Files.walk(TARGET.resolve("classes"))) {
             long jarModifiedAt = Files.getLastModifiedTime(JAR).toMillis();
             return classes.filter(Files::isRegularFile)

@@ -37,13 +37,13 @@ enum NodeFault {
     NEW_ADDRESS(Scope.NODE_NETWORK, (cluster, target) -> cluster.changeAddress(target.node())),
     MOVE(Scope.PROCESS, (cluster, target) -> cluster.restartAtNewAddress(target.node())),
     PAUSE(Scope.PROCESS, (cluster, target) -> cluster.pause(target.node())),
-    CLOCK_BACK(Scope.CLOCK, (cluster, target) -> cluster.stepClock(target.node(), Duration.ofHours(-2))),
-    CLOCK_FORWARD(Scope.CLOCK, (cluster, target) -> cluster.stepClock(target.node(), Duration.ofHours(26))),
+    CLOCK_BACK(Scope.CLOCK, (cluster, target) -> cluster.shiftClock(target.node(), Duration.ofHours(-2))),
+    CLOCK_FORWARD(Scope.CLOCK, (cluster, target) -> cluster.shiftClock(target.node(), Duration.ofHours(26))),
     FULL_DISK(Scope.PROCESS, (cluster, target) -> cluster.fillDisk(target.node())),
     HUNG_DISK(Scope.PROCESS, (cluster, target) -> cluster.freezeDisk(target.node())),
     WIPE(Scope.STORE, (cluster, target) -> cluster.wipe(target.node())),
     /** Restarts the node from an earlier snapshot of its disk. */
-    ROLLBACK(Scope.STORE, (cluster, target) -> cluster.restoreSnapshot(target.node()));
+    ROLLBACK(Scope.STORE, (cluster, target) -> cluster.restoreDiskSnapshot(target.node()));
 
     /** What a fault affects. The scope determines which faults can be combined. */
     enum Scope {

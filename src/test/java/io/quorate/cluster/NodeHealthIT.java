@@ -29,27 +29,27 @@ class NodeHealthIT {
     void aRaftLeaderThatCannotStartHooksTransfersLeadershipOnlyToAHealthyNode()
             throws IOException, InterruptedException {
         try (Network network = new LoopbackNetwork(3);
-                NodeGroup group = NodeGroup.of(network, OPTIONS)) {
-            installShells(group);
-            group.start();
-            ClusterNode firstLeader = group.leader();
+                QuorateCluster cluster = QuorateCluster.of(network, OPTIONS)) {
+            installShells(cluster);
+            cluster.start();
+            ClusterNode firstLeader = cluster.leader();
             await(
-                    group,
+                    cluster,
                     "the cluster can survive one node failure",
                     () -> nodeReadiness(firstLeader).path("survivableFailures").asInt() == 1);
 
-            ClusterNode secondLeader = breakHooksAndAwaitSuccessor(group, firstLeader);
+            ClusterNode secondLeader = breakHooksAndAwaitNewLeader(cluster, firstLeader);
             assertThat(status(firstLeader, "/api/raft-health")).isEqualTo(200);
             assertThat(json(secondLeader, "/api/v2/raft").path("members").findValuesAsText("code"))
                     .contains(PROBLEM_CODE);
 
-            ClusterNode thirdNode = group.others(firstLeader, secondLeader).get(0);
+            ClusterNode thirdNode = cluster.others(firstLeader, secondLeader).get(0);
             thirdNode.kill();
             await(
-                    group,
+                    cluster,
                     "the cluster cannot survive another node failure",
                     () -> nodeReadiness(secondLeader).path("survivableFailures").asInt(-1) == 0);
-            assertNoTransferUntilANodeIsRepaired(group, secondLeader, firstLeader);
+            assertNoTransferUntilANodeIsRepaired(cluster, secondLeader, firstLeader);
         }
     }
 
@@ -57,26 +57,26 @@ class NodeHealthIT {
     @Tag("long")
     void aPreferredNodeTakesLeadershipBackOnlyOnceItCanStartHooks() throws IOException, InterruptedException {
         try (Network network = new LoopbackNetwork(3);
-                NodeGroup group = NodeGroup.of(network, OPTIONS)) {
-            installShells(group);
-            group.start();
-            ClusterNode firstLeader = group.leader();
+                QuorateCluster cluster = QuorateCluster.of(network, OPTIONS)) {
+            installShells(cluster);
+            cluster.start();
+            ClusterNode firstLeader = cluster.leader();
             String id = json(firstLeader, "/api/v2/raft").path("self").asText();
             await(
-                    group,
+                    cluster,
                     "the leader is set as the preferred leader",
                     () -> firstLeader
                             .request("POST", "/api/v2/raft/members/" + id + "/priority/100", "", "")
                             .filter(PlainHttp.Response::isOk)
                             .isPresent());
 
-            breakHooksAndAwaitSuccessor(group, firstLeader);
-            long term = group.term();
+            breakHooksAndAwaitNewLeader(cluster, firstLeader);
+            long term = cluster.term();
             TimeUnit.SECONDS.sleep(30);
-            group.assertAtMostOneElectionSince(term);
+            cluster.assertAtMostOneElectionSince(term);
 
             installShell(firstLeader);
-            await(group, "the preferred node leads again", firstLeader::isLeader);
+            await(cluster, "the preferred node leads again", firstLeader::isLeader);
         }
     }
 
@@ -86,61 +86,61 @@ class NodeHealthIT {
             throws IOException, InterruptedException {
         SandboxServer backend = SharedBackendNodes.startDurableBackend();
         try (Network network = new LoopbackNetwork(2);
-                NodeGroup group = SharedBackendNodes.configure(
+                QuorateCluster cluster = SharedBackendNodes.configure(
                         backend, network, OPTIONS.with("ProcessesShellCommand", NodeConfigFile.jsonString("./sh")))) {
-            for (ClusterNode node : group.nodes()) {
+            for (ClusterNode node : cluster.nodes()) {
                 installShell(node);
             }
-            SharedBackendNodes.start(group);
-            ClusterNode firstLeader = group.leader();
+            SharedBackendNodes.start(cluster);
+            ClusterNode firstLeader = cluster.leader();
             await(
-                    group,
+                    cluster,
                     "the cluster can survive one node failure",
                     () -> nodeReadiness(firstLeader).path("survivableFailures").asInt() == 1);
 
-            ClusterNode secondLeader = breakHooksAndAwaitSuccessor(group, firstLeader);
+            ClusterNode secondLeader = breakHooksAndAwaitNewLeader(cluster, firstLeader);
             assertThat(nodeReadiness(secondLeader).path("survivableFailures").asInt(-1))
                     .isZero();
             assertThat(json(secondLeader, "/api/health").findValuesAsText("AppVersion"))
                     .noneMatch(text -> text.contains(PROBLEM_CODE));
-            assertNoTransferUntilANodeIsRepaired(group, secondLeader, firstLeader);
+            assertNoTransferUntilANodeIsRepaired(cluster, secondLeader, firstLeader);
         } finally {
             backend.stop();
         }
     }
 
-    private static ClusterNode breakHooksAndAwaitSuccessor(NodeGroup group, ClusterNode leader) throws IOException {
-        removeShell(group, leader);
+    private static ClusterNode breakHooksAndAwaitNewLeader(QuorateCluster cluster, ClusterNode leader) throws IOException {
+        removeShell(cluster, leader);
         assertThat(status(leader, "/api/health")).isEqualTo(200);
         assertThat(json(leader, "/api/health").at("/Details/Problems").findValuesAsText("Code"))
                 .contains(PROBLEM_CODE);
         assertThat(leader.get("/metrics").orElseThrow().body())
                 .containsPattern("quorate_node_problem\\{code=\"" + PROBLEM_CODE + "\",?} 1");
-        ClusterNode successor = group.leaderAmong(group.others(leader));
+        ClusterNode newLeader = cluster.awaitLeaderAmong(cluster.others(leader));
         await(
-                group,
+                cluster,
                 "the new leader reports the old leader's hook problem",
-                () -> nodeReadiness(successor)
+                () -> nodeReadiness(newLeader)
                         .path("unable")
                         .findValuesAsText("code")
                         .contains(PROBLEM_CODE));
-        return successor;
+        return newLeader;
     }
 
     private static void assertNoTransferUntilANodeIsRepaired(
-            NodeGroup group, ClusterNode leader, ClusterNode unhealthyNode) throws IOException, InterruptedException {
-        removeShell(group, leader);
+            QuorateCluster cluster, ClusterNode leader, ClusterNode unhealthyNode) throws IOException, InterruptedException {
+        removeShell(cluster, leader);
         TimeUnit.SECONDS.sleep(OBSERVATION_PERIOD.toSeconds());
         assertThat(leader.logOutput()).doesNotContain("Transferring leadership");
         assertThat(nodeReadiness(leader).path("canFailOver").asBoolean(true)).isFalse();
 
         installShell(unhealthyNode);
-        await(group, "the repaired node leads", unhealthyNode::isLeader);
+        await(cluster, "the repaired node leads", unhealthyNode::isLeader);
         assertThat(problemCodes(unhealthyNode)).doesNotContain(PROBLEM_CODE);
     }
 
-    private static void installShells(NodeGroup group) throws IOException {
-        for (ClusterNode node : group.nodes()) {
+    private static void installShells(QuorateCluster cluster) throws IOException {
+        for (ClusterNode node : cluster.nodes()) {
             node.configFile()
                     .set(
                             "ProcessesShellCommand",
@@ -159,11 +159,11 @@ class NodeHealthIT {
     }
 
     /** Deletes the shell, then reloads the configuration so that the node notices this before its next check. */
-    private static void removeShell(NodeGroup group, ClusterNode node) throws IOException {
+    private static void removeShell(QuorateCluster cluster, ClusterNode node) throws IOException {
         Files.delete(shellPath(node));
         node.get("/api/reload-configuration");
         await(
-                group,
+                cluster,
                 node + " reports hooks_cannot_start",
                 () -> problemCodes(node).contains(PROBLEM_CODE));
     }

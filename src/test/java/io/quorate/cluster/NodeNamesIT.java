@@ -19,7 +19,7 @@ class NodeNamesIT {
 
     private final LoopbackNetwork network = new LoopbackNetwork(HOST_NAMES.size());
     private HostsFile hosts;
-    private NodeGroup group;
+    private QuorateCluster cluster;
 
     /** Each node has its IP address in RaftBind, no RaftAdvertise, and the names in RaftNodes. */
     @BeforeEach
@@ -31,28 +31,28 @@ class NodeNamesIT {
         NodeOptions options = NodeOptions.fromClasspath()
                 .withJvmOption(hosts.jvmOption())
                 .with("RaftAdvertise", NodeConfigFile.jsonString(""));
-        group = NodeGroup.of(network, options, HOST_NAMES, Map.of());
+        cluster = QuorateCluster.of(network, options, HOST_NAMES, Map.of());
     }
 
     @AfterEach
     void stop() {
-        group.close();
+        cluster.close();
         network.close();
     }
 
     @Test
     void aClusterFormsWithIpAddressesInRaftBindAndHostNamesInRaftNodes() {
-        group.start();
+        cluster.start();
 
-        KeyClient keyClient = new KeyClient(group);
-        keyClient.write(group.node(0), "key", "1");
-        assertThat(keyClient.read(group.node(2), "key")).isEqualTo("1");
-        assertThat(group.nodes()).noneMatch(node -> node.logOutput().contains("Dropping Handshake"));
+        KeyClient keyClient = new KeyClient(cluster);
+        keyClient.write(cluster.node(0), "key", "1");
+        assertThat(keyClient.read(cluster.node(2), "key")).isEqualTo("1");
+        assertThat(cluster.nodes()).noneMatch(node -> node.logOutput().contains("Dropping Handshake"));
     }
 
     @Test
     void refusesARaftBindNameThatDiffersFromRaftNodesBeforeStoringAnything() {
-        ClusterNode node = group.node(0);
+        ClusterNode node = cluster.node(0);
         hosts.set("node1", network.nodeHosts().get(0).peerAddress());
         node.configFile().set("RaftBind", NodeConfigFile.jsonString("node1"));
 
@@ -66,13 +66,13 @@ class NodeNamesIT {
     @Test
     @Tag("long")
     void logsAPeerWhoseAdvertisedAddressDiffersFromRaftNodes() {
-        ClusterNode advertisingNode = group.node(0);
+        ClusterNode advertisingNode = cluster.node(0);
         advertisingNode.configFile().set("RaftAdvertise", NodeConfigFile.jsonString(HOST_NAMES.get(0)));
         advertisingNode.start();
-        group.node(1).start();
+        cluster.node(1).start();
 
         String peer = network.nodeHosts().get(1).peerAddress() + ":" + network.raftPort();
-        group.await(
+        cluster.await(
                 advertisingNode + " logs the address mismatch",
                 () -> advertisingNode
                         .logOutput()

@@ -136,7 +136,7 @@ record NodeRoundPlan(int nodeCount, List<Injection> faults, Duration faultDurati
     }
 
     /** Nodes without faults come first, so that the failover depends on the nodes that had faults. */
-    List<Integer> rolesInKillingOrder() {
+    List<Integer> rolesInKillOrder() {
         Set<Integer> affectedRoles = rolesAffectedByFaults();
         List<Integer> targetRoles = roles(Scope.values());
         return IntStream.range(0, nodeCount)

@@ -42,9 +42,9 @@ class NodeRoundPlanTest {
 
     @Test
     void nodesWithFaultsAreKilledLast() {
-        assertThat(NodeRoundPlan.parse("3+CLOCK_BACK@0+MOVE@2").rolesInKillingOrder())
+        assertThat(NodeRoundPlan.parse("3+CLOCK_BACK@0+MOVE@2").rolesInKillOrder())
                 .startsWith(1);
-        assertThat(NodeRoundPlan.parse("5+BROKEN_LINK@3+WIPE@1").rolesInKillingOrder())
+        assertThat(NodeRoundPlan.parse("5+BROKEN_LINK@3+WIPE@1").rolesInKillOrder())
                 .startsWith(2, 0, 4);
     }
 

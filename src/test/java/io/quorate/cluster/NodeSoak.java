@@ -54,7 +54,7 @@ public final class NodeSoak {
      * @param failoverTime the time from killing the primary until a replica accepted a write
      * @param exitReasons the error message of each node that exited
      */
-    public record Round(
+    public record PassedRound(
             int number,
             String script,
             Duration healingTime,
@@ -68,7 +68,7 @@ public final class NodeSoak {
      * @param onFailed receives the report of each failed round if the test continues after failures
      * @throws AssertionError unless every round passed
      */
-    public static void run(Sandbox sandbox, SoakOptions options, Consumer<Round> onPassed, Consumer<String> onFailed) {
+    public static void run(Sandbox sandbox, SoakOptions options, Consumer<PassedRound> onPassed, Consumer<String> onFailed) {
         List<NodeRoundPlan> plans = options.plans();
         NodeSoakCluster.unavailabilityReason().ifPresent(reason -> {
             throw new AssertionError("The node soak test cannot run: " + reason);
@@ -96,7 +96,7 @@ public final class NodeSoak {
                                         plans.get(planIndex),
                                         e,
                                         String.join("\n", round.timeline()),
-                                        cluster.group().logTails(),
+                                        cluster.quorateCluster().logTails(),
                                         saveDiagnostics(cluster, options.seed(), number));
                         if (!options.continuesAfterFailure()) {
                             throw new AssertionError(report, e);
@@ -123,7 +123,7 @@ public final class NodeSoak {
                 "clusters/" + cluster.servers().replicas().get(0).key() + "/why");
         try {
             Files.createDirectories(folder);
-            for (ClusterNode node : cluster.group().nodes()) {
+            for (ClusterNode node : cluster.quorateCluster().nodes()) {
                 if (node.isRunning()) {
                     // The JVM appends a thread dump to its output.
                     Commands.succeeds(
@@ -131,7 +131,7 @@ public final class NodeSoak {
                 }
             }
             LockSupport.parkNanos(THREAD_DUMP_WAIT.toNanos());
-            for (ClusterNode node : cluster.group().nodes()) {
+            for (ClusterNode node : cluster.quorateCluster().nodes()) {
                 Files.writeString(folder.resolve("node" + node.number() + ".log"), node.logOutput());
                 Files.writeString(
                         folder.resolve("node" + node.number() + ".status"),

@@ -43,7 +43,7 @@ final class NodeSoakCluster implements AutoCloseable {
     private final NamespaceNetwork network;
     private final HostsFile hosts;
     private final NodeSoakServers servers;
-    private final NodeGroup group;
+    private final QuorateCluster quorateCluster;
     private final KeyWriters keyWriters;
 
     /** Starts the servers and the nodes, without waiting for the nodes to become healthy. */
@@ -57,11 +57,11 @@ final class NodeSoakCluster implements AutoCloseable {
             IntStream.range(0, nodeCount).forEach(this::addHost);
             servers = new NodeSoakServers(sandbox, network.hostAddress());
             cleanupActions.push(servers::close);
-            group = configureNodes(nodeCount);
-            cleanupActions.push(group::close);
+            quorateCluster = configureNodes(nodeCount);
+            cleanupActions.push(quorateCluster::close);
             cleanupActions.push(() -> disks.forEach(SmallDisk::thaw));
-            group.nodes().forEach(this::start);
-            keyWriters = new KeyWriters(group);
+            quorateCluster.nodes().forEach(this::start);
+            keyWriters = new KeyWriters(quorateCluster);
             cleanupActions.push(keyWriters::close);
         } catch (RuntimeException e) {
             close();
@@ -98,7 +98,7 @@ final class NodeSoakCluster implements AutoCloseable {
         cleanupActions.push(clock::close);
     }
 
-    private NodeGroup configureNodes(int nodeCount) {
+    private QuorateCluster configureNodes(int nodeCount) {
         NodeOptions options = NodeOptions.fromClasspath()
                 .withJvmOption(hosts.jvmOption())
                 .with("RaftBind", NodeConfigFile.jsonString("0.0.0.0"))
@@ -125,20 +125,20 @@ final class NodeSoakCluster implements AutoCloseable {
                     .toList();
             nodeHosts.add(new NodeHost(nodeHost.peerAddress(), nodeHost.clientAddress(), prefix));
         }
-        NodeGroup nodes = NodeGroup.of(
+        QuorateCluster configuredCluster = QuorateCluster.of(
                 new PrefixedNetwork(nodeHosts, network.httpPort(), network.raftPort()),
                 nodeCount == 3 ? options : options.with("ProbeAssignment", NodeConfigFile.jsonString("shared")),
                 IntStream.range(0, nodeCount)
                         .mapToObj(NodeSoakCluster::hostName)
                         .toList(),
                 dataFolders);
-        nodes.nodes()
+        configuredCluster.nodes()
                 .forEach(node -> node.configFile()
                         .set(
                                 "HTTPAdvertise",
                                 NodeConfigFile.jsonString(
                                         "http://" + hostName(node.number()) + ":" + network.httpPort())));
-        return nodes;
+        return configuredCluster;
     }
 
     /** The namespaces, with each node's clock added to its command prefix. */
@@ -155,8 +155,8 @@ final class NodeSoakCluster implements AutoCloseable {
         return servers;
     }
 
-    NodeGroup group() {
-        return group;
+    QuorateCluster quorateCluster() {
+        return quorateCluster;
     }
 
     KeyWriters keyWriters() {
@@ -164,7 +164,7 @@ final class NodeSoakCluster implements AutoCloseable {
     }
 
     List<Integer> peersOf(Integer... excluded) {
-        return group.nodes().stream()
+        return quorateCluster.nodes().stream()
                 .map(ClusterNode::number)
                 .filter(node -> !List.of(excluded).contains(node))
                 .toList();
@@ -188,7 +188,7 @@ final class NodeSoakCluster implements AutoCloseable {
 
     /** Kills and restarts the node. Fails if the node has already exited without printing a reason. */
     private void restart(int number, Runnable whileStopped) {
-        ClusterNode node = group.node(number);
+        ClusterNode node = quorateCluster.node(number);
         if (!node.isRunning()) {
             exitReason(node);
         }
@@ -223,15 +223,15 @@ final class NodeSoakCluster implements AutoCloseable {
     }
 
     void pause(int node) {
-        if (group.node(node).isRunning()) {
-            group.node(node).pause();
+        if (quorateCluster.node(node).isRunning()) {
+            quorateCluster.node(node).pause();
             pausedNodes.add(node);
         }
     }
 
     /** Shifts the node's wall clock. The shift lasts until {@link #resetClocks}. */
-    void stepClock(int node, Duration step) {
-        clocks.get(node).setOffset(clockOffset(node).plus(step));
+    void shiftClock(int node, Duration shift) {
+        clocks.get(node).setOffset(clockOffset(node).plus(shift));
     }
 
     Duration clockOffset(int node) {
@@ -252,24 +252,24 @@ final class NodeSoakCluster implements AutoCloseable {
     }
 
     void wipe(int node) {
-        restart(node, group.node(node)::wipe);
+        restart(node, quorateCluster.node(node)::wipe);
     }
 
     /** Copies the running node's files at one instant, as a volume snapshot does. */
-    void takeSnapshot(int node) {
+    void takeDiskSnapshot(int node) {
         Folders.delete(snapshotFolder(node));
         disks.get(node).freeze();
         try {
-            copy(group.node(node).dataFolder(), snapshotFolder(node));
+            copy(quorateCluster.node(node).dataFolder(), snapshotFolder(node));
         } finally {
             disks.get(node).thaw();
         }
     }
 
-    void restoreSnapshot(int node) {
+    void restoreDiskSnapshot(int node) {
         restart(node, () -> {
-            group.node(node).wipe();
-            copy(snapshotFolder(node), group.node(node).dataFolder());
+            quorateCluster.node(node).wipe();
+            copy(snapshotFolder(node), quorateCluster.node(node).dataFolder());
         });
     }
 
@@ -287,8 +287,8 @@ final class NodeSoakCluster implements AutoCloseable {
         nodesWithConnectionResets.clear();
         network.removeRules();
         disks.forEach(SmallDisk::thaw);
-        disks.forEach(SmallDisk::freeSpace);
-        pausedNodes.forEach(node -> group.node(node).resume());
+        disks.forEach(SmallDisk::deleteFillerFile);
+        pausedNodes.forEach(node -> quorateCluster.node(node).resume());
         pausedNodes.clear();
     }
 

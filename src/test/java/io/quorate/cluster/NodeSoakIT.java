@@ -2,7 +2,7 @@ package io.quorate.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cluster.NodeSoak.Round;
+import io.quorate.cluster.NodeSoak.PassedRound;
 import io.quorate.cluster.NodeSoak.SoakOptions;
 import io.quorate.sandbox.TestServers;
 import io.quorate.soak.NodeSoakServers;
@@ -33,7 +33,7 @@ class NodeSoakIT {
     }
 
     private static void runRounds(String... scripts) {
-        List<Round> rounds = new ArrayList<>();
+        List<PassedRound> rounds = new ArrayList<>();
         NodeSoak.run(
                 TestServers.sandbox(NodeSoakServers.DISTRIBUTION),
                 new SoakOptions(1, 1, scripts.length, TIMEOUT, false, List.of(scripts)),

@@ -33,8 +33,8 @@ final class NodeSoakRound {
     private static final Duration LEADER_CHECK_INTERVAL = Duration.ofMillis(50);
     private static final int WRITES_AFTER_SNAPSHOT = 10;
 
-    private final NodeSoakCluster cluster;
-    private final NodeGroup group;
+    private final NodeSoakCluster soakCluster;
+    private final QuorateCluster quorateCluster;
     private final NodeSoakServers servers;
     private final NodeRoundPlan plan;
     private final Duration checkTimeout;
@@ -42,25 +42,25 @@ final class NodeSoakRound {
     private final List<String> exitReasons = new ArrayList<>();
 
     /** @param checkTimeout the timeout for becoming healthy, and for the failover */
-    NodeSoakRound(NodeSoakCluster cluster, NodeRoundPlan plan, Duration checkTimeout) {
-        this.cluster = cluster;
-        this.group = cluster.group();
-        this.servers = cluster.servers();
+    NodeSoakRound(NodeSoakCluster soakCluster, NodeRoundPlan plan, Duration checkTimeout) {
+        this.soakCluster = soakCluster;
+        this.quorateCluster = soakCluster.quorateCluster();
+        this.servers = soakCluster.servers();
         this.plan = plan;
         this.checkTimeout = checkTimeout;
     }
 
-    NodeSoak.Round run(int number) {
+    NodeSoak.PassedRound run(int number) {
         long start = System.nanoTime();
-        try (LeaderCheckPoller leaderPoller = new LeaderCheckPoller(group, LEADER_CHECK_INTERVAL)) {
+        try (LeaderCheckPoller leaderPoller = new LeaderCheckPoller(quorateCluster, LEADER_CHECK_INTERVAL)) {
             awaitReady();
             long lastRecoveryId = recoveriesAfter(0).stream()
                     .mapToLong(recovery -> recovery.path("id").asLong())
                     .max()
                     .orElse(0);
-            int leader = group.leader().number();
+            int leader = quorateCluster.leader().number();
             List<ClusterNode> nodesByRole = IntStream.range(0, plan.nodeCount())
-                    .mapToObj(role -> group.node((leader + role) % plan.nodeCount()))
+                    .mapToObj(role -> quorateCluster.node((leader + role) % plan.nodeCount()))
                     .toList();
             applyFaults(nodesByRole);
             Duration healingTime = awaitHealthy(checkTimeout);
@@ -69,7 +69,7 @@ final class NodeSoakRound {
             Duration failoverTime = killNodesAndPrimaryAndAwaitFailover(nodesByRole, lastRecoveryId);
             restoreTopology(failedPrimary);
             leaderPoller.assertNeverTwoLeaders();
-            return new NodeSoak.Round(
+            return new NodeSoak.PassedRound(
                     number, plan.toString(), healingTime, failoverTime, elapsedSince(start), exitReasons);
         }
     }
@@ -90,7 +90,7 @@ final class NodeSoakRound {
     private void applyFaults(List<ClusterNode> nodesByRole) {
         for (Injection injection : plan.faults()) {
             if (injection.fault() == NodeFault.ROLLBACK) {
-                takeSnapshot(nodesByRole.get(injection.role()));
+                takeDiskSnapshot(nodesByRole.get(injection.role()));
             }
         }
         Duration delayBetweenFaults =
@@ -103,22 +103,22 @@ final class NodeSoakRound {
                     nodesByRole.get(injection.role()).number(),
                     nodesByRole.get(plan.partnerOf(injection.role())).number());
             addToTimeline(injection + " on node " + target.node());
-            injection.fault().inject(cluster, target);
+            injection.fault().inject(soakCluster, target);
         }
         resetCount +=
                 keepFaultsActive(plan.faultDuration().dividedBy(plan.faults().size() > 1 ? 2 : 1));
-        cluster.endFaults();
+        soakCluster.endFaults();
         addToTimeline("the faults ended" + (resetCount == 0 ? "" : ", after " + resetCount + " connection resets"));
     }
 
-    private void takeSnapshot(ClusterNode node) {
+    private void takeDiskSnapshot(ClusterNode node) {
         addToTimeline("disk snapshot of " + node);
-        cluster.takeSnapshot(node.number());
-        int targetCount = cluster.keyWriters().acknowledgedCount() + WRITES_AFTER_SNAPSHOT;
+        soakCluster.takeDiskSnapshot(node.number());
+        int targetCount = soakCluster.keyWriters().acknowledgedCount() + WRITES_AFTER_SNAPSHOT;
         await(
                 "more writes are acknowledged after the snapshot",
                 SETUP_TIMEOUT,
-                () -> cluster.keyWriters().acknowledgedCount() >= targetCount);
+                () -> soakCluster.keyWriters().acknowledgedCount() >= targetCount);
     }
 
     /** Keeps the faults active for the given time. Returns the number of connections that were reset. */
@@ -126,7 +126,7 @@ final class NodeSoakRound {
         long resetCount = 0;
         long end = System.nanoTime() + duration.toNanos();
         for (long remainingNanos = duration.toNanos(); remainingNanos > 0; remainingNanos = end - System.nanoTime()) {
-            resetCount += cluster.resetConnections();
+            resetCount += soakCluster.resetConnections();
             LockSupport.parkNanos(Math.min(remainingNanos, RESET_INTERVAL.toNanos()));
         }
         return resetCount;
@@ -140,15 +140,15 @@ final class NodeSoakRound {
         Set<ClusterNode> restartedNodes = new HashSet<>();
         long start = System.nanoTime();
         while (true) {
-            for (ClusterNode node : group.nodes()) {
+            for (ClusterNode node : quorateCluster.nodes()) {
                 if (!node.isRunning()) {
-                    String exitMessage = "node " + node.number() + " exited: " + cluster.exitReason(node);
+                    String exitMessage = "node " + node.number() + " exited: " + soakCluster.exitReason(node);
                     addToTimeline(exitMessage);
                     exitReasons.add(exitMessage);
                     assertThat(restartedNodes.add(node))
                             .as("%s has exited only once since the faults ended", node)
                             .isTrue();
-                    cluster.start(node);
+                    soakCluster.start(node);
                     start = System.nanoTime();
                 }
             }
@@ -166,11 +166,11 @@ final class NodeSoakRound {
     }
 
     private Optional<String> firstProblem(long start) {
-        return group.nodes().stream()
-                .filter(node -> !cluster.keyWriters().hasAcknowledgedWriteSince(node, start))
+        return quorateCluster.nodes().stream()
+                .filter(node -> !soakCluster.keyWriters().hasAcknowledgedWriteSince(node, start))
                 .map(node -> node + " has not acknowledged a write")
                 .findFirst()
-                .or(() -> group.nodes().stream()
+                .or(() -> quorateCluster.nodes().stream()
                         .flatMap(node ->
                                 NodeHealth.findProblem(node, plan.nodeCount())
                                         .map(reason -> node + " " + reason)
@@ -186,8 +186,8 @@ final class NodeSoakRound {
                 .isEmpty();
         servers.assertOnePrimary();
         await("the primary still commits", checkTimeout, () -> servers.hasPrimaryAcknowledgedSince(now));
-        for (ClusterNode node : group.nodes()) {
-            Duration offset = cluster.clockOffset(node.number());
+        for (ClusterNode node : quorateCluster.nodes()) {
+            Duration offset = soakCluster.clockOffset(node.number());
             if (!offset.isZero()) {
                 await(
                         "the clock of " + node + " is off by " + offset,
@@ -201,9 +201,9 @@ final class NodeSoakRound {
     }
 
     private void assertNoKeyLost() {
-        for (ClusterNode node : group.nodes()) {
+        for (ClusterNode node : quorateCluster.nodes()) {
             await(node + " answers a linearizable read", checkTimeout, () -> {
-                Optional<List<String>> missingKeys = cluster.keyWriters().missingKeysOn(node);
+                Optional<List<String>> missingKeys = soakCluster.keyWriters().missingKeysOn(node);
                 missingKeys.ifPresent(keys -> assertThat(keys)
                         .as("acknowledged keys that %s lacks", node)
                         .isEmpty());
@@ -214,8 +214,8 @@ final class NodeSoakRound {
 
     private Duration killNodesAndPrimaryAndAwaitFailover(List<ClusterNode> nodesByRole, long lastRecoveryId) {
         List<ClusterNode> nodesToKill = Stream.concat(
-                        plan.killsLeader() ? Stream.of(group.leader()) : Stream.empty(),
-                        plan.rolesInKillingOrder().stream().map(nodesByRole::get))
+                        plan.killsLeader() ? Stream.of(quorateCluster.leader()) : Stream.empty(),
+                        plan.rolesInKillOrder().stream().map(nodesByRole::get))
                 .distinct()
                 .limit(plan.minoritySize())
                 .toList();
@@ -243,7 +243,7 @@ final class NodeSoakRound {
                 servers::areRunningReplicasAttachedToPrimary);
         servers.assertNoRowLost();
         addToTimeline("restarting the killed nodes and server");
-        nodesToKill.forEach(cluster::start);
+        nodesToKill.forEach(soakCluster::start);
         return failoverTime;
     }
 
@@ -251,22 +251,22 @@ final class NodeSoakRound {
         failedPrimary.start();
         awaitHealthy(checkTimeout);
         assertNoKeyLost();
-        cluster.resetClocks();
+        soakCluster.resetClocks();
         servers.rebuild(failedPrimary);
         addToTimeline("rebuilt " + failedPrimary.key());
         callLeaderApi("ack-all-recoveries?comment=repaired");
-        callLeaderApi("end-downtime/" + path(failedPrimary));
-        servers.all().forEach(server -> callLeaderApi("refresh/" + path(server)));
+        callLeaderApi("end-downtime/" + hostPortPath(failedPrimary));
+        servers.all().forEach(server -> callLeaderApi("refresh/" + hostPortPath(server)));
         servers.assertOnePrimary();
     }
 
-    private static String path(SandboxServer server) {
+    private static String hostPortPath(SandboxServer server) {
         return server.key().host() + "/" + server.port();
     }
 
     private void callLeaderApi(String path) {
         awaitNoProblem("the leader accepts " + path, SETUP_TIMEOUT, () -> {
-            Optional<PlainHttp.Response> response = group.leader().get("/api/" + path);
+            Optional<PlainHttp.Response> response = quorateCluster.leader().get("/api/" + path);
             return response.filter(PlainHttp.Response::isOk).isPresent()
                     ? Optional.empty()
                     : Optional.of(response.map(String::valueOf).orElse("no answer"));
@@ -282,7 +282,7 @@ final class NodeSoakRound {
     private JsonNode readFromLeader(String path) {
         List<JsonNode> responses = new ArrayList<>();
         await("the leader answers " + path, SETUP_TIMEOUT, () -> {
-            group.currentLeader()
+            quorateCluster.currentLeader()
                     .flatMap(leader -> NodeHealth.read(leader, path))
                     .ifPresent(responses::add);
             return !responses.isEmpty();

@@ -27,9 +27,9 @@ class NodeTlsIT {
     private static final int READ_TIMEOUT_MILLIS = 60_000;
 
     private static final Network NETWORK = new LoopbackNetwork(5);
-    private static final NodeGroup GROUP =
-            NodeGroup.of(NETWORK, NodeOptions.fromClasspath().with("RaftTLSEnabled", "true"));
-    private static final KeyClient KEY_CLIENT = new KeyClient(GROUP);
+    private static final QuorateCluster CLUSTER =
+            QuorateCluster.of(NETWORK, NodeOptions.fromClasspath().with("RaftTLSEnabled", "true"));
+    private static final KeyClient KEY_CLIENT = new KeyClient(CLUSTER);
 
     @TempDir
     private static Path folder;
@@ -39,7 +39,7 @@ class NodeTlsIT {
         Certificates certificates = new Certificates(folder);
         certificates.createAuthority("ours");
         certificates.createAuthority("foreign");
-        for (ClusterNode node : GROUP.nodes()) {
+        for (ClusterNode node : CLUSTER.nodes()) {
             String authority = members().contains(node) ? "ours" : "foreign";
             configureCertificate(
                     node, certificates.issue(authority, "node" + node.number(), "IP:" + node.raftAddress()));
@@ -47,24 +47,24 @@ class NodeTlsIT {
         String nodes = NodeConfigFile.jsonArray(
                 members().stream().map(ClusterNode::raftAddress).toList());
         members().forEach(node -> node.configFile().set("RaftNodes", nodes));
-        GROUP.start(members());
+        CLUSTER.start(members());
     }
 
     @AfterAll
     static void stop() {
-        GROUP.close();
+        CLUSTER.close();
         NETWORK.close();
     }
 
     private static List<ClusterNode> members() {
-        return GROUP.nodes().subList(0, 3);
+        return CLUSTER.nodes().subList(0, 3);
     }
 
     private static void configureCertificate(ClusterNode node, IssuedCertificate issuedCertificate) {
         node.configFile()
                 .set(
                         "RaftTLSCertFile",
-                        NodeConfigFile.jsonString(issuedCertificate.chain().toString()))
+                        NodeConfigFile.jsonString(issuedCertificate.certificate().toString()))
                 .set(
                         "RaftTLSPrivateKeyFile",
                         NodeConfigFile.jsonString(issuedCertificate.key().toString()))
@@ -75,27 +75,27 @@ class NodeTlsIT {
 
     @Test
     void aTlsClusterReplicatesAndSurvivesLeaderLoss() {
-        ClusterNode oldLeader = GROUP.leaderAmong(members());
+        ClusterNode oldLeader = CLUSTER.awaitLeaderAmong(members());
         List<ClusterNode> others =
                 members().stream().filter(node -> node != oldLeader).toList();
         KEY_CLIENT.write(others.get(0), "one", "1");
         oldLeader.kill();
-        GROUP.leaderAmong(others);
+        CLUSTER.awaitLeaderAmong(others);
         KEY_CLIENT.write(others.get(0), "two", "2");
         oldLeader.start();
-        GROUP.awaitHealthy(members());
+        CLUSTER.awaitHealthy(members());
         assertThat(KEY_CLIENT.read(oldLeader, "two")).isEqualTo("2");
     }
 
     /** One node has a certificate from another CA, and the other has TLS disabled. */
     @Test
     void nodesWithoutATrustedCertificateCannotJoinOrDisruptTheCluster() {
-        KEY_CLIENT.write(GROUP.node(0), "secret", "1");
-        ClusterNode leader = GROUP.leaderAmong(members());
-        List<ClusterNode> untrustedNodes = GROUP.nodes().subList(3, 5);
+        KEY_CLIENT.write(CLUSTER.node(0), "secret", "1");
+        ClusterNode leader = CLUSTER.awaitLeaderAmong(members());
+        List<ClusterNode> untrustedNodes = CLUSTER.nodes().subList(3, 5);
         untrustedNodes.get(1).configFile().set("RaftTLSEnabled", "false");
         untrustedNodes.forEach(ClusterNode::start);
-        GROUP.await(
+        CLUSTER.await(
                 "the untrusted nodes respond over HTTP",
                 () -> untrustedNodes.stream()
                         .allMatch(untrustedNode ->
@@ -103,11 +103,11 @@ class NodeTlsIT {
         await().during(OBSERVATION_PERIOD)
                 .atMost(OBSERVATION_PERIOD.multipliedBy(3))
                 .until(() -> untrustedNodes.stream().noneMatch(ClusterNode::isHealthy));
-        KEY_CLIENT.write(GROUP.node(1), "undisturbed", "1");
+        KEY_CLIENT.write(CLUSTER.node(1), "undisturbed", "1");
         for (ClusterNode untrustedNode : untrustedNodes) {
             assertThat(RaftStats.stat(untrustedNode, "last_log_index")).isEqualTo("0");
             assertThat(RaftStats.term(untrustedNode)).isEqualTo("0");
-            GROUP.await(
+            CLUSTER.await(
                     untrustedNode + " logs that it reaches no other node",
                     () -> untrustedNode.logOutput().contains("only 1 of 5 nodes can be reached"));
         }
@@ -117,7 +117,7 @@ class NodeTlsIT {
 
     @Test
     void aPeerWithoutACertificateIsDisconnected() throws IOException {
-        ClusterNode leader = GROUP.leaderAmong(members());
+        ClusterNode leader = CLUSTER.awaitLeaderAmong(members());
         try (Socket plainSocket = new Socket(leader.raftAddress(), NETWORK.raftPort())) {
             plainSocket.setSoTimeout(READ_TIMEOUT_MILLIS);
             plainSocket.getOutputStream().write("AKKA\1hello, may I come in?\n".getBytes(StandardCharsets.UTF_8));
@@ -134,24 +134,24 @@ class NodeTlsIT {
                     })
                     .hasMessageContaining("certificate");
         }
-        GROUP.awaitHealthy(members());
+        CLUSTER.awaitHealthy(members());
     }
 
     /** The test client can read the node's certificate before the node rejects the client for presenting none. */
     @Test
     void aRenewedCertificateIsPresentedWithoutARestart() throws IOException, InterruptedException {
-        ClusterNode node = GROUP.node(0);
+        ClusterNode node = CLUSTER.node(0);
         assertThat(certificateSubject(node)).contains("CN=node0");
         IssuedCertificate renewedCertificate =
                 new Certificates(folder).issue("ours", "renewed", "IP:" + node.raftAddress());
         Files.copy(renewedCertificate.key(), folder.resolve("node0.key"), StandardCopyOption.REPLACE_EXISTING);
-        Files.copy(renewedCertificate.chain(), folder.resolve("node0.crt"), StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(renewedCertificate.certificate(), folder.resolve("node0.crt"), StandardCopyOption.REPLACE_EXISTING);
         assertThat(certificateSubject(node)).contains("CN=renewed");
 
-        ClusterNode otherNode = GROUP.node(1);
+        ClusterNode otherNode = CLUSTER.node(1);
         otherNode.kill();
         otherNode.start();
-        GROUP.awaitHealthy(members());
+        CLUSTER.awaitHealthy(members());
         KEY_CLIENT.write(otherNode, "renewed", "1");
         assertThat(KEY_CLIENT.read(node, "renewed")).isEqualTo("1");
     }

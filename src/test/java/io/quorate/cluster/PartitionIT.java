@@ -17,13 +17,13 @@ class PartitionIT {
     private static final Duration DETECTION_TIMEOUT = Duration.ofSeconds(10);
 
     private NamespaceNetwork network;
-    private NodeGroup group;
+    private QuorateCluster cluster;
 
     @BeforeAll
     void start() {
         NamespaceNetwork.unavailabilityReason().ifPresent(Assumptions::abort);
         network = NamespaceNetwork.open(3);
-        group = NodeGroup.of(network, NodeOptions.fromClasspath()).start();
+        cluster = QuorateCluster.of(network, NodeOptions.fromClasspath()).start();
     }
 
     @AfterEach
@@ -35,8 +35,8 @@ class PartitionIT {
 
     @AfterAll
     void stop() {
-        if (group != null) {
-            group.close();
+        if (cluster != null) {
+            cluster.close();
         }
         if (network != null) {
             network.close();
@@ -45,87 +45,87 @@ class PartitionIT {
 
     @Test
     void anIsolatedLeaderStopsServingClients() {
-        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "isolated-leader")) {
-            ClusterNode oldLeader = group.leader();
-            network.split(oldLeader.number());
-            group.await("the old leader steps down", DETECTION_TIMEOUT, () -> !oldLeader.isLeader());
+        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(cluster, "isolated-leader")) {
+            ClusterNode oldLeader = cluster.leader();
+            network.partition(oldLeader.number());
+            cluster.await("the old leader steps down", DETECTION_TIMEOUT, () -> !oldLeader.isLeader());
             assertThat(oldLeader.get("/hraftd/key/any?consistency=linearizable"))
                     .hasValueSatisfying(
                             response -> assertThat(response.status()).isIn(500, 503));
             long term = termOfNewLeader(oldLeader);
             checkedWorkload.awaitProgress();
             network.heal();
-            group.awaitHealthy();
-            group.assertAtMostOneElectionSince(term);
+            cluster.awaitHealthy();
+            cluster.assertAtMostOneElectionSince(term);
             checkedWorkload.verify();
         }
     }
 
     @Test
     void anIsolatedFollowerRejoinsWithoutDisruptingTheCluster() {
-        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "isolated-follower")) {
-            long term = group.term();
-            network.split(group.anyFollower().number());
+        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(cluster, "isolated-follower")) {
+            long term = cluster.term();
+            network.partition(cluster.anyFollower().number());
             checkedWorkload.awaitProgress();
-            group.await(
+            cluster.await(
                     "the isolated follower reports that it is unhealthy",
-                    () -> group.nodes().stream().anyMatch(node -> !node.isHealthy()));
+                    () -> cluster.nodes().stream().anyMatch(node -> !node.isHealthy()));
             network.heal();
-            group.awaitHealthy();
-            group.assertAtMostOneElectionSince(term);
+            cluster.awaitHealthy();
+            cluster.assertAtMostOneElectionSince(term);
             checkedWorkload.verify();
         }
     }
 
     @Test
     void aLeaderThatCanReceiveButNotSendStepsDown() {
-        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "leader-cannot-send")) {
-            ClusterNode oldLeader = group.leader();
-            group.others(oldLeader).forEach(other -> network.cutOneWay(oldLeader.number(), other.number()));
-            group.await("the old leader steps down", DETECTION_TIMEOUT, () -> !oldLeader.isLeader());
+        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(cluster, "leader-cannot-send")) {
+            ClusterNode oldLeader = cluster.leader();
+            cluster.others(oldLeader).forEach(other -> network.cutOneWay(oldLeader.number(), other.number()));
+            cluster.await("the old leader steps down", DETECTION_TIMEOUT, () -> !oldLeader.isLeader());
             long term = termOfNewLeader(oldLeader);
             checkedWorkload.awaitProgress();
             network.heal();
-            group.awaitHealthy();
-            group.assertAtMostOneElectionSince(term);
+            cluster.awaitHealthy();
+            cluster.assertAtMostOneElectionSince(term);
             checkedWorkload.verify();
         }
     }
 
     @Test
     void aFollowerThatReceivesNothingFromTheLeaderDoesNotDisruptTheCluster() {
-        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "one-way")) {
-            ClusterNode leader = group.leader();
-            long term = group.term();
-            ClusterNode follower = group.others(leader).get(0);
+        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(cluster, "one-way")) {
+            ClusterNode leader = cluster.leader();
+            long term = cluster.term();
+            ClusterNode follower = cluster.others(leader).get(0);
             network.cutOneWay(leader.number(), follower.number());
-            group.await("the follower that receives nothing reports that it is unhealthy", () -> !follower.isHealthy());
+            cluster.await("the follower that receives nothing reports that it is unhealthy", () -> !follower.isHealthy());
             checkedWorkload.awaitProgress();
             network.heal();
-            group.awaitHealthy();
-            group.assertAtMostOneElectionSince(term);
+            cluster.awaitHealthy();
+            cluster.assertAtMostOneElectionSince(term);
             checkedWorkload.verify();
         }
     }
 
     @Test
     void aBrokenLinkBetweenLeaderAndFollowerDoesNotDisruptTheCluster() {
-        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "broken-link")) {
-            ClusterNode leader = group.leader();
-            long term = group.term();
-            ClusterNode follower = group.others(leader).get(0);
+        try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(cluster, "broken-link")) {
+            ClusterNode leader = cluster.leader();
+            long term = cluster.term();
+            ClusterNode follower = cluster.others(leader).get(0);
             network.cutOneWay(leader.number(), follower.number());
             network.cutOneWay(follower.number(), leader.number());
-            group.await("the disconnected follower reports that it is unhealthy", () -> !follower.isHealthy());
+            cluster.await("the disconnected follower reports that it is unhealthy", () -> !follower.isHealthy());
             checkedWorkload.awaitProgress();
             network.heal();
-            group.awaitHealthy();
-            group.assertAtMostOneElectionSince(term);
+            cluster.awaitHealthy();
+            cluster.assertAtMostOneElectionSince(term);
             checkedWorkload.verify();
         }
     }
 
     private long termOfNewLeader(ClusterNode oldLeader) {
-        return Long.parseLong(RaftStats.term(group.leaderAmong(group.others(oldLeader))));
+        return Long.parseLong(RaftStats.term(cluster.awaitLeaderAmong(cluster.others(oldLeader))));
     }
 }

@@ -20,13 +20,13 @@ class PausedLeaderIT {
     @Test
     void aResumedFormerLeaderNeitherActsAsLeaderNorClaimsLeadership() throws IOException {
         try (Network network = new LoopbackNetwork(3);
-                NodeGroup group =
-                        NodeGroup.of(network, NodeOptions.fromClasspath()).start();
-                CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "leader-paused")) {
-            ClusterNode pausedLeader = group.leader();
+                QuorateCluster cluster =
+                        QuorateCluster.of(network, NodeOptions.fromClasspath()).start();
+                CheckedWorkload checkedWorkload = CheckedWorkload.begin(cluster, "leader-paused")) {
+            ClusterNode pausedLeader = cluster.leader();
             long pauseEndNanos = System.nanoTime() + PAUSE.toNanos();
             pausedLeader.pause();
-            long term = Long.parseLong(RaftStats.term(group.leaderAmong(group.others(pausedLeader))));
+            long term = Long.parseLong(RaftStats.term(cluster.awaitLeaderAmong(cluster.others(pausedLeader))));
             checkedWorkload.awaitProgress();
             // These requests are sent after the new election, and answered when the old leader resumes.
             CompletableFuture<Integer> leaderCheckStatus = requestAsync(pausedLeader, "GET", "/api/leader-check");
@@ -41,8 +41,8 @@ class PausedLeaderIT {
             assertThat(leaderReadStatus.join())
                     .as("a read with consistency=leader")
                     .isIn(404, 503);
-            group.awaitHealthy();
-            group.assertAtMostOneElectionSince(term);
+            cluster.awaitHealthy();
+            cluster.assertAtMostOneElectionSince(term);
             checkedWorkload.awaitProgress();
             checkedWorkload.verify();
         }

@@ -74,7 +74,7 @@ class QuorumDetectionIT {
                 () -> cluster.get(0, "votes").path("refuted").asInt() > 0);
         cluster.await(
                 "the refuted failure appears in the metrics",
-                () -> cluster.group()
+                () -> cluster.raftCluster()
                         .node(0)
                         .get("/metrics")
                         .filter(response -> response.body().contains("quorate_votes{verdict=\"refuted\"} 1.0")
@@ -86,7 +86,7 @@ class QuorumDetectionIT {
     }
 
     private static void assertNodeLossTiesTheVoteAndReassignsProbes(MonitoredCluster cluster) {
-        cluster.group().node(2).kill();
+        cluster.raftCluster().node(2).kill();
         cluster.await(
                 "the vote is overdue",
                 () -> cluster.whyReport(0, cluster.servers().primary())

@@ -29,44 +29,44 @@ class RaftBackupIT {
     }
 
     @Test
-    void followersServeBackupAndRestoreAndANodeCanStartFromADatabaseDump(@TempDir Path folder) throws Exception {
+    void backsUpAndRestoresThroughAFollowerAndStartsANodeFromADatabaseDump(@TempDir Path folder) throws Exception {
         String backupFile = folder.resolve("state.backup").toString();
-        try (NodeGroup group = NodeGroup.of(new LoopbackNetwork(3), NodeOptions.fromClasspath())
+        try (QuorateCluster cluster = QuorateCluster.of(new LoopbackNetwork(3), NodeOptions.fromClasspath())
                 .start()) {
-            KeyClient keyClient = new KeyClient(group);
-            keyClient.write(group.leader(), "k", "old");
+            KeyClient keyClient = new KeyClient(cluster);
+            keyClient.write(cluster.leader(), "k", "old");
             // Makes the backup larger than the HTTP server's default limit for a request body.
             Random random = new Random(1);
             byte[] randomBytes = new byte[360_000];
             for (int i = 0; i < 26; i++) {
                 random.nextBytes(randomBytes);
-                keyClient.write(group.leader(), "big" + i, Base64.getEncoder().encodeToString(randomBytes));
+                keyClient.write(cluster.leader(), "big" + i, Base64.getEncoder().encodeToString(randomBytes));
             }
-            assertThat(runCommand(group.anyFollower(), "backup", backupFile)).isZero();
+            assertThat(runCommand(cluster.anyFollower(), "backup", backupFile)).isZero();
             String dump = SqliteShell.dumpWhen(
-                    group.leader().dataFolder().resolve("quorate.db"),
+                    cluster.leader().dataFolder().resolve("quorate.db"),
                     state -> state.keyValues().get("k").isPresent());
-            keyClient.write(group.leader(), "k", "new");
+            keyClient.write(cluster.leader(), "k", "new");
 
-            ClusterNode clonedNode = group.anyFollower();
+            ClusterNode clonedNode = cluster.anyFollower();
             clonedNode.kill();
             Folders.deleteContents(clonedNode.dataFolder());
             SqliteShell.load(dump, clonedNode.dataFolder().resolve("quorate.db"));
             clonedNode.start();
-            group.awaitHealthy();
+            cluster.awaitHealthy();
             SqliteShell.dumpWhen(
                     clonedNode.dataFolder().resolve("quorate.db"),
                     state -> state.keyValues().get("k").equals(Optional.of("new")));
 
-            assertThat(runCommand(group.anyFollower(), "restore", "--replace", backupFile))
+            assertThat(runCommand(cluster.anyFollower(), "restore", "--replace", backupFile))
                     .isZero();
-            group.await(
+            cluster.await(
                     "all nodes have the old value",
-                    () -> group.nodes().stream()
+                    () -> cluster.nodes().stream()
                             .allMatch(node -> keyClient.read(node, "k").equals("old")));
 
-            group.others(clonedNode).forEach(ClusterNode::kill);
-            group.await("the quorum is lost", () -> !clonedNode.isHealthy());
+            cluster.others(clonedNode).forEach(ClusterNode::kill);
+            cluster.await("the quorum is lost", () -> !clonedNode.isHealthy());
             byte[] backupBefore = Files.readAllBytes(Path.of(backupFile));
             assertThat(runCommand(clonedNode, "backup", "--overwrite", backupFile))
                     .isOne();

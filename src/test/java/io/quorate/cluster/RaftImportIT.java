@@ -24,33 +24,33 @@ class RaftImportIT {
     void theClusterImportsOnlyOnceEvenIfEveryNodeHasAnOrchestratorBackendFile() throws Exception {
         try (SampleBackend sample = SampleBackend.withUnreachableServers();
                 Network network = new LoopbackNetwork(3);
-                NodeGroup group = NodeGroup.of(network, NodeOptions.fromClasspath())) {
-            for (ClusterNode node : group.nodes()) {
+                QuorateCluster cluster = QuorateCluster.of(network, NodeOptions.fromClasspath())) {
+            for (ClusterNode node : cluster.nodes()) {
                 node.configFile()
                         .set(
                                 "SQLite3DataFile",
                                 NodeConfigFile.jsonString(sample.writeSqliteFile(folder, "orchestrator")
                                         .toString()));
             }
-            group.start();
-            group.await(
+            cluster.start();
+            cluster.await(
                     "every node has the imported recovery steps",
-                    () -> group.nodes().stream()
+                    () -> cluster.nodes().stream()
                             .allMatch(node ->
                                     read(node, "audit-recovery-steps/second").contains("FENCE")));
-            ClusterNode oldLeader = group.leader();
+            ClusterNode oldLeader = cluster.leader();
             assertThat(read(oldLeader, "check-global-recoveries")).contains("disabled");
             assertThat(read(oldLeader, "enable-global-recoveries")).contains("OK");
             oldLeader.kill();
 
-            ClusterNode newLeader = group.leaderAmong(group.others(oldLeader));
+            ClusterNode newLeader = cluster.awaitLeaderAmong(cluster.others(oldLeader));
             assertThat(read(newLeader, "check-global-recoveries")).contains("enabled");
             String largeBackendFile = sample.writeSqliteFile(
                             folder,
                             "orchestrator",
                             "UPDATE topology_recovery_steps SET message = hex(zeroblob(1000000))")
                     .toString();
-            var followerAddress = group.others(oldLeader, newLeader).get(0).httpAddress();
+            var followerAddress = cluster.others(oldLeader, newLeader).get(0).httpAddress();
             assertThat(Main.execute(List.of(
                             "import",
                             largeBackendFile,

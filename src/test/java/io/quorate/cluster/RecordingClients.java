@@ -41,7 +41,7 @@ final class RecordingClients implements AutoCloseable {
 
     private static final int MAX_PAUSE_MICROS = 12_000;
 
-    private final NodeGroup group;
+    private final QuorateCluster cluster;
     private final String name;
     private final SharedKeys sharedKeys;
     private final Queue<Operation> history = new ConcurrentLinkedQueue<>();
@@ -53,13 +53,13 @@ final class RecordingClients implements AutoCloseable {
     private volatile boolean isStopped;
 
     /** @param name the test's name, which also seeds the random choices */
-    RecordingClients(NodeGroup group, String name) {
-        this(group, name, group.nodes());
+    RecordingClients(QuorateCluster cluster, String name) {
+        this(cluster, name, cluster.nodes());
     }
 
     /** @param reachableNodes the nodes that the clients send requests to */
-    RecordingClients(NodeGroup group, String name, List<ClusterNode> reachableNodes) {
-        this.group = group;
+    RecordingClients(QuorateCluster cluster, String name, List<ClusterNode> reachableNodes) {
+        this.cluster = cluster;
         this.name = name;
         this.sharedKeys = new SharedKeys(name);
         for (int i = 0; i < CLIENT_COUNT; i++) {
@@ -121,7 +121,7 @@ final class RecordingClients implements AutoCloseable {
     /** Waits until the given number of further writes are acknowledged. */
     void awaitAcknowledged(int count) {
         long target = acknowledgedWriteCount.get() + count;
-        group.await(
+        cluster.await(
                 count + " more writes are acknowledged",
                 () -> acknowledgedWriteCount.get() >= target || !failures.isEmpty());
     }
@@ -147,7 +147,7 @@ final class RecordingClients implements AutoCloseable {
     }
 
     private void readAllKeysFromAllNodes() {
-        for (ClusterNode node : group.nodes()) {
+        for (ClusterNode node : cluster.nodes()) {
             if (node.isRunning()) {
                 try (RetryingKeyClient keyClient = new RetryingKeyClient(List.of(node), 0, FINAL_READ_TIMEOUT)) {
                     for (String key : sharedKeys.allKeys()) {

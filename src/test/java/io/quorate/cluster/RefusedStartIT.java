@@ -16,9 +16,9 @@ class RefusedStartIT {
 
     @Test
     void aNodeWhoseHttpPortIsInUseExitsAndLeavesItsDataDirectoryEmpty() throws IOException {
-        try (NodeGroup group = NodeGroup.of(new LoopbackNetwork(1), NodeOptions.fromClasspath());
+        try (QuorateCluster cluster = QuorateCluster.of(new LoopbackNetwork(1), NodeOptions.fromClasspath());
                 ServerSocket listener = new ServerSocket()) {
-            ClusterNode node = group.node(0);
+            ClusterNode node = cluster.node(0);
             listener.bind(node.httpAddress());
             node.start();
             assertThat(node.awaitExit()).isOne();
@@ -32,10 +32,10 @@ class RefusedStartIT {
         NodeOptions options =
                 NodeOptions.fromClasspath().with("ObserveOnly", "true").with("RaftEnabled", "false");
         Path backupFile = folder.resolve("state.backup");
-        try (NodeGroup group = NodeGroup.of(new LoopbackNetwork(1), options)) {
-            ClusterNode node = group.node(0);
+        try (QuorateCluster cluster = QuorateCluster.of(new LoopbackNetwork(1), options)) {
+            ClusterNode node = cluster.node(0);
             node.start();
-            group.await("the node leads", node::isLeader);
+            cluster.await("the node leads", node::isLeader);
             assertThat(node.request("POST", "/hraftd/key", "", "{\"k\": \"kept\"}")
                             .filter(PlainHttp.Response::isOk))
                     .isPresent();
@@ -51,7 +51,7 @@ class RefusedStartIT {
 
             node.configFile().set("StartWithNewStore", "true");
             node.start();
-            group.await("the node leads", node::isLeader);
+            cluster.await("the node leads", node::isLeader);
             assertThat(runCommand("restore", backupFile, node.httpAddress())).isZero();
             assertThat(node.get("/hraftd/key/k").orElseThrow().body()).contains("kept");
         }

@@ -28,20 +28,20 @@ class ReplacedRuntimeIT {
 
     @Test
     void hooksStillRunAfterTheJavaRuntimeIsReplaced() throws IOException {
-        runAfterRuntimeUpgrade(List.of(), (group, servers) -> {
+        runAfterRuntimeUpgrade(List.of(), (quorateCluster, servers) -> {
             servers.primary().kill();
-            await(group, "the failover hooks have run", () -> Files.exists(folder.resolve("failed-over")));
-            assertThat(problemCodes(group.node(0))).doesNotContain("hooks_cannot_start");
+            await(quorateCluster, "the failover hooks have run", () -> Files.exists(folder.resolve("failed-over")));
+            assertThat(problemCodes(quorateCluster.node(0))).doesNotContain("hooks_cannot_start");
         });
     }
 
     @Test
     @Tag("long")
     void aNodeThatCannotStartProcessesIsNotReady() throws IOException {
-        runAfterRuntimeUpgrade(List.of("-Djdk.lang.Process.launchMechanism=POSIX_SPAWN"), (group, servers) -> {
-            ClusterNode node = group.node(0);
+        runAfterRuntimeUpgrade(List.of("-Djdk.lang.Process.launchMechanism=POSIX_SPAWN"), (quorateCluster, servers) -> {
+            ClusterNode node = quorateCluster.node(0);
             await(
-                    group,
+                    quorateCluster,
                     "the node reports hooks_cannot_start",
                     () -> problemCodes(node).contains("hooks_cannot_start"));
             assertThat(json(node, "/api/v2/readiness").at("/clusters/0/state").asText())
@@ -50,7 +50,7 @@ class ReplacedRuntimeIT {
         });
     }
 
-    private void runAfterRuntimeUpgrade(List<String> jvmOptions, BiConsumer<NodeGroup, SandboxTopology> assertions)
+    private void runAfterRuntimeUpgrade(List<String> jvmOptions, BiConsumer<QuorateCluster, SandboxTopology> assertions)
             throws IOException {
         Path runtime = copyOfRuntime();
         List<String> program = new ArrayList<>(NodeOptions.fromClasspath().program());
@@ -60,15 +60,15 @@ class ReplacedRuntimeIT {
                         .replicas(1)
                         .start();
                 Network network = new LoopbackNetwork(1);
-                NodeGroup group = NodeGroup.of(network, new NodeOptions(program, settings(servers)))) {
-            ClusterNode node = group.node(0);
+                QuorateCluster quorateCluster = QuorateCluster.of(network, new NodeOptions(program, settings(servers)))) {
+            ClusterNode node = quorateCluster.node(0);
             node.start();
             await(
-                    group,
+                    quorateCluster,
                     "the MySQL cluster is ready for a failover",
                     () -> json(node, "/api/v2/readiness").path("isReady").asBoolean());
             simulateJdkUpgrade(runtime.resolve("lib/jspawnhelper"));
-            assertions.accept(group, servers);
+            assertions.accept(quorateCluster, servers);
         } finally {
             // JUnit would warn of each symbolic link in the copy.
             Commands.run("rm", "-rf", runtime.toString());

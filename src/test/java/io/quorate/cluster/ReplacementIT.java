@@ -21,23 +21,23 @@ class ReplacementIT {
     private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(4);
 
     private static final Network NETWORK = new LoopbackNetwork(4);
-    private static final NodeGroup GROUP = NodeGroup.of(NETWORK, NodeOptions.fromClasspath());
-    private static final KeyClient KEY_CLIENT = new KeyClient(GROUP);
+    private static final QuorateCluster CLUSTER = QuorateCluster.of(NETWORK, NodeOptions.fromClasspath());
+    private static final KeyClient KEY_CLIENT = new KeyClient(CLUSTER);
 
     @BeforeAll
     static void start() {
-        setRaftNodes(GROUP.nodes(), initialMembers());
-        GROUP.start(initialMembers());
+        setRaftNodes(CLUSTER.nodes(), initialMembers());
+        CLUSTER.start(initialMembers());
     }
 
     @AfterAll
     static void stop() {
-        GROUP.close();
+        CLUSTER.close();
         NETWORK.close();
     }
 
     private static List<ClusterNode> initialMembers() {
-        return GROUP.nodes().subList(0, 3);
+        return CLUSTER.nodes().subList(0, 3);
     }
 
     private static void setRaftNodes(List<ClusterNode> nodesToConfigure, List<ClusterNode> listedNodes) {
@@ -48,11 +48,11 @@ class ReplacementIT {
 
     @Test
     void aLostNodeIsReplacedByEditingRaftNodesAndAClonedNodeIsReadmitted() {
-        ClusterNode lostNode = GROUP.node(2);
-        ClusterNode replacement = GROUP.node(3);
-        KEY_CLIENT.write(GROUP.node(0), "before", "1");
+        ClusterNode lostNode = CLUSTER.node(2);
+        ClusterNode replacement = CLUSTER.node(3);
+        KEY_CLIENT.write(CLUSTER.node(0), "before", "1");
         lostNode.kill();
-        List<ClusterNode> members = List.of(GROUP.node(0), GROUP.node(1), replacement);
+        List<ClusterNode> members = List.of(CLUSTER.node(0), CLUSTER.node(1), replacement);
         replaceLostNode(members, replacement);
         assertThat(KEY_CLIENT.read(replacement, "before")).isEqualTo("1");
 
@@ -63,10 +63,10 @@ class ReplacementIT {
     private static void replaceLostNode(List<ClusterNode> members, ClusterNode replacement) {
         setRaftNodes(members, members);
         replacement.start();
-        for (ClusterNode node : GROUP.others(GROUP.node(2), replacement)) {
+        for (ClusterNode node : CLUSTER.others(CLUSTER.node(2), replacement)) {
             node.terminate();
             node.start();
-            GROUP.awaitHealthy(GROUP.others(GROUP.node(2), replacement));
+            CLUSTER.awaitHealthy(CLUSTER.others(CLUSTER.node(2), replacement));
         }
         awaitMembers(members);
         KEY_CLIENT.write(replacement, "during", "2");
@@ -80,8 +80,8 @@ class ReplacementIT {
     private static void awaitMembers(List<ClusterNode> members, long previousIndex) {
         List<String> expected =
                 members.stream().map(ClusterNode::raftAddress).sorted().toList();
-        GROUP.awaitHealthy(members);
-        GROUP.await(
+        CLUSTER.awaitHealthy(members);
+        CLUSTER.await(
                 "every member lists the voters " + expected,
                 () -> members.stream()
                         .allMatch(node -> expected.equals(RaftStats.voterHosts(node))
@@ -90,16 +90,16 @@ class ReplacementIT {
 
     /** The replaced node restarts with its old Raft log and its old {@code RaftNodes}. */
     private static void assertReplacedNodeCannotDisrupt(ClusterNode lostNode, List<ClusterNode> members) {
-        ClusterNode leader = GROUP.leaderAmong(members);
+        ClusterNode leader = CLUSTER.awaitLeaderAmong(members);
         lostNode.start();
-        GROUP.await(lostNode + " answers", () -> lostNode.get("/api/raft-state").isPresent());
+        CLUSTER.await(lostNode + " answers", () -> lostNode.get("/api/raft-state").isPresent());
         await().during(OBSERVATION_PERIOD)
                 .atMost(OBSERVATION_PERIOD.multipliedBy(2))
                 .until(() -> !lostNode.isHealthy());
         awaitMembers(members);
         KEY_CLIENT.write(leader, "after", "3");
         // Its pre-votes fail, so the replaced node never increments its term.
-        assertThat(term(lostNode)).isLessThanOrEqualTo(term(GROUP.leaderAmong(members)));
+        assertThat(term(lostNode)).isLessThanOrEqualTo(term(CLUSTER.awaitLeaderAmong(members)));
         lostNode.kill();
     }
 
@@ -109,7 +109,7 @@ class ReplacementIT {
 
     /** Stops two nodes and copies the Raft data of one to the other. */
     private static void assertCloneIsReadmitted(ClusterNode replacement, List<ClusterNode> members) {
-        ClusterNode leader = GROUP.leaderAmong(members);
+        ClusterNode leader = CLUSTER.awaitLeaderAmong(members);
         ClusterNode originalNode = members.stream()
                 .filter(node -> node != leader && node != replacement)
                 .findFirst()

@@ -83,43 +83,43 @@ class RollingUpgradeIT {
     @Test
     void threeNodesAreUpgradedOneByOneUnderWrites() {
         try (Network network = new LoopbackNetwork(3);
-                NodeGroup group = NodeGroup.of(
+                QuorateCluster cluster = QuorateCluster.of(
                         network, options().with("RaftSnapshotEntries", "100").with("RaftKeepEntries", "10"))) {
-            LargeWrites writes = new LargeWrites(group);
-            group.nodes().forEach(RollingUpgradeIT::startPreviousRelease);
-            try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "rolling-upgrade")) {
-                assertThat(writes.put(group.leader(), "before0", LargeWrites.VALUE)
+            LargeWrites writes = new LargeWrites(cluster);
+            cluster.nodes().forEach(RollingUpgradeIT::startPreviousRelease);
+            try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(cluster, "rolling-upgrade")) {
+                assertThat(writes.put(cluster.leader(), "before0", LargeWrites.VALUE)
                                 .status())
                         .isEqualTo(200);
-                restart(group, checkedWorkload, 0, RollingUpgradeIT::startCurrentBuild);
+                restart(cluster, checkedWorkload, 0, RollingUpgradeIT::startCurrentBuild);
                 // Until the last node is upgraded, the previous release reads what this build stores and sends.
-                writes.takeSnapshot(group.node(0));
-                restart(group, checkedWorkload, 0, RollingUpgradeIT::startPreviousRelease);
-                restart(group, checkedWorkload, 0, RollingUpgradeIT::startCurrentBuild);
-                restart(group, checkedWorkload, 1, RollingUpgradeIT::startCurrentBuild);
-                restart(group, checkedWorkload, 2, RollingUpgradeIT::startPreviousRelease);
+                writes.takeSnapshot(cluster.node(0));
+                restart(cluster, checkedWorkload, 0, RollingUpgradeIT::startPreviousRelease);
+                restart(cluster, checkedWorkload, 0, RollingUpgradeIT::startCurrentBuild);
+                restart(cluster, checkedWorkload, 1, RollingUpgradeIT::startCurrentBuild);
+                restart(cluster, checkedWorkload, 2, RollingUpgradeIT::startPreviousRelease);
                 // Each version leads once while nodes of the other version follow.
-                transferLeadership(group, checkedWorkload, 2);
-                transferLeadership(group, checkedWorkload, 0);
+                transferLeadership(cluster, checkedWorkload, 2);
+                transferLeadership(cluster, checkedWorkload, 0);
                 assertThat(usesLogFormat2(writes)).isEqualTo(!isUpgradeFromFirstRelease());
 
-                restart(group, checkedWorkload, 2, RollingUpgradeIT::startCurrentBuild);
-                group.await("log format 2 is active", () -> usesLogFormat2(writes));
+                restart(cluster, checkedWorkload, 2, RollingUpgradeIT::startCurrentBuild);
+                cluster.await("log format 2 is active", () -> usesLogFormat2(writes));
                 checkedWorkload.awaitProgress();
                 checkedWorkload.verify();
             }
-            group.nodes().forEach(node -> writes.assertHasKeys(node, "before", 1));
+            cluster.nodes().forEach(node -> writes.assertHasKeys(node, "before", 1));
 
-            writes.takeSnapshot(group.node(2));
-            group.node(2).terminate();
-            startPreviousRelease(group.node(2));
+            writes.takeSnapshot(cluster.node(2));
+            cluster.node(2).terminate();
+            startPreviousRelease(cluster.node(2));
             if (isUpgradeFromFirstRelease()) {
-                assertThat(group.node(2).awaitExit())
+                assertThat(cluster.node(2).awaitExit())
                         .as("the first release refuses log format 2")
                         .isEqualTo(1);
             } else {
-                group.awaitHealthy();
-                writes.assertHasKeys(group.node(2), "before", 1);
+                cluster.awaitHealthy();
+                writes.assertHasKeys(cluster.node(2), "before", 1);
             }
         }
     }
@@ -128,9 +128,9 @@ class RollingUpgradeIT {
     void opensAStoreThatThePreviousReleaseFilledBeyondTheQuota() {
         assumeTrue(isUpgradeFromFirstRelease(), "later releases enforce the quota");
         try (Network network = new LoopbackNetwork(1);
-                NodeGroup group = NodeGroup.of(network, options())) {
-            LargeWrites writes = new LargeWrites(group);
-            ClusterNode node = group.node(0);
+                QuorateCluster cluster = QuorateCluster.of(network, options())) {
+            LargeWrites writes = new LargeWrites(cluster);
+            ClusterNode node = cluster.node(0);
             startPreviousRelease(node);
             for (int i = 0; i < 114; i++) {
                 assertThat(writes.put(node, "large" + i, LargeWrites.VALUE).status())
@@ -139,7 +139,7 @@ class RollingUpgradeIT {
             node.kill();
 
             startCurrentBuild(node);
-            group.awaitHealthy();
+            cluster.awaitHealthy();
 
             writes.assertHasKeys(node, "large", 114);
             assertThat(writes.put(node, "more", "").status()).isEqualTo(507);
@@ -150,7 +150,7 @@ class RollingUpgradeIT {
     }
 
     @Test
-    void anUpgradedLeaderFailsOverWhileItsFollowersRunThePreviousRelease() throws IOException {
+    void anUpgradedLeaderPerformsAFailoverWhileItsFollowersRunThePreviousRelease() throws IOException {
         try (MonitoredCluster cluster = new MonitoredCluster(
                 TestServers.topology(ServerDistribution.MYSQL_8_0), "quorate-multi-dc.conf.json", options())) {
             cluster.start(node -> {
@@ -176,19 +176,19 @@ class RollingUpgradeIT {
     }
 
     private static void restart(
-            NodeGroup group, CheckedWorkload checkedWorkload, int number, Consumer<ClusterNode> starter) {
-        ClusterNode node = group.node(number);
+            QuorateCluster cluster, CheckedWorkload checkedWorkload, int number, Consumer<ClusterNode> starter) {
+        ClusterNode node = cluster.node(number);
         node.terminate();
         checkedWorkload.awaitProgress();
         starter.accept(node);
-        group.awaitHealthy();
-        new LargeWrites(group).assertHasKeys(node, "before", 1);
+        cluster.awaitHealthy();
+        new LargeWrites(cluster).assertHasKeys(node, "before", 1);
         checkedWorkload.awaitProgress();
     }
 
-    private static void transferLeadership(NodeGroup group, CheckedWorkload checkedWorkload, int number) {
-        ClusterNode newLeader = group.node(number);
-        group.await(newLeader + " leads", () -> {
+    private static void transferLeadership(QuorateCluster cluster, CheckedWorkload checkedWorkload, int number) {
+        ClusterNode newLeader = cluster.node(number);
+        cluster.await(newLeader + " leads", () -> {
             var unused = newLeader.request("POST", "/api/v2/raft/transfer/" + newLeader.raftAddress(), "", "");
             return newLeader.isLeader();
         });
@@ -198,7 +198,7 @@ class RollingUpgradeIT {
     /** Only log format 2 detects a reused request ID. */
     private static boolean usesLogFormat2(LargeWrites writes) {
         String id = UUID.randomUUID().toString();
-        ClusterNode node = writes.group().node(0);
+        ClusterNode node = writes.nodes().node(0);
         assertThat(writes.putWithRequestId(node, "first", id)).isEqualTo(200);
         return writes.putWithRequestId(node, "second", id) == 409;
     }

@@ -15,7 +15,7 @@ final class SampleSettings {
     private SampleSettings() {}
 
     /** Omits the listen address, TLS and authentication settings, so that a test can query nodes over plain HTTP. */
-    static Map<String, String> withoutListeners(String sampleFileName) throws IOException {
+    static Map<String, String> withoutListenerSettings(String sampleFileName) throws IOException {
         Map<String, String> settings = new LinkedHashMap<>();
         JsonMapper.builder()
                 .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)

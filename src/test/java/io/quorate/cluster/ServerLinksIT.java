@@ -56,7 +56,7 @@ class ServerLinksIT {
     private SandboxServer backend;
 
     @SuppressWarnings("NullAway.Init") // set by start
-    private NodeGroup group;
+    private QuorateCluster cluster;
 
     @AfterEach
     void stop() throws Exception {
@@ -156,10 +156,10 @@ class ServerLinksIT {
                 .with("ZkAddress", NodeConfigFile.jsonString(SERVERS_HOST_NAME + ":2181"))
                 .with("EtcdAddress", NodeConfigFile.jsonString("http://" + SERVERS_HOST_NAME + ":2379"))
                 .with("ConsulAddress", NodeConfigFile.jsonString(SERVERS_HOST_NAME + ":8500"));
-        group = closeLater(NodeGroup.of(host, options));
-        group.node(0).start();
+        cluster = closeLater(QuorateCluster.of(host, options));
+        cluster.node(0).start();
         awaitPublication("the start");
-        return group.node(0);
+        return cluster.node(0);
     }
 
     private void startStores() throws Exception {
@@ -192,35 +192,35 @@ class ServerLinksIT {
     }
 
     /** Writes a new value after the given event, and returns the value once the node has committed it. */
-    private String write(String fault) {
+    private String write(String precedingEvent) {
         long startNanos = System.nanoTime();
         String value = "db" + ++writeCount + ":3306";
-        ClusterNode node = group.node(0);
-        group.await("a write succeeds after " + fault, TIMEOUT, () -> {
+        ClusterNode node = cluster.node(0);
+        cluster.await("a write succeeds after " + precedingEvent, TIMEOUT, () -> {
             assertThat(node.isRunning()).as(node::logOutput).isTrue();
             return node.request("POST", "/hraftd/key", "", "{\"" + PRIMARY_KV_KEY + "\":\"" + value + "\"}")
                     .filter(PlainHttp.Response::isOk)
                     .isPresent();
         });
-        printDuration(fault, "MySQL", startNanos);
+        printDuration(precedingEvent, "MySQL", startNanos);
         return value;
     }
 
-    private void awaitPublication(String fault) {
+    private void awaitPublication(String precedingEvent) {
         long startNanos = System.nanoTime();
-        String value = write(fault);
+        String value = write(precedingEvent);
         Map<String, Callable<String>> pendingStores = new LinkedHashMap<>(storeReaders);
-        await("every store has the new value after " + fault)
+        await("every store has the new value after " + precedingEvent)
                 .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .untilAsserted(() -> {
                     for (String store : storeReaders.keySet()) {
                         if (pendingStores.containsKey(store) && storeHasValue(store, value)) {
                             pendingStores.remove(store);
-                            printDuration(fault, store, startNanos);
+                            printDuration(precedingEvent, store, startNanos);
                         }
                     }
-                    assertThat(pendingStores.keySet()).as(group::logTails).isEmpty();
+                    assertThat(pendingStores.keySet()).as(cluster::logTails).isEmpty();
                 });
     }
 
@@ -232,8 +232,8 @@ class ServerLinksIT {
         }
     }
 
-    private static void printDuration(String fault, String event, long startNanos) {
+    private static void printDuration(String precedingEvent, String measuredStep, long startNanos) {
         System.out.printf(
-                "[links] after %s: %s in %d ms%n", fault, event, (System.nanoTime() - startNanos) / 1_000_000);
+                "[links] after %s: %s in %d ms%n", precedingEvent, measuredStep, (System.nanoTime() - startNanos) / 1_000_000);
     }
 }

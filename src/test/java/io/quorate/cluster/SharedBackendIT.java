@@ -43,32 +43,32 @@ class SharedBackendIT {
                 SandboxTopology topology = TestServers.topology(ServerDistribution.MYSQL_8_0)
                         .replicas(1)
                         .start();
-                NodeGroup group = SharedBackendNodes.configure(backend, new LoopbackNetwork(2), options)) {
-            SharedBackendNodes.start(group);
+                QuorateCluster cluster = SharedBackendNodes.configure(backend, new LoopbackNetwork(2), options)) {
+            SharedBackendNodes.start(cluster);
             SandboxServer replica = topology.replicas().get(0);
-            try (LeaderCheckPoller leaderPoller = new LeaderCheckPoller(group)) {
-                assertLeadershipCanBeMoved(group);
+            try (LeaderCheckPoller leaderPoller = new LeaderCheckPoller(cluster)) {
+                assertLeadershipCanBeMoved(cluster);
                 List<String> discoverCommand = new ArrayList<>(options.program());
                 discoverCommand.addAll(List.of(
                         "-config",
-                        group.anyFollower().configFile().path().toString(),
+                        cluster.anyFollower().configFile().path().toString(),
                         "-c",
                         "discover",
                         "-i",
                         topology.primary().key().toString()));
                 Commands.run(discoverCommand.toArray(String[]::new));
-                group.await(
+                cluster.await(
                         "both nodes see both servers",
-                        () -> group.nodes().stream()
+                        () -> cluster.nodes().stream()
                                 .allMatch(node -> read(node, "v2/fleet").findValues("isReplicating").stream()
                                         .anyMatch(JsonNode::asBoolean)));
                 topology.primary().kill();
-                group.await("the recovery begins", () -> Files.exists(hookStartedFile));
-                ClusterNode oldLeader = group.leader();
+                cluster.await("the recovery begins", () -> Files.exists(hookStartedFile));
+                ClusterNode oldLeader = cluster.leader();
                 oldLeader.kill();
                 Files.createFile(releaseHookFile);
-                ClusterNode newLeader = group.leader();
-                group.await(
+                ClusterNode newLeader = cluster.leader();
+                cluster.await(
                         "the recovery succeeds",
                         () -> read(newLeader, "audit-recovery").findValues("IsSuccessful").stream()
                                 .anyMatch(JsonNode::asBoolean));
@@ -81,17 +81,17 @@ class SharedBackendIT {
         }
     }
 
-    private static void assertLeadershipCanBeMoved(NodeGroup group) {
-        ClusterNode follower = group.anyFollower();
+    private static void assertLeadershipCanBeMoved(QuorateCluster cluster) {
+        ClusterNode follower = cluster.anyFollower();
         assertThat(read(follower, "grab-election").path("Code").asText()).isEqualTo("OK");
-        assertThat(group.leader()).isSameAs(follower);
+        assertThat(cluster.leader()).isSameAs(follower);
         assertThat(read(follower, "reelect").path("Code").asText()).isEqualTo("OK");
-        assertThat(group.leader()).isNotSameAs(follower);
+        assertThat(cluster.leader()).isNotSameAs(follower);
         JsonNode health = read(follower, "health").path("Details");
         assertThat(health.path("IsActiveNode").asBoolean(true)).isFalse();
         assertThat(health.path("AvailableNodes")).hasSize(2);
         assertThat(health.at("/ActiveNode/Token"))
-                .isEqualTo(read(group.leader(), "health").at("/Details/Token"));
+                .isEqualTo(read(cluster.leader(), "health").at("/Details/Token"));
         assertThat(read(follower, "raft-state").path("Code").asText()).isEqualTo("ERROR");
     }
 
@@ -99,17 +99,17 @@ class SharedBackendIT {
     @Tag("long")
     void staysLinearizableWhileLeadersArePausedKilledAndStopped() throws IOException {
         try (SandboxServer backend = SharedBackendNodes.startDurableBackend();
-                NodeGroup group =
+                QuorateCluster cluster =
                         SharedBackendNodes.configure(backend, new LoopbackNetwork(3), NodeOptions.fromClasspath())) {
-            SharedBackendNodes.start(group);
-            try (LeaderCheckPoller leaderPoller = new LeaderCheckPoller(group);
-                    RecordingClients clients = new RecordingClients(group, "shared-backend")) {
+            SharedBackendNodes.start(cluster);
+            try (LeaderCheckPoller leaderPoller = new LeaderCheckPoller(cluster);
+                    RecordingClients clients = new RecordingClients(cluster, "shared-backend")) {
                 for (Consumer<ClusterNode> fault : List.<Consumer<ClusterNode>>of(
                         ClusterNode::pause, ClusterNode::pause, ClusterNode::kill, ClusterNode::terminate)) {
                     clients.awaitAcknowledged(60);
-                    ClusterNode oldLeader = group.leader();
+                    ClusterNode oldLeader = cluster.leader();
                     fault.accept(oldLeader);
-                    group.leaderAmong(group.others(oldLeader));
+                    cluster.awaitLeaderAmong(cluster.others(oldLeader));
                     if (oldLeader.isRunning()) {
                         oldLeader.resume();
                     }
@@ -126,20 +126,20 @@ class SharedBackendIT {
     void legacyFlagsCreateTheSchemaAndTakeTheLeaderLease() throws IOException {
         NodeOptions options = NodeOptions.fromClasspath().with("SkipOrchestratorDatabaseUpdate", "true");
         try (SandboxServer backend = SharedBackendNodes.startDurableBackend();
-                NodeGroup configuredGroup = SharedBackendNodes.configure(backend, new LoopbackNetwork(2), options)) {
+                QuorateCluster configuredCluster = SharedBackendNodes.configure(backend, new LoopbackNetwork(2), options)) {
             List<ClusterNode> nodes = new ArrayList<>();
             for (String flag : List.of("-enable-database-update", "-grab-election")) {
-                ClusterNode node = configuredGroup.node(nodes.size());
+                ClusterNode node = configuredCluster.node(nodes.size());
                 List<String> command = new ArrayList<>(options.program());
                 command.addAll(List.of("-config", node.configFile().path().toString(), flag, "http"));
                 Path nodeFolder = Files.createDirectories(folder.resolve("nodes/" + nodes.size()));
                 nodes.add(new ClusterNode(
                         nodes.size(), nodeFolder, nodeFolder, Optional.empty(), command, node.httpAddress(), ""));
             }
-            try (NodeGroup group = new NodeGroup(folder.resolve("nodes"), nodes)) {
+            try (QuorateCluster cluster = new QuorateCluster(folder.resolve("nodes"), nodes)) {
                 for (ClusterNode node : nodes) {
                     node.start();
-                    group.leaderAmong(List.of(node));
+                    cluster.awaitLeaderAmong(List.of(node));
                 }
                 assertThat(nodes.get(0).isRunning()).isTrue();
                 assertThat(nodes.get(0).isLeader()).isFalse();
@@ -154,9 +154,9 @@ class SharedBackendIT {
     void anUpgradeFromThePreviousReleaseKeepsTheConfigurationAndData() throws IOException {
         Path target = Path.of(System.getProperty("quorate.previous"), "target");
         try (SandboxServer backend = SharedBackendNodes.startDurableBackend();
-                NodeGroup group =
+                QuorateCluster cluster =
                         SharedBackendNodes.configure(backend, new LoopbackNetwork(1), NodeOptions.fromClasspath())) {
-            ClusterNode node = group.node(0);
+            ClusterNode node = cluster.node(0);
             Path file = node.configFile().path();
             backend.execute("CREATE DATABASE "
                     + new ObjectMapper()
@@ -179,7 +179,7 @@ class SharedBackendIT {
                             file.toString()),
                     node.httpAddress(),
                     "");
-            KeyClient keyClient = new KeyClient(group);
+            KeyClient keyClient = new KeyClient(cluster);
             previousReleaseNode.start();
             try {
                 IntStream.range(0, 1100).forEach(i -> keyClient.write(previousReleaseNode, "k" + i, "v" + i));
@@ -187,7 +187,7 @@ class SharedBackendIT {
             } finally {
                 previousReleaseNode.killIfRunning();
             }
-            SharedBackendNodes.start(group);
+            SharedBackendNodes.start(cluster);
             IntStream.range(0, 1100)
                     .forEach(i -> assertThat(keyClient.read(node, "k" + i)).isEqualTo("v" + i));
             assertThat(read(node, "check-global-recoveries").path("Details").asText())

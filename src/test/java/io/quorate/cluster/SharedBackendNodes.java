@@ -16,24 +16,24 @@ public final class SharedBackendNodes {
     private SharedBackendNodes() {}
 
     /** Configures nodes for a new schema, which they have to create. */
-    public static NodeGroup configure(SandboxServer backend, Network network, NodeOptions options) throws IOException {
+    public static QuorateCluster configure(SandboxServer backend, Network network, NodeOptions options) throws IOException {
         String schema = SharedLogs.newSchemaName();
         SharedLogs.createUserWithGrant(backend::execute, schema);
-        Map<String, String> settings = SampleSettings.withoutListeners("quorate-shared.conf.json");
+        Map<String, String> settings = SampleSettings.withoutListenerSettings("quorate-shared.conf.json");
         settings.put("MySQLOrchestratorPort", Integer.toString(backend.port()));
         settings.put("MySQLOrchestratorDatabase", NodeConfigFile.jsonString(schema));
         settings.put("MySQLOrchestratorPassword", NodeConfigFile.jsonString(SharedLogs.PASSWORD));
         settings.put("MySQLTopologyPassword", NodeConfigFile.jsonString("quorate"));
         settings.putAll(options.settings());
-        NodeGroup group = NodeGroup.of(network, options);
-        for (ClusterNode node : group.nodes()) {
+        QuorateCluster cluster = QuorateCluster.of(network, options);
+        for (ClusterNode node : cluster.nodes()) {
             new NodeConfigFile(node.configFile().path(), settings)
                     .set(
                             "ListenAddress",
                             NodeConfigFile.jsonString(node.httpAddress().getHostString() + ":"
                                     + node.httpAddress().getPort()));
         }
-        return group;
+        return cluster;
     }
 
     public static SandboxServer startDurableBackend() {
@@ -43,11 +43,11 @@ public final class SharedBackendNodes {
     }
 
     /** Starts any stopped nodes, and waits until all nodes can reach the leader. */
-    public static void start(NodeGroup group) {
-        group.nodes().stream().filter(node -> !node.isRunning()).forEach(ClusterNode::start);
-        group.await(
+    public static void start(QuorateCluster cluster) {
+        cluster.nodes().stream().filter(node -> !node.isRunning()).forEach(ClusterNode::start);
+        cluster.await(
                 "all nodes reach the leader",
-                () -> group.nodes().stream().allMatch(node -> {
+                () -> cluster.nodes().stream().allMatch(node -> {
                     assertThat(node.isRunning()).as(node::logOutput).isTrue();
                     return node.get("/api/routed-leader-check")
                             .filter(PlainHttp.Response::isOk)

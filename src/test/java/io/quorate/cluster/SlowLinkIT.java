@@ -35,15 +35,15 @@ class SlowLinkIT {
             links.add(new SlowLink(
                     advertisedAddresses.get(i), network.nodeHosts().get(i).peerAddress(), network.raftPort(), DELAY));
         }
-        try (NodeGroup group = NodeGroup.of(network, NodeOptions.fromClasspath(), advertisedAddresses, Map.of())
+        try (QuorateCluster cluster = QuorateCluster.of(network, NodeOptions.fromClasspath(), advertisedAddresses, Map.of())
                         .start();
-                CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "slow-link")) {
-            long term = group.term();
+                CheckedWorkload checkedWorkload = CheckedWorkload.begin(cluster, "slow-link")) {
+            long term = cluster.term();
             long observeUntilNanos = System.nanoTime() + OBSERVATION_PERIOD.toNanos();
             checkedWorkload.awaitProgress();
             LockSupport.parkNanos(observeUntilNanos - System.nanoTime());
             // If the delay made the leader look dead, there would be an election every second.
-            assertThat(group.term())
+            assertThat(cluster.term())
                     .as("current term, compared with the earlier term " + term)
                     .isBetween(term, term + 3);
             checkedWorkload.verify();

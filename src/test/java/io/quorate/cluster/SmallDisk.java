@@ -135,7 +135,7 @@ final class SmallDisk implements AutoCloseable {
         }
     }
 
-    void freeSpace() {
+    void deleteFillerFile() {
         try {
             Files.deleteIfExists(fillerFile);
         } catch (IOException e) {

@@ -51,51 +51,51 @@ class StoreLimitsIT {
                         .replicas(1)
                         .start();
                 Network network = new LoopbackNetwork(3);
-                NodeGroup group = NodeGroup.of(network, monitoringOptions(servers))) {
-            group.start();
-            LargeWrites writes = new LargeWrites(group);
-            awaitPublished(group, servers.primary());
-            assertRefusesOverlongPolicyName(group);
-            assertRefusesOversizedWrites(writes, group.anyFollower());
-            assertRefusesReusedRequestId(writes, group.anyFollower());
+                QuorateCluster quorateCluster = QuorateCluster.of(network, monitoringOptions(servers))) {
+            quorateCluster.start();
+            LargeWrites writes = new LargeWrites(quorateCluster);
+            awaitPublished(quorateCluster, servers.primary());
+            assertRefusesOverlongPolicyName(quorateCluster);
+            assertRefusesOversizedWrites(writes, quorateCluster.anyFollower());
+            assertRefusesReusedRequestId(writes, quorateCluster.anyFollower());
 
             // The stopped node later needs a snapshot of the full store.
-            ClusterNode stoppedNode = group.anyFollower();
+            ClusterNode stoppedNode = quorateCluster.anyFollower();
             stoppedNode.kill();
-            int storedCount = writes.fillStore(group.leader(), "large", LargeWrites.VALUE);
+            int storedCount = writes.fillStore(quorateCluster.leader(), "large", LargeWrites.VALUE);
             assertThat(storedCount).isBetween(60, 67);
-            overwriteLargeKeys(writes, group.leader(), 10);
-            fillMetadata(writes, group.leader());
+            overwriteLargeKeys(writes, quorateCluster.leader(), 10);
+            fillMetadata(writes, quorateCluster.leader());
             stoppedNode.start();
             writes.assertHasKeys(stoppedNode, "large", 1);
             writes.fillStore(stoppedNode, "medium", "x".repeat(10_000));
             writes.fillStore(stoppedNode, "small", "");
 
-            assertThat(group.nodes()).allMatch(ClusterNode::isRunning);
-            group.nodes().forEach(ClusterNode::kill);
-            group.start();
-            for (ClusterNode node : group.nodes()) {
+            assertThat(quorateCluster.nodes()).allMatch(ClusterNode::isRunning);
+            quorateCluster.nodes().forEach(ClusterNode::kill);
+            quorateCluster.start();
+            for (ClusterNode node : quorateCluster.nodes()) {
                 writes.assertHasKeys(node, "large", node.equals(stoppedNode) ? storedCount : 1);
                 assertThat(writes.put(node, "more", "x".repeat(100)).status()).isEqualTo(507);
                 assertThat(writes.putWithRequestId(node, "first", "reused")).isEqualTo(200);
             }
 
-            assertFailsOver(group, servers);
+            assertFailsOver(quorateCluster, servers);
             assertThat(writes.send(stoppedNode, "DELETE", "/hraftd/key/large0", "", "")
                             .status())
                     .isEqualTo(200);
             assertThat(writes.put(stoppedNode, "more", "x".repeat(100)).status())
                     .isEqualTo(200);
-            assertThat(group.nodes()).allMatch(ClusterNode::isRunning);
+            assertThat(quorateCluster.nodes()).allMatch(ClusterNode::isRunning);
         }
     }
 
     @Test
     void aNodeWithoutRaftHasTheSameLimitsAndRestarts() {
         try (Network network = new LoopbackNetwork(1);
-                NodeGroup group = NodeGroup.of(network, smallHeapOptions().with("RaftEnabled", "false"))) {
-            ClusterNode node = group.node(0);
-            LargeWrites writes = new LargeWrites(group);
+                QuorateCluster quorateCluster = QuorateCluster.of(network, smallHeapOptions().with("RaftEnabled", "false"))) {
+            ClusterNode node = quorateCluster.node(0);
+            LargeWrites writes = new LargeWrites(quorateCluster);
             node.start();
             assertRefusesOversizedWrites(writes, node);
             assertRefusesReusedRequestId(writes, node);
@@ -115,15 +115,15 @@ class StoreLimitsIT {
      * Sends the body in UTF-16, where the JSON parser's length limit counts characters instead of bytes. The name
      * therefore gets past the parser.
      */
-    private static void assertRefusesOverlongPolicyName(NodeGroup group) throws Exception {
+    private static void assertRefusesOverlongPolicyName(QuorateCluster quorateCluster) throws Exception {
         String path = "/api/v2/clusters/shop/policy";
-        group.await(
+        quorateCluster.await(
                 "the MySQL cluster has an ID, so its policy can be changed",
-                () -> group.leader()
+                () -> quorateCluster.leader()
                         .request("PATCH", path, "Content-Type: application/json\r\n", "{\"settings\":{}}")
                         .filter(PlainHttp.Response::isOk)
                         .isPresent());
-        InetSocketAddress leader = group.leader().httpAddress();
+        InetSocketAddress leader = quorateCluster.leader().httpAddress();
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create("http://" + leader.getHostString() + ":" + leader.getPort() + path))
                 .version(HttpClient.Version.HTTP_1_1)
@@ -172,7 +172,7 @@ class StoreLimitsIT {
         assertThat(writes.putWithRequestId(node, "first", "reused")).isEqualTo(200);
         assertThat(writes.putWithRequestId(node, "second", "reused")).isEqualTo(409);
         assertThat(writes.putWithRequestId(node, "first", "reused")).isEqualTo(200);
-        assertThat(new KeyClient(writes.group()).read(node, "second")).isEqualTo("absent");
+        assertThat(new KeyClient(writes.nodes()).read(node, "second")).isEqualTo("absent");
     }
 
     private static void overwriteLargeKeys(LargeWrites writes, ClusterNode node, int keyCount) {
@@ -208,11 +208,11 @@ class StoreLimitsIT {
                 .contains("store-full");
     }
 
-    private static void assertFailsOver(NodeGroup group, SandboxTopology servers) {
+    private static void assertFailsOver(QuorateCluster quorateCluster, SandboxTopology servers) {
         SandboxServer replica = servers.replicas().get(0);
-        group.await(
+        quorateCluster.await(
                 "every node sees a writable primary and a running replica",
-                () -> group.nodes().stream()
+                () -> quorateCluster.nodes().stream()
                         .allMatch(node -> node.get("/api/v2/fleet")
                                 .filter(response -> response.body().contains("\"isReplicating\":true")
                                         && response.body().contains("\"isReadOnly\":false"))
@@ -220,23 +220,23 @@ class StoreLimitsIT {
 
         servers.primary().kill();
 
-        awaitPublished(group, replica);
-        group.await(
+        awaitPublished(quorateCluster, replica);
+        quorateCluster.await(
                 "the replica is writable",
                 () -> replica.queryOne("SELECT @@read_only").equals(Optional.of("0")));
-        group.await(
+        quorateCluster.await(
                 "the recovery is recorded",
-                () -> group.leader()
+                () -> quorateCluster.leader()
                         .get("/api/audit-recovery")
                         .filter(response -> response.body().contains("\"IsSuccessful\":true"))
                         .isPresent());
     }
 
-    private static void awaitPublished(NodeGroup group, SandboxServer primary) {
-        group.await(
+    private static void awaitPublished(QuorateCluster quorateCluster, SandboxServer primary) {
+        quorateCluster.await(
                 primary + " is published",
-                () -> new KeyClient(group)
-                        .read(group.leader(), PRIMARY_KV_KEY)
+                () -> new KeyClient(quorateCluster)
+                        .read(quorateCluster.leader(), PRIMARY_KV_KEY)
                         .equals(primary.key().toString()));
     }
 }

@@ -24,12 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class TarballIT {
 
-    private static final String HOME = "/opt/with space/quorate";
+    private static final String INSTALLATION_DIRECTORY = "/opt/with space/quorate";
 
     @Test
     void tarballNodesFailOverAndServeTheClientLibraryAcrossALeaderChange(@TempDir Path project) throws IOException {
         try (PrivateRoot root = new PrivateRoot()) {
-            root.unpackTarball(HOME);
+            root.unpackTarball(INSTALLATION_DIRECTORY);
             root.run("root", "test ! -e '" + Path.of("pom.xml").toRealPath() + "'; ! command -v mvn javac");
             ConsumerProject consumer = new ConsumerProject(project);
             assertThat(consumer.dependencies())
@@ -40,25 +40,25 @@ class TarballIT {
                             "jackson-annotations.jar");
 
             NodeOptions options =
-                    new NodeOptions(root.command("nobody", Distribution.JAVA_OPTIONS, HOME + "/bin/quorate"), Map.of());
-            try (MonitoredCluster cluster = new MonitoredCluster(
+                    new NodeOptions(root.command("nobody", Distribution.JAVA_OPTIONS, INSTALLATION_DIRECTORY + "/bin/quorate"), Map.of());
+            try (MonitoredCluster monitoredCluster = new MonitoredCluster(
                     TestServers.topology(ServerDistribution.MYSQL_8_0), "quorate-raft.conf.json", options)) {
-                NodeGroup group = cluster.group();
-                for (ClusterNode node : group.nodes()) {
+                QuorateCluster quorateCluster = monitoredCluster.raftCluster();
+                for (ClusterNode node : quorateCluster.nodes()) {
                     Files.createDirectories(node.dataFolder());
                 }
-                root.shareDirectory(group.node(0).dataFolder().resolve("../..").normalize(), "nobody");
-                cluster.start(ClusterNode::start);
-                String nodeUrls = group.nodes().stream().map(TarballIT::url).collect(Collectors.joining(" "));
+                root.shareDirectory(quorateCluster.node(0).dataFolder().resolve("../..").normalize(), "nobody");
+                monitoredCluster.start(ClusterNode::start);
+                String nodeUrls = quorateCluster.nodes().stream().map(TarballIT::url).collect(Collectors.joining(" "));
 
                 SandboxServer primary =
-                        PackagedFailover.killPrimaryAndAwaitFailover(cluster.servers(), group::logTails);
-                cluster.awaitRecovery(cluster.servers().primary(), primary);
+                        PackagedFailover.killPrimaryAndAwaitFailover(monitoredCluster.servers(), quorateCluster::logTails);
+                monitoredCluster.awaitRecovery(monitoredCluster.servers().primary(), primary);
                 assertThat(root.run(
-                                "nobody", "'%s/bin/quorate-client' -U '%s' all-instances".formatted(HOME, nodeUrls)))
+                                "nobody", "'%s/bin/quorate-client' -U '%s' all-instances".formatted(INSTALLATION_DIRECTORY, nodeUrls)))
                         .contains(primary.key().toString());
 
-                tagAcrossALeaderChange(consumer.start(nodeUrls, primary.key().toString()), group);
+                tagAcrossALeaderChange(consumer.start(nodeUrls, primary.key().toString()), quorateCluster);
             }
         }
     }
@@ -86,10 +86,10 @@ class TarballIT {
                 .isFalse();
     }
 
-    private static void tagAcrossALeaderChange(Process consumer, NodeGroup group) throws IOException {
+    private static void tagAcrossALeaderChange(Process consumer, QuorateCluster quorateCluster) throws IOException {
         try {
             assertThat(tag(consumer, "a=before")).endsWith(" [a=before]");
-            ClusterNode leader = group.leader();
+            ClusterNode leader = quorateCluster.leader();
             leader.kill();
             assertThat(tag(consumer, "b=after"))
                     .endsWith(" [a=before, b=after]")

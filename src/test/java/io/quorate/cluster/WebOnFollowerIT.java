@@ -22,11 +22,11 @@ class WebOnFollowerIT {
                         .replicas(1)
                         .start();
                 LoopbackNetwork network = new LoopbackNetwork(3);
-                NodeGroup group = NodeGroup.of(network, options(servers))) {
-            group.nodes()
+                QuorateCluster cluster = QuorateCluster.of(network, options(servers))) {
+            cluster.nodes()
                     .forEach(node ->
                             node.configFile().set("DataCenter", NodeConfigFile.jsonString("dc" + node.number())));
-            ClusterNode follower = group.start().others(group.leader()).get(0);
+            ClusterNode follower = cluster.start().others(cluster.leader()).get(0);
             WebUser user = new WebUser(browser);
             browser.navigateTo("http://" + follower.httpAddress().getHostString() + ":"
                     + follower.httpAddress().getPort() + "/");

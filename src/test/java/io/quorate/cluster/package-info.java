@@ -5,7 +5,7 @@
  *
  * <p>These are black-box tests: they use only HTTP, commands, log output and exit statuses.
  *
- * <p>Start with {@link io.quorate.cluster.CrashIT}, then {@link io.quorate.cluster.NodeGroup}.
+ * <p>Start with {@link io.quorate.cluster.CrashIT}, then {@link io.quorate.cluster.QuorateCluster}.
  */
 @NullMarked
 package io.quorate.cluster;

@@ -50,7 +50,7 @@ class ProcessStarterTest {
     }
 
     private static void awaitPageFaults(Path threadsFolder, Duration timeout) throws IOException {
-        new ProcessStarter(threadsFolder.toFile()).awaitPageFaults(timeout);
+        new ProcessStarter(threadsFolder.toFile()).awaitEndOfPageFaults(timeout);
     }
 
     private void writeThreadState(int id, String name, String state, String systemCall) throws IOException {

@@ -84,7 +84,7 @@ class ConfigurationLoaderTest {
     }
 
     @Test
-    void laterFilesReplaceScalarsAndListsAndAddToObjects() {
+    void laterFilesReplaceScalarsAndListsButMergeObjects() {
         files.write("1.json", """
                         {"Debug": true, "DiscoverySeeds": ["a:1", "b:2"], "ClusterNameToAlias": {"x": "1", "y": "2"}}""").write("2.json", """
                         {"Debug": false, "DiscoverySeeds": ["c:3"], "ClusterNameToAlias": {"y": "3", "z": "4"}}""");
@@ -98,7 +98,7 @@ class ConfigurationLoaderTest {
     }
 
     @Test
-    void nullKeepsAScalarAndEmptiesListsAndObjects() {
+    void nullLeavesAScalarUnchangedButEmptiesListsAndObjects() {
         files.write("1.json", """
                         {"Debug": true, "DiscoverySeeds": ["a:1"], "ClusterNameToAlias": {"x": "1"}, "PowerAuthUsers": ["me"]}""").write("2.json", """
                         {"Debug": null, "DiscoverySeeds": null, "ClusterNameToAlias": null, "PowerAuthUsers": null}""");

@@ -34,7 +34,7 @@ class HookReaderTest {
         assertThat(configuration.hooks(HookPoint.PRE_FAILOVER))
                 .hasSize(3)
                 .first()
-                .isEqualTo(HookDefinition.text("echo {failureType}"));
+                .isEqualTo(HookDefinition.ofPlainString("echo {failureType}"));
         HookDefinition.Command command = (HookDefinition.Command)
                 configuration.hooks(HookPoint.PRE_FAILOVER).get(1);
         assertThat(command.text()).isEqualTo("may-fail-over ${X:-y}");

@@ -33,11 +33,11 @@ class HookSetsTest {
                                       "plain": {}}}""").configuration().orElseThrow();
         Map<String, HookSettings> sets = ToHooks.sets(configuration);
         assertThat(sets).containsOnlyKeys("billing", "plain");
-        assertThat(sets.getOrDefault("billing", HookSettingsFixtures.none()).hooks(HookPoint.PRE_FAILOVER))
+        assertThat(sets.getOrDefault("billing", HookSettingsFixtures.noHooks()).hooks(HookPoint.PRE_FAILOVER))
                 .hasSize(1);
-        assertThat(sets.getOrDefault("billing", HookSettingsFixtures.none()).hooks(HookPoint.POST_FAILOVER))
+        assertThat(sets.getOrDefault("billing", HookSettingsFixtures.noHooks()).hooks(HookPoint.POST_FAILOVER))
                 .isEmpty();
-        assertThat(sets.getOrDefault("plain", HookSettingsFixtures.none()).hooks(HookPoint.PRE_FAILOVER))
+        assertThat(sets.getOrDefault("plain", HookSettingsFixtures.noHooks()).hooks(HookPoint.PRE_FAILOVER))
                 .hasSize(2);
     }
 

@@ -87,7 +87,7 @@ class MappingTest {
     }
 
     @Test
-    void topologyConnectionsUseTlsOnlyIfRequiredByDefault() {
+    void byDefaultTopologyConnectionsUseTlsOnlyIfTheServerRequiresIt() {
         assertThat(tls("{}").use()).isEqualTo(MySqlSettings.Tls.Use.IF_REQUIRED);
         assertThat(tls("{\"MySQLTopologyUseMixedTLS\": false}").use()).isEqualTo(MySqlSettings.Tls.Use.NEVER);
         assertThat(tls("{\"MySQLTopologyUseMutualTLS\": true, \"MySQLTopologyUseMixedTLS\": false}")

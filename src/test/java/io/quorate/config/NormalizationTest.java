@@ -120,7 +120,7 @@ class NormalizationTest {
     }
 
     @Test
-    void lockedSemiSyncTimeoutDefaultsToTheLagLimitEvenFromALaterFile() {
+    void lockedSemiSyncTimeoutDefaultsToTheLagLimitEvenIfALaterFileSetsThatLimit() {
         files.write("1.json", "{}").write("2.json", "{\"ReasonableReplicationLagSeconds\": 42}");
         assertThat(files.load("1.json", "2.json")
                         .configuration()

@@ -41,7 +41,7 @@ class OrchestratorFilesTest {
         "DetachLostSlavesAfterMasterFailover, true",
         "DetachLostSlavesAfterMasterFailover, false"
     })
-    void flagIsTrueIfEitherItsOldOrItsNewNameIsTrue(String oldName, boolean oldValue) {
+    void flagIsTrueIfItIsSetToTrueUnderItsOldOrItsNewName(String oldName, boolean oldValue) {
         String newName = oldName.replace("Slave", "Replica");
         String text = "{\"%s\": %s, \"%s\": %s}".formatted(oldName, oldValue, newName, !oldValue);
         assertThat(files.loadValid(text).get(Catalogue.get(newName))).isEqualTo(true);

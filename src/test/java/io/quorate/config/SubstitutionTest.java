@@ -63,7 +63,7 @@ class SubstitutionTest {
     }
 
     @Test
-    void unsetVariableInALegacyPasswordIsEmptyWithAWarning() {
+    void unsetVariableWithoutTheEnvPrefixGivesAnEmptyPasswordAndAWarning() {
         String text = "{\"MySQLTopologyPassword\": \"${NOPE}\"}";
         assertThat(files.loadValid(text)
                         .get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD)
@@ -107,7 +107,7 @@ class SubstitutionTest {
         Configuration configuration = files.loadValid("""
                 {"PostFailoverProcesses": ["echo ${ORC_FAILED_HOST} ${NAME} ${env:NAME} ${X:-y} $${z}"]}""");
         assertThat(configuration.hooks(HookPoint.POST_FAILOVER))
-                .containsExactly(HookDefinition.text("echo ${ORC_FAILED_HOST} ${NAME} value ${X:-y} $${z}"));
+                .containsExactly(HookDefinition.ofPlainString("echo ${ORC_FAILED_HOST} ${NAME} value ${X:-y} $${z}"));
     }
 
     @Test

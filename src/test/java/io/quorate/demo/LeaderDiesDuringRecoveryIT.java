@@ -78,7 +78,7 @@ class LeaderDiesDuringRecoveryIT {
     private static void assertRecoveryFinished(DemoNodes demoNodes, SandboxTopology servers, DemoNode leader)
             throws InterruptedException {
         JsonNode recovery = DemoNodes.await("no recovery succeeded", () -> successfulRecovery(demoNodes));
-        assertAllReplicasFollowSuccessor(servers, recovery.path("successor").asText());
+        assertAllReplicasReplicateFromSuccessor(servers, recovery.path("successor").asText());
         assertThat(recoveries(demoNodes))
                 .filteredOn(entry -> entry.path("isSuccessful").asBoolean())
                 .hasSize(1);
@@ -167,7 +167,7 @@ class LeaderDiesDuringRecoveryIT {
                 .findFirst();
     }
 
-    private static void assertAllReplicasFollowSuccessor(SandboxTopology servers, String successor) {
+    private static void assertAllReplicasReplicateFromSuccessor(SandboxTopology servers, String successor) {
         SandboxServer newPrimary = servers.replicas().stream()
                 .filter(server -> server.key().toString().equals(successor))
                 .findFirst()

@@ -72,7 +72,7 @@ class HookOptionsTest {
     @Test
     void aHookConfiguredAsAStringGetsEmptyStandardInput() {
         HookResult result =
-                run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), HookDefinition.text("cat; echo end"));
+                run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), HookDefinition.ofPlainString("cat; echo end"));
 
         assertThat(result.outcomes().get(0).outputTail()).isEqualTo("end\n");
     }
@@ -162,7 +162,7 @@ class HookOptionsTest {
                 HookPoint.PRE_FAILOVER,
                 SampleHookContexts.deadPrimary(),
                 command("exit 1", options(Optional.empty(), Optional.of(OnFailure.FAIL), 1)),
-                HookDefinition.text("echo here"));
+                HookDefinition.ofPlainString("echo here"));
 
         assertThat(result.outcomes()).hasSize(2);
         assertThat(result).isInstanceOf(HookResult.Failed.class);
@@ -201,7 +201,7 @@ class HookOptionsTest {
         run(
                 HookPoint.PRE_FAILOVER,
                 SampleHookContexts.deadPrimary(),
-                HookDefinition.text("seq 1 5000; printf 'two\\033[1m words\\nlast'"));
+                HookDefinition.ofPlainString("seq 1 5000; printf 'two\\033[1m words\\nlast'"));
 
         String finishedEvent = events.get(2);
         assertThat(finishedEvent).contains("; output: …").endsWith("4999 | 5000 | two [1m words | last");
@@ -212,7 +212,7 @@ class HookOptionsTest {
     void redactsSecretsFromEventsAndOutput() {
         Map<HookPoint, List<HookDefinition>> hooks = Map.of(
                 HookPoint.PRE_FAILOVER,
-                List.of(HookDefinition.text("echo the key is 'hunter42'; echo hunter; exit 1")));
+                List.of(HookDefinition.ofPlainString("echo the key is 'hunter42'; echo hunter; exit 1")));
 
         HookResult result = HookRunner.of(settings(hooks, List.of("hunter42", "abc")))
                 .run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), this::recordEvent);

@@ -9,7 +9,7 @@ public final class HookSettingsFixtures {
 
     private HookSettingsFixtures() {}
 
-    public static HookSettings none() {
+    public static HookSettings noHooks() {
         return HookSettings.of(Map.of(), "bash", Duration.ofSeconds(60), Set.of());
     }
 }

@@ -37,7 +37,7 @@ class ShellStartCheckTest {
 
     @Test
     void isNotNeededWithoutCommandHooks() {
-        assertThat(ShellStartCheck.isNeeded(HookSettingsFixtures.none())).isFalse();
+        assertThat(ShellStartCheck.isNeeded(HookSettingsFixtures.noHooks())).isFalse();
         assertThat(ShellStartCheck.isNeeded(settings("sh", "true"))).isTrue();
     }
 }

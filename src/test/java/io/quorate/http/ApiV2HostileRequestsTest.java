@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  */
 class ApiV2HostileRequestsTest {
 
-    private static final int REQUESTS = 1_500;
+    private static final int REQUEST_COUNT = 1_500;
     private static final long SEED = 20_261;
 
     private static final List<String> PARAMETER_VALUES = List.of(
@@ -92,7 +92,7 @@ class ApiV2HostileRequestsTest {
             OpenApiValidator openApiValidator =
                     new OpenApiValidator(node.get("/api/v2/openapi.json").json());
             List<String[]> operations = operations(openApiValidator);
-            for (int i = 0; i < REQUESTS; i++) {
+            for (int i = 0; i < REQUEST_COUNT; i++) {
                 String[] operation = operations.get(random.nextInt(operations.size()));
                 String path = "/api/v2" + fillPlaceholders(operation[1]);
                 HttpRequest request = request(operation[0], path + query(operation));

@@ -116,7 +116,7 @@ class ApiV2RegistrationsTest {
     }
 
     @Test
-    void servesTheCandidateControlReplicaAndAdvertisedHostEndpoints() {
+    void servesTheEndpointsForCandidatesControlReplicasAndAdvertisedHosts() {
         JsonNode candidateRanking = get("instances/db1:3306/best-candidate");
         assertThat(candidateRanking.path("ranked").size()).isPositive();
         assertThat(get("clusters/shop/control-replicas").path("items").size()).isPositive();

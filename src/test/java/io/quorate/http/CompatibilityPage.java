@@ -164,12 +164,12 @@ final class CompatibilityPage {
                 isImplemented &= patterns.contains(withoutParameterNames(name));
             }
             String state = state(remark(names[0]), isImplemented);
-            countsByState.merge(kind(state), names.length, Integer::sum);
+            countsByState.merge(stateWithoutRemark(state), names.length, Integer::sum);
             rows.add("| `" + String.join("`, `", names) + "` | " + state + " |");
         }
     }
 
-    private static String kind(String state) {
+    private static String stateWithoutRemark(String state) {
         int colon = state.indexOf(':');
         return colon < 0 ? state : state.substring(0, colon);
     }
@@ -215,7 +215,7 @@ final class CompatibilityPage {
             }
             String path = commandPaths.get(line);
             String state = state(remark("-c " + line), path != null && hasEndpoint(line, path));
-            countsByState.merge(kind(state), 1, Integer::sum);
+            countsByState.merge(stateWithoutRemark(state), 1, Integer::sum);
             rows.add("| `" + line + "` | " + state + " |");
         }
     }

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Timeout;
  */
 class FuzzIT {
 
-    private static final int REQUESTS = 12_000;
-    private static final int WARM_UP_REQUESTS = 3_000;
+    private static final int REQUEST_COUNT = 12_000;
+    private static final int WARM_UP_REQUEST_COUNT = 3_000;
     private static final long MAX_HEAP_GROWTH_BYTES = 48L << 20;
     private static final Set<Integer> DOCUMENTED_STATUSES =
             Set.of(200, 302, 304, 400, 401, 404, 405, 408, 411, 413, 414, 415, 416, 417, 422, 431, 500, 501, 503, 505);
@@ -57,9 +57,9 @@ class FuzzIT {
     @Timeout(600)
     void answersEveryRequestWithoutLeakingMemory() throws IOException {
         HostileTraffic traffic = new HostileTraffic(new Random(seed));
-        send(traffic, 0, WARM_UP_REQUESTS);
+        send(traffic, 0, WARM_UP_REQUEST_COUNT);
         long heapBefore = usedHeapAfterGc();
-        send(traffic, WARM_UP_REQUESTS, REQUESTS);
+        send(traffic, WARM_UP_REQUEST_COUNT, REQUEST_COUNT);
         long heapGrowthBytes = usedHeapAfterGc() - heapBefore;
         System.out.println("FuzzIT statuses " + statusCounts + ", heap growth " + (heapGrowthBytes >> 10) + " KiB");
         assertThat(heapGrowthBytes)

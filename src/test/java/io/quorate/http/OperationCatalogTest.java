@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 class OperationCatalogTest {
 
-    private static final Map<String, String> SAMPLE_OPTION_VALUES =
+    private static final Map<String, String> SAMPLE_VALUE_BY_OPTION_KIND =
             Map.of("flag", "true", "source, replica", "replica", "transactions", "");
 
     @Test
@@ -97,7 +97,7 @@ class OperationCatalogTest {
     private static Operation sampleOperation(OperationKind kind) {
         Map<String, String> options = new HashMap<>();
         kind.options()
-                .forEach(option -> options.put(option.name(), SAMPLE_OPTION_VALUES.getOrDefault(option.kind(), "3")));
+                .forEach(option -> options.put(option.name(), SAMPLE_VALUE_BY_OPTION_KIND.getOrDefault(option.kind(), "3")));
         return kind.createOperation(new InstanceKey("db2", 3306), Optional.of(new InstanceKey("db3", 3306)), options);
     }
 }

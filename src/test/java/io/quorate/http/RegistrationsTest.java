@@ -56,7 +56,7 @@ class RegistrationsTest {
     }
 
     @Test
-    void poolMembersMayBeGivenWithSpacesByDnsAliasOrByPartialName() {
+    void poolMemberListAcceptsWhitespaceDnsAliasesAndPartialHostnames() {
         assertThat(details("submit-pool-instances/readers?instances=%20db1:3306,b2,shop-vip%0A"))
                 .isEqualTo("\"readers\"");
         assertThat(details("cluster-pool-instances/db1:3306"))

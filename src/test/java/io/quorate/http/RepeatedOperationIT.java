@@ -13,7 +13,7 @@ import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.run.FakeServers;
 import io.quorate.operations.run.OperationServices;
 import io.quorate.operations.run.Operations;
-import io.quorate.service.local.OperatorOperations;
+import io.quorate.service.local.LocalOperationCommands;
 import io.quorate.service.port.OperationCommands;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -55,7 +55,7 @@ class RepeatedOperationIT {
     private final FakeServers servers = FakeServers.of(topology);
     private final ExecutorService blockingExecutor = Executors.newCachedThreadPool();
     private final CountDownLatch operationStarted = new CountDownLatch(1);
-    private final CountDownLatch operationReleased = new CountDownLatch(1);
+    private final CountDownLatch operationMayContinue = new CountDownLatch(1);
     private RaftNodes nodes;
 
     @BeforeEach
@@ -64,7 +64,7 @@ class RepeatedOperationIT {
         servers.server("db2").beforeCall("changeSource", () -> {
             operationStarted.countDown();
             try {
-                operationReleased.await();
+                operationMayContinue.await();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -74,7 +74,7 @@ class RepeatedOperationIT {
 
     @AfterEach
     void stop() {
-        operationReleased.countDown();
+        operationMayContinue.countDown();
         nodes.close();
         blockingExecutor.shutdownNow();
     }
@@ -90,7 +90,7 @@ class RepeatedOperationIT {
                 new ThreadTasks(blockingExecutor, InstantSource.fixed(Topologies.NOW)));
         Operations operations = new Operations(services);
         system.getWhenTerminated().thenRun(operations::close);
-        return new OperatorOperations(operations, services.policySupplier(), OperationCommands.NONE.queries());
+        return new LocalOperationCommands(operations, services.policySupplier(), OperationCommands.NONE.queries());
     }
 
     private static CompletableFuture<HttpResponse<String>> post(Member member, String path) {
@@ -157,7 +157,7 @@ class RepeatedOperationIT {
                 post(leader().orElseThrow(), "/api/relocate/db3/3306/db2/3306").join();
         assertThat(reusedIdResponse.body()).contains("request id r1 was already used to ");
         assertThat(changeSourceCount()).isLessThanOrEqualTo(1);
-        operationReleased.countDown();
+        operationMayContinue.countDown();
         assertThat(retryResponse.join().statusCode())
                 .as(retryResponse.join().body())
                 .isEqualTo(200);

@@ -72,7 +72,7 @@ class RequestGuardsTest {
     }
 
     @Test
-    void noSpellingOfTheDryRunParameterCausesAChange() {
+    void dryRunRequestChangesNothingHoweverTheParameterIsSpelled() {
         for (String query : List.of(
                 "dryRun=true",
                 "dryRun=1",

@@ -80,7 +80,7 @@ class JmxAgentTest {
         node.readModel.withdraw(SampleServers.payments().name());
         node.readModel.publish(
                 SampleServers.topology("odd:3306", SampleServers.successfulProbe(SampleServers.primary("odd", alias))));
-        ObjectName quotedBeanName = JmxClient.name("Cluster,name=" + ObjectName.quote(alias));
+        ObjectName quotedBeanName = JmxClient.objectName("Cluster,name=" + ObjectName.quote(alias));
         await().atMost(Duration.ofSeconds(60)).until(() -> server.isRegistered(quotedBeanName));
         assertThat(server.getAttribute(quotedBeanName, "Primary")).isEqualTo("odd:3306");
 
@@ -97,7 +97,7 @@ class JmxAgentTest {
         TreeSet<InstanceKey> members = new TreeSet<>(List.of(promotedServer));
         apply(new FleetChange.Discover(members));
         apply(new ClusterChange.RegisterCluster(promotedServer.toString(), "c-1", "shop", members));
-        ObjectName shopBeanName = JmxClient.name("Cluster,name=shop");
+        ObjectName shopBeanName = JmxClient.objectName("Cluster,name=shop");
 
         node.readModel.withdraw(SampleServers.shop().name());
         awaitRefresh();
@@ -118,7 +118,7 @@ class JmxAgentTest {
     private void awaitRefresh() throws JMException {
         node.readModel.publish(
                 SampleServers.topology("new:3306", SampleServers.successfulProbe(SampleServers.primary("new", "new"))));
-        ObjectName newBeanName = JmxClient.name("Cluster,name=new");
+        ObjectName newBeanName = JmxClient.objectName("Cluster,name=new");
         await().atMost(Duration.ofSeconds(60)).until(() -> server.isRegistered(newBeanName));
     }
 
@@ -171,7 +171,7 @@ class JmxAgentTest {
             assertThatThrownBy(() -> client.call("Node", "disableRecoveries")).isInstanceOf(SecurityException.class);
         }
         isReadOnly.set(true);
-        assertThatThrownBy(() -> server.invoke(JmxClient.name("Node"), "disableRecoveries", null, null))
+        assertThatThrownBy(() -> server.invoke(JmxClient.objectName("Node"), "disableRecoveries", null, null))
                 .hasRootCauseInstanceOf(SecurityException.class);
         assertThat(node.log.proposedChanges()).isEmpty();
     }

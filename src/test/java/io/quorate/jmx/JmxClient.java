@@ -36,17 +36,17 @@ public final class JmxClient implements AutoCloseable {
         return connector.getMBeanServerConnection();
     }
 
-    public static ObjectName name(String type) throws JMException {
+    public static ObjectName objectName(String type) throws JMException {
         return new ObjectName("io.quorate:type=" + type);
     }
 
     public Object get(String type, String attribute) throws IOException, JMException {
-        return server().getAttribute(name(type), attribute);
+        return server().getAttribute(objectName(type), attribute);
     }
 
     public Object call(String type, String operation, Object... arguments) throws IOException, JMException {
         return server().invoke(
-                        name(type),
+                        objectName(type),
                         operation,
                         arguments,
                         Stream.of(arguments)

@@ -21,17 +21,17 @@ final class ClassicTextCollector extends AbstractPersistentActor {
     record PersistUnserializable(Object event) {}
 
     private final String id;
-    private final ActorRef parent;
+    private final ActorRef listener;
     private final List<String> texts = new ArrayList<>();
 
-    private ClassicTextCollector(String id, ActorRef parent) {
+    private ClassicTextCollector(String id, ActorRef listener) {
         this.id = id;
-        this.parent = parent;
+        this.listener = listener;
     }
 
     /** The listener receives {@code "ready"} after recovery, and the reason for any failure or rejection. */
-    static Props props(String id, ActorRef parent) {
-        return Props.create(ClassicTextCollector.class, () -> new ClassicTextCollector(id, parent));
+    static Props props(String id, ActorRef listener) {
+        return Props.create(ClassicTextCollector.class, () -> new ClassicTextCollector(id, listener));
     }
 
     @Override
@@ -47,7 +47,7 @@ final class ClassicTextCollector extends AbstractPersistentActor {
                     texts.clear();
                     texts.addAll(((String) offer.snapshot()).lines().toList());
                 })
-                .match(akka.persistence.RecoveryCompleted.class, ignored -> parent.tell("ready", getSelf()))
+                .match(akka.persistence.RecoveryCompleted.class, ignored -> listener.tell("ready", getSelf()))
                 .build();
     }
 
@@ -57,12 +57,12 @@ final class ClassicTextCollector extends AbstractPersistentActor {
                 .match(Add.class, this::add)
                 .match(
                         PersistUnserializable.class,
-                        command -> persist(command.event(), ignored -> parent.tell("stored", getSelf())))
+                        command -> persist(command.event(), ignored -> listener.tell("stored", getSelf())))
                 .matchEquals("list", command -> getSender().tell(List.copyOf(texts), getSelf()))
                 .matchEquals("snapshot", command -> saveSnapshot(String.join("\n", texts)))
                 .matchEquals("delete-events", command -> deleteMessages(lastSequenceNr()))
-                .match(SaveSnapshotSuccess.class, success -> parent.tell("done", getSelf()))
-                .match(DeleteMessagesSuccess.class, success -> parent.tell("done", getSelf()))
+                .match(SaveSnapshotSuccess.class, success -> listener.tell("done", getSelf()))
+                .match(DeleteMessagesSuccess.class, success -> listener.tell("done", getSelf()))
                 .build();
     }
 
@@ -81,16 +81,16 @@ final class ClassicTextCollector extends AbstractPersistentActor {
 
     @Override
     public void onPersistRejected(Throwable cause, Object event, long seqNr) {
-        parent.tell("rejected: " + cause.getMessage(), getSelf());
+        listener.tell("rejected: " + cause.getMessage(), getSelf());
     }
 
     @Override
     public void onPersistFailure(Throwable cause, Object event, long seqNr) {
-        parent.tell("failed: " + cause.getMessage(), getSelf());
+        listener.tell("failed: " + cause.getMessage(), getSelf());
     }
 
     @Override
     public void onRecoveryFailure(Throwable cause, scala.Option<Object> event) {
-        parent.tell("not recovered: " + cause.getMessage(), getSelf());
+        listener.tell("not recovered: " + cause.getMessage(), getSelf());
     }
 }

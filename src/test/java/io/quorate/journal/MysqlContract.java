@@ -134,24 +134,24 @@ abstract class MysqlContract {
     }
 
     @Test
-    void aFormerWriterThatLostItsLockIsFencedOff() {
+    void aFormerWriterThatLostItsLockCanNeitherWriteNorReplay() {
         TestStore store = newSchema();
         ActorSystem formerSystem = store.start("quorate.journal.store.mysql.renew-interval = 1h");
         JournalClient formerJournal = new JournalClient(formerSystem);
         assertThat(formerJournal.write("p", 1, "a")).containsExactly("ok 1");
         killConnections();
-        ActorSystem nextSystem = store.start();
-        JournalClient nextJournal = new JournalClient(nextSystem);
-        assertThat(nextJournal.write("p", 2, "from the new writer")).containsExactly("ok 2");
+        ActorSystem newWriterSystem = store.start();
+        JournalClient newWriterJournal = new JournalClient(newWriterSystem);
+        assertThat(newWriterJournal.write("p", 2, "from the new writer")).containsExactly("ok 2");
         // The first write may fail on the dead connection. Later writes fail because the epoch is outdated.
         formerJournal.write("p", 2, "too late");
         assertThat(formerJournal.write("p", 2, "too late").get(0))
                 .startsWith("failed 2: ")
                 .contains("taken over by");
         assertThat(formerJournal.replay("p").failure()).contains("taken over by");
-        assertThat(nextJournal.replay("p").payloads()).containsExactly("a", "from the new writer");
+        assertThat(newWriterJournal.replay("p").payloads()).containsExactly("a", "from the new writer");
         TestKit.shutdownActorSystem(formerSystem);
-        TestKit.shutdownActorSystem(nextSystem);
+        TestKit.shutdownActorSystem(newWriterSystem);
     }
 
     @Test

@@ -109,8 +109,8 @@ class ConsulStoreTest extends StoreContract {
                                     health -> health.error().isPresent())
                             .containsExactly(tuple("Consul dc2", 20, true)));
             for (Publication publication : publications) {
-                assertThat(consul.value("dc1", publication.base())).contains("db1:3306");
-                assertThat(consul.value("dc3", publication.base())).contains("db1:3306");
+                assertThat(consul.value("dc1", publication.baseKey())).contains("db1:3306");
+                assertThat(consul.value("dc3", publication.baseKey())).contains("db1:3306");
             }
 
             consul.failDataCenter("");
@@ -118,7 +118,7 @@ class ConsulStoreTest extends StoreContract {
         }
         assertThat(publications)
                 .allSatisfy(publication ->
-                        assertThat(consul.value("dc2", publication.base())).contains("db1:3306"));
+                        assertThat(consul.value("dc2", publication.baseKey())).contains("db1:3306"));
     }
 
     private Publisher crossDataCenterPublisher() {

@@ -45,18 +45,18 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     /** Starts a server that requires client certificates. */
-    static EtcdServer start(Path folder, IssuedCertificate certificate, SSLContext client) throws IOException {
+    static EtcdServer start(Path folder, IssuedCertificate certificate, SSLContext clientSslContext) throws IOException {
         return start(
                 folder,
                 "https",
-                Optional.of(client),
-                "--cert-file=" + certificate.chain(),
+                Optional.of(clientSslContext),
+                "--cert-file=" + certificate.certificate(),
                 "--key-file=" + certificate.key(),
                 "--trusted-ca-file=" + certificate.authority(),
                 "--client-cert-auth");
     }
 
-    private static EtcdServer start(Path folder, String scheme, Optional<SSLContext> client, String... extraArguments)
+    private static EtcdServer start(Path folder, String scheme, Optional<SSLContext> clientSslContext, String... extraArguments)
             throws IOException {
         if (!Files.isExecutable(PROGRAM)) {
             Assumptions.abort("etcd is not installed (Debian: apt-get install etcd-server)");
@@ -80,7 +80,7 @@ public final class EtcdServer implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("etcd.log").toFile())
                 .start();
-        EtcdServer server = new EtcdServer(URI.create(url), process, new HttpStoreClient(client));
+        EtcdServer server = new EtcdServer(URI.create(url), process, new HttpStoreClient(clientSslContext));
         Awaitility.await("etcd answers").atMost(Duration.ofSeconds(60)).until(server::isHealthy);
         return server;
     }

@@ -51,7 +51,7 @@ class PublisherTest {
             if (remainingFailures.getAndDecrement() > 0) {
                 throw new StoreException(name + " is down");
             }
-            writtenByBaseKey.put(publication.base(), publication);
+            writtenByBaseKey.put(publication.baseKey(), publication);
             return new WriteOutcome.Done();
         }
 
@@ -89,7 +89,7 @@ class PublisherTest {
             publisher.publish(List.of(publication("failed-over", 4)));
             slowStore.writesAllowed.countDown();
 
-            assertThat(slowStore.startedWrites.take().base()).isEqualTo("failed-over");
+            assertThat(slowStore.startedWrites.take().baseKey()).isEqualTo("failed-over");
         }
     }
 
@@ -159,7 +159,7 @@ class PublisherTest {
     }
 
     @Test
-    void droppedPublicationsAreNotWritten() throws InterruptedException {
+    void discardedPublicationsAreNotWritten() throws InterruptedException {
         FakeStore slowStore = new FakeStore("slow", 0, false);
         try (Publisher publisher = start(slowStore)) {
             publisher.publish(List.of(publication("a", 1)));

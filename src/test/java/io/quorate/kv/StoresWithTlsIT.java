@@ -72,7 +72,7 @@ class StoresWithTlsIT {
             WriteOutcome writeOutcome = write(
                     settings,
                     Map.of(
-                            "EtcdCertFile", clientCertificate.chain().toString(),
+                            "EtcdCertFile", clientCertificate.certificate().toString(),
                             "EtcdKeyFile", clientCertificate.key().toString()),
                     1);
 
@@ -82,7 +82,7 @@ class StoresWithTlsIT {
             EtcdUsersIT.enableAuthentication(etcd);
             Map<String, Object> certificateAndPasswordSettings = Map.of(
                     "EtcdCertFile",
-                    clientCertificate.chain().toString(),
+                    clientCertificate.certificate().toString(),
                     "EtcdKeyFile",
                     clientCertificate.key().toString(),
                     "EtcdUser",
@@ -102,7 +102,7 @@ class StoresWithTlsIT {
         return ClientTls.context(
                 Optional.of(issuedCertificate.authority()),
                 "",
-                Optional.of(issuedCertificate.chain()),
+                Optional.of(issuedCertificate.certificate()),
                 Optional.of(issuedCertificate.key()));
     }
 

@@ -19,7 +19,7 @@ public final class FakeNodeCluster implements NodeCluster {
     private final String selfId;
     private final Map<String, MemberStatus> members = new TreeMap<>();
     private Optional<String> leader = Optional.empty();
-    private boolean leadsNow;
+    private boolean holdsLease;
     private boolean isRaft = true;
     private boolean isHealthy = true;
     private Optional<RuntimeException> failure = Optional.empty();
@@ -68,13 +68,13 @@ public final class FakeNodeCluster implements NodeCluster {
 
     public synchronized FakeNodeCluster ledBy(String id) {
         leader = Optional.of(id);
-        leadsNow = id.equals(selfId);
+        holdsLease = id.equals(selfId);
         return this;
     }
 
     public synchronized FakeNodeCluster withoutLeader() {
         leader = Optional.empty();
-        leadsNow = false;
+        holdsLease = false;
         isHealthy = false;
         return this;
     }
@@ -86,7 +86,7 @@ public final class FakeNodeCluster implements NodeCluster {
 
     /** This node keeps the leader role, but no longer holds a lease. */
     public synchronized void loseLease() {
-        leadsNow = false;
+        holdsLease = false;
     }
 
     public synchronized void failWith(RuntimeException exception) {
@@ -123,7 +123,7 @@ public final class FakeNodeCluster implements NodeCluster {
 
     @Override
     public synchronized boolean holdsLeaderLease() {
-        return leadsNow;
+        return holdsLease;
     }
 
     @Override

@@ -88,13 +88,13 @@ public abstract class ReplicatedLogContract {
     }
 
     @Test
-    void followLeadershipReportsAnElectionThatHappenedBeforeTheCall() {
+    void aNewListenerIsNotifiedOfAnEarlierElection() {
         FakeNodeCluster clusterWithoutLease = FakeNodeCluster.ofThree().ledBy("n1");
         clusterWithoutLease.loseLease();
         ReplicatedLog leasedLog = new ClientLog(new LeasedLog(log, clusterWithoutLease));
         List<Leadership> reportedLeaderships = new CopyOnWriteArrayList<>();
 
-        leasedLog.followLeadership(reportedLeaderships::add).close();
+        leasedLog.onCurrentAndFutureLeadership(reportedLeaderships::add).close();
 
         assertThat(leasedLog.leadership().isLeader()).isFalse();
         assertThat(reportedLeaderships).contains(log.leadership());

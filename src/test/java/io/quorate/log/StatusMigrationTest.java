@@ -93,7 +93,7 @@ class StatusMigrationTest {
     }
 
     @Test
-    void offlineModeAndHalfPromotedCandidatesAreMigrated() {
+    void offlineModeAndPartiallyPromotedCandidatesAreMigrated() {
         FakeLog log = new FakeLog();
         // The step messages below use the first release's exact wording, which the migration parses.
         String uid = new PastRecoveries(log).addCompleted("db1", "db2", "db3", "db33");

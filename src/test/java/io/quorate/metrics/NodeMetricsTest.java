@@ -198,7 +198,7 @@ class NodeMetricsTest {
     }
 
     @Test
-    void aDeadFormerPrimaryIsNotHealthyAfterItsFenceIsReleased() {
+    void aDeadFormerPrimaryIsReportedAsADegradedClusterAfterItsFenceIsReleased() {
         node.log.propose(new RecoveryChange.SetServerStatus(
                 failOverFromDb1ToDb2(),
                 SampleServers.key("db1"),

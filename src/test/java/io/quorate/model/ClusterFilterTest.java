@@ -25,12 +25,12 @@ class ClusterFilterTest {
         "[, false",
         "alias~=[, false",
     })
-    void coversAClusterByNameAliasOrPattern(String entry, boolean covered) {
-        assertThat(ClusterFilter.of(List.of(entry)).matches("db1:3306", "shop")).isEqualTo(covered);
+    void matchesAClusterByNameAliasOrPattern(String entry, boolean expectedMatch) {
+        assertThat(ClusterFilter.of(List.of(entry)).matches("db1:3306", "shop")).isEqualTo(expectedMatch);
     }
 
     @Test
-    void coversAClusterOnlyIfSomeEntryMatches() {
+    void matchesAClusterOnlyIfAtLeastOneEntryMatches() {
         assertThat(ClusterFilter.of(List.of()).matches("db1:3306", "shop")).isFalse();
         assertThat(ClusterFilter.of(List.of("pay", "shop")).matches("db1:3306", "shop"))
                 .isTrue();

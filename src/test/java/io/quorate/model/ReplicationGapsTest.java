@@ -60,16 +60,16 @@ class ReplicationGapsTest {
         Random random = new Random(TestSeed.get());
         for (int round = 0; round < 500; round++) {
             List<Integer> writerServerIds = new ArrayList<>();
-            for (int term = 0; term < 5; term++) {
+            for (int writerPeriod = 0; writerPeriod < 5; writerPeriod++) {
                 int writer = 1 + random.nextInt(4);
                 random.ints(1 + random.nextInt(4)).forEach(ignored -> writerServerIds.add(writer));
             }
-            int lastReplicaWrite = writerServerIds.lastIndexOf(2) + 1;
-            int executedCount = Math.max(Math.max(1, lastReplicaWrite), 1 + random.nextInt(writerServerIds.size()));
-            int restoredAt = random.nextInt(executedCount);
+            int lastSequenceWrittenByReplica = writerServerIds.lastIndexOf(2) + 1;
+            int executedCount = Math.max(Math.max(1, lastSequenceWrittenByReplica), 1 + random.nextInt(writerServerIds.size()));
+            int transactionCountInBackup = random.nextInt(executedCount);
             String topologyText =
                     "* mariadb\np gtid=" + binlogState(writerServerIds, 0, 1 + random.nextInt(writerServerIds.size()))
-                            + "\n+ r gtid=" + binlogState(writerServerIds, restoredAt, executedCount);
+                            + "\n+ r gtid=" + binlogState(writerServerIds, transactionCountInBackup, executedCount);
 
             assertThat(gap(topologyText)).as(topologyText).isEmpty();
         }

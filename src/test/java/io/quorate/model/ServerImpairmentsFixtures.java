@@ -7,12 +7,12 @@ public final class ServerImpairmentsFixtures {
 
     private ServerImpairmentsFixtures() {}
 
-    public static ServerImpairments withMissingPrivileges(ServerImpairments base, List<String> missing) {
+    public static ServerImpairments withMissingPrivileges(ServerImpairments base, List<String> missingPrivileges) {
         return new ServerImpairments(
                 base.refusesClients(),
                 base.applierWaitState(),
                 base.heldLock(),
-                missing,
+                missingPrivileges,
                 base.queryErrors(),
                 base.channelsWithoutAccount(),
                 base.channelsNeverConnected());

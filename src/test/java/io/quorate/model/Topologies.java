@@ -54,7 +54,7 @@ public final class Topologies {
         List<Observation> observations =
                 specs.stream().map(s -> s.observation(specsByKey, now)).toList();
         String name = specs.stream()
-                .filter(s -> s.givesClusterItsName)
+                .filter(s -> s.definesClusterName)
                 .findFirst()
                 .orElse(specs.get(0))
                 .key
@@ -85,20 +85,20 @@ public final class Topologies {
         List<String> commonKeywords = new ArrayList<>();
         Deque<IndentedServer> ancestors = new ArrayDeque<>();
         for (String line : text.lines().toList()) {
-            String words = line.strip();
-            if (words.isEmpty() || words.startsWith("#")) {
+            String strippedLine = line.strip();
+            if (strippedLine.isEmpty() || strippedLine.startsWith("#")) {
                 continue;
             }
-            if (words.startsWith("* ")) {
-                commonKeywords.addAll(split(words.substring(2)));
+            if (strippedLine.startsWith("* ")) {
+                commonKeywords.addAll(split(strippedLine.substring(2)));
                 continue;
             }
-            int indent = words.startsWith("+ ") ? line.indexOf('+') : -1;
+            int indent = strippedLine.startsWith("+ ") ? line.indexOf('+') : -1;
             while (!ancestors.isEmpty() && ancestors.peek().indent() >= indent) {
                 ancestors.pop();
             }
             TopologyServerSpec spec =
-                    spec(words, commonKeywords, specs, ancestors.peek() == null ? null : ancestors.peek().spec);
+                    spec(strippedLine, commonKeywords, specs, ancestors.peek() == null ? null : ancestors.peek().spec);
             ancestors.push(new IndentedServer(indent, spec));
             specs.add(spec);
         }
@@ -117,8 +117,8 @@ public final class Topologies {
         return spec;
     }
 
-    private static List<String> split(String words) {
-        return List.of(words.strip().split("\\s+"));
+    private static List<String> split(String text) {
+        return List.of(text.strip().split("\\s+"));
     }
 
     private record IndentedServer(int indent, TopologyServerSpec spec) {}

@@ -23,7 +23,7 @@ final class TopologyKeywords {
         registerAnnotationKeywords();
         registerServerKeywords();
         registerReplicationKeywords();
-        registerSemiSyncAndGroupKeywords();
+        registerEventSemiSyncAndGroupKeywords();
     }
 
     private TopologyKeywords() {}
@@ -58,7 +58,7 @@ final class TopologyKeywords {
         registerFlag(
                 "intermediate",
                 spec -> require(spec.parent != null, "an intermediate source must have a source", spec));
-        registerFlag("names-cluster", spec -> spec.givesClusterItsName = true);
+        registerFlag("names-cluster", spec -> spec.definesClusterName = true);
         for (ProbeFailure.Kind kind : ProbeFailure.Kind.values()) {
             registerFlag(keywordOf(kind), spec -> spec.failure = Optional.of(kind));
         }
@@ -112,7 +112,7 @@ final class TopologyKeywords {
         registerFlag("pseudo-gtid", spec -> spec.pseudoGtid = true);
         registerFlag("no-credentials", spec -> spec.hasReplicationCredentials = false);
         registerFlag("refuses-clients", spec -> spec.refusesClients = true);
-        registerValue("waits-for", (spec, argument) -> spec.applierWaitsFor = argument);
+        registerValue("waits-for", (spec, argument) -> spec.applierWaitState = argument);
     }
 
     private static void setSuperReadOnly(TopologyServerSpec spec) {
@@ -178,7 +178,7 @@ final class TopologyKeywords {
         spec.sqlThread = ThreadState.STOPPED;
     }
 
-    private static void registerSemiSyncAndGroupKeywords() {
+    private static void registerEventSemiSyncAndGroupKeywords() {
         registerValue("runs-event", (spec, argument) -> spec.addEvent(argument, ScheduledEvents.Status.ENABLED));
         registerValue("has-event", (spec, argument) -> spec.addEvent(argument, ScheduledEvents.Status.DISABLED));
         // A handed-over event is a scheduled event with the status DISABLE ON REPLICA, as after a takeover.

@@ -143,9 +143,9 @@ final class TopologyPrinter {
                 keywords,
                 channel.sqlError().isPresent(),
                 "sql-error=" + channel.sqlError().number());
-        boolean isStateImplied = channel.ioError().isPresent() && channel.ioThread() != ThreadState.STOPPED;
+        boolean errorImpliesConnecting = channel.ioError().isPresent() && channel.ioThread() != ThreadState.STOPPED;
         addIf(keywords, channel.ioThread() == ThreadState.STOPPED, "io-stopped");
-        addIf(keywords, channel.ioThread() == ThreadState.CONNECTING && !isStateImplied, "io-connecting");
+        addIf(keywords, channel.ioThread() == ThreadState.CONNECTING && !errorImpliesConnecting, "io-connecting");
         addIf(
                 keywords,
                 channel.sqlThread() == ThreadState.STOPPED

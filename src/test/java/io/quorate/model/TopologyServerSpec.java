@@ -32,7 +32,7 @@ final class TopologyServerSpec {
     final int ordinal;
 
     final @Nullable TopologyServerSpec parent;
-    boolean givesClusterItsName;
+    boolean definesClusterName;
 
     // Probe results.
     Optional<ProbeFailure.Kind> failure = Optional.empty();
@@ -75,7 +75,7 @@ final class TopologyServerSpec {
     boolean pseudoGtid;
     boolean hasReplicationCredentials = true;
     boolean refusesClients;
-    String applierWaitsFor = "";
+    String applierWaitState = "";
 
     // Replication.
     Optional<InstanceKey> coPrimary = Optional.empty();
@@ -213,7 +213,7 @@ final class TopologyServerSpec {
                 clusterDomain,
                 pseudoGtid,
                 hasReplicationCredentials,
-                withMissingPrivileges(new ServerImpairments(refusesClients, applierWaitsFor), missingPrivileges),
+                withMissingPrivileges(new ServerImpairments(refusesClients, applierWaitState), missingPrivileges),
                 new ScheduledEvents(ScheduledEvents.Scheduler.ON, eventAccess, events),
                 new ServerSettings(settings, persistedSettings));
     }

@@ -50,19 +50,19 @@ class BusyClientsIT {
      * like an idle session that holds a lock.
      */
     @Test
-    void aStatementThatEndsDuringTheCheckIsNotATableLock() throws Exception {
-        AtomicBoolean isDone = new AtomicBoolean();
+    void aStatementThatEndsDuringTheCheckIsNotReportedAsATableLock() throws Exception {
+        AtomicBoolean shouldStop = new AtomicBoolean();
         List<CompletableFuture<Void>> writers = new ArrayList<>();
         List<BusyClient> busyClients = new ArrayList<>();
         try (ServerGateway gateway = MySqlFixture.operationsGateway(server.key())) {
             for (int i = 0; i < 4; i++) {
-                writers.add(CompletableFuture.runAsync(() -> writeUntil(isDone), task -> new Thread(task).start()));
+                writers.add(CompletableFuture.runAsync(() -> writeUntil(shouldStop), task -> new Thread(task).start()));
             }
             for (int i = 0; i < 1500; i++) {
                 busyClients.addAll(gateway.clients().listBusyClients(Duration.ofHours(1)));
             }
         } finally {
-            isDone.set(true);
+            shouldStop.set(true);
             writers.forEach(CompletableFuture::join);
         }
         assertThat(server.queryOne("SELECT id FROM app.t LIMIT 1")).isPresent();
@@ -113,10 +113,10 @@ class BusyClientsIT {
         }
     }
 
-    private void writeUntil(AtomicBoolean isDone) {
+    private void writeUntil(AtomicBoolean shouldStop) {
         try (Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {
-            while (!isDone.get()) {
+            while (!shouldStop.get()) {
                 statement.execute("INSERT INTO app.t VALUES ()");
             }
         } catch (SQLException e) {

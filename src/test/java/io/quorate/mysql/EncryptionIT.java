@@ -99,9 +99,9 @@ class EncryptionIT {
     void refusesACertificateForAnotherHost() throws ServerException {
         try (SandboxServer otherServer = start("other");
                 ServerGateway strictGateway =
-                        MySqlFixture.probeGateway(otherServer.key(), MySqlFixture.withTls(tls(Use.ALWAYS)));
+                        MySqlFixture.probeGateway(otherServer.key(), MySqlFixture.settingsWithTls(tls(Use.ALWAYS)));
                 ServerGateway unverifiedGateway =
-                        MySqlFixture.probeGateway(otherServer.key(), MySqlFixture.withTls(unverifiedTls(Use.ALWAYS)))) {
+                        MySqlFixture.probeGateway(otherServer.key(), MySqlFixture.settingsWithTls(unverifiedTls(Use.ALWAYS)))) {
             assertFailsWith(Kind.TLS, strictGateway::probe);
             assertThat(unverifiedGateway.probe().key()).isEqualTo(otherServer.key());
         }
@@ -146,11 +146,11 @@ class EncryptionIT {
         try (SandboxServer serverWithoutTls = fixture.sandbox()
                         .start(ServerSpec.of(ServerDistribution.MYSQL_8_0).with("tls-version="));
                 ServerGateway strictGateway =
-                        MySqlFixture.probeGateway(serverWithoutTls.key(), MySqlFixture.withTls(tls(Use.ALWAYS)));
-                ServerGateway tlsIfRequired =
-                        MySqlFixture.probeGateway(serverWithoutTls.key(), MySqlFixture.withTls(tls(Use.IF_REQUIRED)))) {
+                        MySqlFixture.probeGateway(serverWithoutTls.key(), MySqlFixture.settingsWithTls(tls(Use.ALWAYS)));
+                ServerGateway tlsIfRequiredGateway =
+                        MySqlFixture.probeGateway(serverWithoutTls.key(), MySqlFixture.settingsWithTls(tls(Use.IF_REQUIRED)))) {
             assertFailsWith(Kind.TLS, strictGateway::probe);
-            assertThatCode(tlsIfRequired::probe).doesNotThrowAnyException();
+            assertThatCode(tlsIfRequiredGateway::probe).doesNotThrowAnyException();
         }
     }
 
@@ -165,12 +165,12 @@ class EncryptionIT {
                         "ssl-key=" + trustedCa.path("server-key.pem"));
         try (SandboxServer mariaDb = fixture.sandbox().start(spec);
                 ServerGateway strictGateway =
-                        MySqlFixture.probeGateway(mariaDb.key(), MySqlFixture.withTls(tls(Use.ALWAYS)));
-                ServerGateway tlsIfRequired =
-                        MySqlFixture.probeGateway(mariaDb.key(), MySqlFixture.withTls(tls(Use.IF_REQUIRED)))) {
+                        MySqlFixture.probeGateway(mariaDb.key(), MySqlFixture.settingsWithTls(tls(Use.ALWAYS)));
+                ServerGateway tlsIfRequiredGateway =
+                        MySqlFixture.probeGateway(mariaDb.key(), MySqlFixture.settingsWithTls(tls(Use.IF_REQUIRED)))) {
             mariaDb.execute("ALTER USER quorate@'%' REQUIRE SSL");
             assertThat(strictGateway.probe().version().isMariaDb()).isTrue();
-            assertThat(tlsIfRequired.probe().version().isMariaDb()).isTrue();
+            assertThat(tlsIfRequiredGateway.probe().version().isMariaDb()).isTrue();
         }
     }
 

@@ -103,7 +103,7 @@ class HarmlessMonitoringIT {
     void aHighLatencyPrimaryIsHealthyAgainAfterANetworkStall() {
         try (StallableLink link = StallableLink.to(server.port())) {
             link.setRoundTrip(Duration.ofMillis(300));
-            try (Monitor monitor = new Monitor(new InstanceKey("127.0.0.1", link.port()), withLagQuery("SELECT 1"))) {
+            try (Monitor monitor = new Monitor(new InstanceKey("127.0.0.1", link.port()), settingsWithLagQuery("SELECT 1"))) {
                 monitor.await(Observation::isLastCheckValid);
                 link.stall();
                 monitor.await(observation -> observation.failure().isPresent());
@@ -118,7 +118,7 @@ class HarmlessMonitoringIT {
         for (String query : List.of(
                 "SELECT seconds FROM meta.beat", "SELECT seconds FROM meta.beat; BEGIN; SELECT * FROM meta.beat")) {
             server.execute("UPDATE meta.beat SET seconds = 1", "SET GLOBAL autocommit = 0");
-            try (ServerGateway gateway = MySqlFixture.probeGateway(server.key(), withLagQuery(query))) {
+            try (ServerGateway gateway = MySqlFixture.probeGateway(server.key(), settingsWithLagQuery(query))) {
                 gateway.probe();
                 server.execute("UPDATE meta.beat SET seconds = 7", "COMMIT");
                 assertThat(gateway.probe().lag()).isEqualTo(ReplicationLag.ofSeconds(7));
@@ -191,7 +191,7 @@ class HarmlessMonitoringIT {
                 .orElseThrow());
     }
 
-    private static MySqlSettings withLagQuery(String query) {
+    private static MySqlSettings settingsWithLagQuery(String query) {
         return withProbing(
                 MySqlFixture.settings(), withQueries(MySqlSettings.Probing.DEFAULT, Map.of(UserQuery.LAG, query)));
     }

@@ -62,7 +62,7 @@ class LastKnownAddressIT {
                     .isEqualTo(lastKnownServer.identity().id());
             assertThat(probe(restartedNodeGateways, key).serverUuid())
                     .isEqualTo(lastKnownServer.identity().id());
-            assertThat(runningNodeGateways.isUnresolved(key)).isTrue();
+            assertThat(runningNodeGateways.isHostNameUnresolved(key)).isTrue();
             assertProbeFails(newGateways(), key, ProbeFailure.Kind.UNKNOWN_HOST);
 
             server.kill();

@@ -47,13 +47,13 @@ public final class MySqlFixture implements AutoCloseable {
                         names.defaultPort()));
     }
 
-    static MySqlSettings withTimeouts(Duration connectTimeout, Duration readTimeout, Duration probeTimeout) {
+    static MySqlSettings settingsWithTimeouts(Duration connectTimeout, Duration readTimeout, Duration probeTimeout) {
         return withTimeLimits(
                 settings(),
                 new MySqlSettings.TimeLimits(connectTimeout, readTimeout, readTimeout, probeTimeout, Duration.ZERO));
     }
 
-    static MySqlSettings withTls(MySqlSettings.Tls tls) {
+    static MySqlSettings settingsWithTls(MySqlSettings.Tls tls) {
         return MySqlSettingsFixtures.withTls(settings(), tls);
     }
 

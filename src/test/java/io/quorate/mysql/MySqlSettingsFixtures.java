@@ -54,14 +54,14 @@ public final class MySqlSettingsFixtures {
                 base.options());
     }
 
-    public static MySqlSettings withNameResolution(MySqlSettings base, MySqlSettings.NameResolution newNames) {
+    public static MySqlSettings withNameResolution(MySqlSettings base, MySqlSettings.NameResolution newNameResolution) {
         return new MySqlSettings(
                 base.user(),
                 base.password(),
                 base.limits(),
                 base.tls(),
                 base.probing(),
-                newNames,
+                newNameResolution,
                 base.bindAddress(),
                 base.options());
     }

@@ -79,7 +79,7 @@ class ServerImpairmentsIT {
         return openConnections;
     }
 
-    private ServerSpec withAdminInterface(ServerDistribution distribution) throws IOException {
+    private ServerSpec specWithAdminInterface(ServerDistribution distribution) throws IOException {
         ServerSpec spec = ServerSpec.of(distribution).with("max-connections=4");
         return distribution.isMariaDb()
                 ? spec.with("extra-port=" + FreePort.allocate(), "extra-max-connections=2")
@@ -90,7 +90,7 @@ class ServerImpairmentsIT {
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
     void probesAServerAtMaxConnectionsThroughItsAdminInterface(ServerDistribution distribution) throws Exception {
         fixture.assumeAvailable(distribution);
-        try (SandboxServer server = fixture.sandbox().start(withAdminInterface(distribution));
+        try (SandboxServer server = fixture.sandbox().start(specWithAdminInterface(distribution));
                 ServerGateway gatewayThatProbedEarlier = MySqlFixture.probeGateway(server.key());
                 ServerGateway newGateway = MySqlFixture.probeGateway(server.key())) {
             if (!distribution.isMariaDb()) {

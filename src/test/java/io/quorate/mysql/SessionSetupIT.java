@@ -87,13 +87,13 @@ class SessionSetupIT {
         unusualGlobalVariablesDoNotChangeResults(distribution);
     }
 
-    private static void assertSameProbeResult(Instance withUnusualGlobals, Instance withDefaults) {
-        assertThat(withUnusualGlobals)
+    private static void assertSameProbeResult(Instance resultWithUnusualGlobals, Instance resultWithDefaults) {
+        assertThat(resultWithUnusualGlobals)
                 .usingRecursiveComparison()
                 .ignoringFields("uptime", "lag", "settings", "channels.ioState", "channels.sqlState")
                 // Parallel appliers update these some time after the commit.
                 .ignoringFields("channels.executedCoordinates", "channels.relayCoordinates", "channels.lag")
-                .isEqualTo(withDefaults);
+                .isEqualTo(resultWithDefaults);
     }
 
     @Test
@@ -136,9 +136,9 @@ class SessionSetupIT {
     }
 
     private static Instance probe(SandboxServer server, MySqlSettings settings) throws ServerException {
-        MySqlSettings withLongTimeouts = withTimeLimits(
+        MySqlSettings settingsWithLongTimeouts = withTimeLimits(
                 settings, new MySqlSettings.TimeLimits(TIMEOUT, TIMEOUT, TIMEOUT, TIMEOUT, Duration.ZERO));
-        try (ServerGateway gateway = MySqlFixture.probeGateway(server.key(), withLongTimeouts)) {
+        try (ServerGateway gateway = MySqlFixture.probeGateway(server.key(), settingsWithLongTimeouts)) {
             return gateway.probe();
         }
     }

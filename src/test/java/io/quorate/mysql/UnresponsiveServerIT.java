@@ -30,7 +30,7 @@ import org.junit.jupiter.api.TestInstance;
 class UnresponsiveServerIT {
 
     private static final MySqlSettings SHORT_TIMEOUTS =
-            MySqlFixture.withTimeouts(Duration.ofMillis(700), Duration.ofSeconds(5), Duration.ofMillis(1500));
+            MySqlFixture.settingsWithTimeouts(Duration.ofMillis(700), Duration.ofSeconds(5), Duration.ofMillis(1500));
     private static final Duration PING_TIMEOUT = Duration.ofMillis(300);
 
     /** Generous, to allow for a busy machine. */
@@ -118,7 +118,7 @@ class UnresponsiveServerIT {
         try (SandboxServer server = fixture.sandbox().start(distribution)) {
             Duration longTimeout = TIMEOUT.multipliedBy(4);
             ServerGateway gateway = MySqlFixture.probeGateway(
-                    server.key(), MySqlFixture.withTimeouts(longTimeout, longTimeout, longTimeout));
+                    server.key(), MySqlFixture.settingsWithTimeouts(longTimeout, longTimeout, longTimeout));
             gateway.probe();
             server.pause();
             CompletableFuture<Void> call = CompletableFuture.runAsync(() -> {

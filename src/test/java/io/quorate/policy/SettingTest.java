@@ -164,15 +164,15 @@ class SettingTest {
     /** The configuration file has the same rule for the corresponding keys. */
     @Test
     void aLagLimitRequiresALagQuery() {
-        ConfiguredPolicy withoutLagQuery = ConfiguredPolicy.DEFAULT;
-        assertThat(withoutLagQuery
+        ConfiguredPolicy policyWithoutLagQuery = ConfiguredPolicy.DEFAULT;
+        assertThat(policyWithoutLagQuery
                         .validationError("promotionLagLimitMinutes", "60")
                         .orElseThrow())
                 .startsWith("'promotionLagLimitMinutes' is '60', but ReplicationLagQuery is empty");
-        assertThat(withoutLagQuery.validationError("promotionLagLimitMinutes", "0"))
+        assertThat(policyWithoutLagQuery.validationError("promotionLagLimitMinutes", "0"))
                 .isEmpty();
-        ConfiguredPolicy withLagQuery = configuredWith(ClassificationKeys.REPLICATION_LAG_QUERY, "select 1");
-        assertThat(withLagQuery.validationError("promotionLagLimitMinutes", "60"))
+        ConfiguredPolicy policyWithLagQuery = configuredWith(ClassificationKeys.REPLICATION_LAG_QUERY, "select 1");
+        assertThat(policyWithLagQuery.validationError("promotionLagLimitMinutes", "60"))
                 .isEmpty();
     }
 

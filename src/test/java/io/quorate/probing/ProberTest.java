@@ -112,7 +112,7 @@ class ProberTest {
     }
 
     @Test
-    void aServerAwaitedAfterAFailureIsReportedSoonAfterItRecovers() {
+    void theReturnOfAnAwaitedServerIsReportedBeforeTheNextPoll() {
         prober.tell(new Prober.SetAwaited(true));
         server.fail(ProbeFailure.Kind.REFUSED);
         assertThat(advanceToNextObservation()).isEqualTo(SETTINGS.minPingPeriod());

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the tagging of replicas that have a gap, which is a range of transactions that a replica skipped. */
 class GapTagsTest {
 
-    private static final String PRIMARY = "* mariadb\np gtid=0-2-37,0-1-42\n";
+    private static final String MARIADB_PRIMARY = "* mariadb\np gtid=0-2-37,0-1-42\n";
 
     private final GapTags tags = new GapTags();
 
@@ -48,9 +48,9 @@ class GapTagsTest {
         tags.tagChanges(List.of(Topologies.parse(withGap)), member -> false);
         assertThat(tagChanges(withGap + " seen=0s")).singleElement().isInstanceOf(MetadataChange.PutTag.class);
 
-        tagChanges(PRIMARY + "r gtid=0-2-7");
-        tags.tagChanges(List.of(Topologies.parse(PRIMARY + "r gtid=0-2-7")), member -> false);
-        assertThat(tagChanges(PRIMARY + "+ r gtid=0-1-42 binlog-state=0-1-42")).containsExactly(putTag("gap 0-2-37"));
+        tagChanges(MARIADB_PRIMARY + "r gtid=0-2-7");
+        tags.tagChanges(List.of(Topologies.parse(MARIADB_PRIMARY + "r gtid=0-2-7")), member -> false);
+        assertThat(tagChanges(MARIADB_PRIMARY + "+ r gtid=0-1-42 binlog-state=0-1-42")).containsExactly(putTag("gap 0-2-37"));
     }
 
     @Test
@@ -63,41 +63,41 @@ class GapTagsTest {
 
     @Test
     void tagsAReplicaBeforeItSkipsEventsWithItsOwnServerId() {
-        assertThat(tagChanges(PRIMARY + "+ r stopped gtid=0-2-7")).containsExactly(putTag("gap 0-2-37"));
+        assertThat(tagChanges(MARIADB_PRIMARY + "+ r stopped gtid=0-2-7")).containsExactly(putTag("gap 0-2-37"));
     }
 
     @Test
     void aReplicaThatSkipsTransactionsBetweenTwoProbesIsTagged() {
-        assertThat(tagChanges(PRIMARY + "r gtid=0-2-7")).isEmpty();
+        assertThat(tagChanges(MARIADB_PRIMARY + "r gtid=0-2-7")).isEmpty();
 
-        assertThat(tagChanges(PRIMARY + "+ r gtid=0-1-42 binlog-state=0-1-42")).containsExactly(putTag("gap 0-2-37"));
+        assertThat(tagChanges(MARIADB_PRIMARY + "+ r gtid=0-1-42 binlog-state=0-1-42")).containsExactly(putTag("gap 0-2-37"));
     }
 
     @Test
-    void aServerThatWasRestoredAgainBeforeItWasAttachedIsNotTagged() {
-        tagChanges(PRIMARY + "r gtid=0-2-7");
+    void aServerThatRestartedAfterItsGapWasSuspectedIsNotTagged() {
+        tagChanges(MARIADB_PRIMARY + "r gtid=0-2-7");
 
-        assertThat(tagChanges(PRIMARY + "+ r gtid=0-1-42 binlog-state=0-1-42 uptime=5s"))
+        assertThat(tagChanges(MARIADB_PRIMARY + "+ r gtid=0-1-42 binlog-state=0-1-42 uptime=5s"))
                 .isEmpty();
     }
 
     @Test
     void theTagStaysWhenOnlyThePositionHasMovedPastTheGap() {
-        assertThat(tagChangesIfTagged(PRIMARY + "+ r gtid=0-1-42 binlog-state=0-1-42", "gap 0-2-37"))
+        assertThat(tagChangesWithExistingTag(MARIADB_PRIMARY + "+ r gtid=0-1-42 binlog-state=0-1-42", "gap 0-2-37"))
                 .isEmpty();
     }
 
     @Test
     void theTagIsRemovedWhenTheBinaryLogHasTheTransactions() {
-        assertThat(tagChangesIfTagged(
-                        PRIMARY + "+ r server-id=7 gtid=0-2-37,0-1-42 binlog-state=0-2-37,0-1-42", "gap 0-2-37"))
+        assertThat(tagChangesWithExistingTag(
+                        MARIADB_PRIMARY + "+ r server-id=7 gtid=0-2-37,0-1-42 binlog-state=0-2-37,0-1-42", "gap 0-2-37"))
                 .containsExactly(new MetadataChange.DeleteTag(key("r"), ReplicationGap.TAG));
     }
 
     @Test
     void theTagOfAFilteredReplicaWithAGapIsNotRemovedAutomatically() {
-        assertThat(tagChangesIfTagged(PRIMARY + "+ r gtid=0-2-7", "filtered")).containsExactly(putTag("gap"));
-        assertThat(tagChangesIfTagged(PRIMARY + "+ r gtid=0-2-37 binlog-state=0-2-37", "gap"))
+        assertThat(tagChangesWithExistingTag(MARIADB_PRIMARY + "+ r gtid=0-2-7", "filtered")).containsExactly(putTag("gap"));
+        assertThat(tagChangesWithExistingTag(MARIADB_PRIMARY + "+ r gtid=0-2-37 binlog-state=0-2-37", "gap"))
                 .isEmpty();
     }
 
@@ -105,7 +105,7 @@ class GapTagsTest {
         return tags.tagChanges(List.of(Topologies.parse(topologyText)), member -> true);
     }
 
-    private List<MetadataChange> tagChangesIfTagged(String topologyText, String value) {
+    private List<MetadataChange> tagChangesWithExistingTag(String topologyText, String value) {
         Topology topology = Topologies.parse(topologyText);
         Annotations tag = new Annotations(
                 Optional.empty(),

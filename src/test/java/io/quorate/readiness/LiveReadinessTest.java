@@ -86,12 +86,12 @@ class LiveReadinessTest {
             IsolationFencing fencing,
             String primaryLocation,
             String nodeDataCenter,
-            boolean isActive,
+            boolean isNodeActive,
             boolean isWarningExpected) {
         readModel.publish(Topologies.parse("db1 primary " + primaryLocation + "\n+ db2 dc=north\n+ db3 dc=south"));
         List<NodesReport.Entry> entries = Stream.of(
                         PeerNode.voter("n", Optional.of("north"), true),
-                        PeerNode.voter("o", Optional.of(nodeDataCenter), isActive))
+                        PeerNode.voter("o", Optional.of(nodeDataCenter), isNodeActive))
                 .map(node -> new NodesReport.Entry(node, Optional.empty(), false, Optional.empty(), false))
                 .toList();
         NodesReport nodes =

@@ -17,7 +17,7 @@ class NewProbesTest {
     }
 
     @Test
-    void eachProbeIsSelectedOnce() {
+    void aServerIsSelectedOncePerProbe() {
         assertThat(selectedServers("p seen=3s\n+ r seen=3s")).containsExactlyInAnyOrder("p", "r");
         assertThat(selectedServers("p seen=3s\n+ r seen=3s")).isEmpty();
         assertThat(selectedServers("p seen=3s\n+ r seen=1s")).containsExactly("r");

@@ -35,7 +35,7 @@ class UnmatchedFilterTrackerTest {
     }
 
     @Test
-    void matchesHostsInTheSameFormAsTheFilter() {
+    void aPortPatternMatchesOnlyIfTheFilterComparesHostAndPort() {
         List<InstanceKey> knownServers = List.of(Topologies.key("db1"), Topologies.key("db2:3307"));
         Map<String, UserPattern> patterns = Map.of("3307$", UserPattern.compile("3307$"));
         assertThat(UnmatchedFilterEntry.ofHosts("K", patterns, knownServers, InstanceKey::toString))

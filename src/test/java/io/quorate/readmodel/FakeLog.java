@@ -41,7 +41,7 @@ public final class FakeLog implements ReplicatedLog {
     private final Map<String, CompletionStage<Outcome>> outcomesByRequestId = new HashMap<>();
     private boolean available = true;
     private boolean isOutcomeUnknown;
-    private int format = Formats.CURRENT;
+    private int newestSupportedFormat = Formats.CURRENT;
     private final Set<Class<?>> changeTypesToRejectOnce = new HashSet<>();
 
     public FakeLog() {
@@ -117,12 +117,12 @@ public final class FakeLog implements ReplicatedLog {
 
     @Override
     public synchronized boolean supports(int requiredFormat) {
-        return requiredFormat <= format;
+        return requiredFormat <= newestSupportedFormat;
     }
 
     /** Sets the newest format that all members support. */
     public synchronized void limitFormat(int newestFormat) {
-        format = newestFormat;
+        newestSupportedFormat = newestFormat;
     }
 
     /** All changes so far, including those that the state machine refused, oldest first. */
@@ -188,7 +188,7 @@ public final class FakeLog implements ReplicatedLog {
     /**
      * Notifies listeners that this node is the leader. {@link #leadership} reports that only after {@link #confirmLeadership}.
      */
-    public synchronized void elect(long epoch) {
+    public synchronized void announceUnconfirmedLeadership(long epoch) {
         leadership = new Leadership(false, epoch, Optional.of(node));
         leadershipListeners.forEach(listener -> listener.accept(new Leadership(true, epoch, leadership.leader())));
     }

@@ -52,7 +52,7 @@ class LeftBehindTest {
     }
 
     @Test
-    void theFormerPrimaryAndTheLostReplicaBelongToTheNewPrimary() {
+    void theStatusesOfTheFormerPrimaryAndTheLostReplicaNameTheNewPrimary() {
         assertThat(currentPrimaryOf("db1")).contains(key("db2"));
         assertThat(currentPrimaryOf("db3")).contains(key("db2"));
         assertThat(currentPrimaryOf("db2")).isEmpty();

@@ -48,7 +48,7 @@ class PromotedServerTest {
     }
 
     @Test
-    void theClusterKeepsItsPrimaryUntilThatServerHasItsOwnTopology() {
+    void thePromotedServerStaysInTheViewWhileItsOwnTopologyIsPending() {
         assertThat(model.view().clusterById("c-1")).isPresent();
         assertThat(model.view().clusterByAlias("shop").flatMap(cluster -> cluster.member(key("db2"))))
                 .isPresent();

@@ -57,7 +57,7 @@ class FenceRepairTest {
     private final StatusWriter writer = new StatusWriter(log, new ThreadTasks(Runnable::run, () -> NOW));
     private Instant now = NOW;
     private FakeServers servers = FakeServers.of(Topologies.parse(DB1_WRITABLE));
-    private Set<InstanceKey> awaitedServers = Set.of();
+    private Set<InstanceKey> reportedFencedServers = Set.of();
     private Reconciler reconciler = newReconciler(Duration.ofHours(24));
 
     FenceRepairTest(int format) {
@@ -98,7 +98,7 @@ class FenceRepairTest {
                 new Reconciler.Settings(fenceEnforcementPeriod, false),
                 server -> Optional.empty(),
                 request -> CompletableFuture.completedFuture(Reconcilers.refusedReport(request)),
-                keys -> awaitedServers = keys,
+                keys -> reportedFencedServers = keys,
                 keys -> {});
     }
 
@@ -123,7 +123,7 @@ class FenceRepairTest {
     }
 
     @Test
-    void theFenceSurvivesAnAcknowledgementALongDelayAndALeaderChange() {
+    void theFenceSurvivesAcknowledgementLongDelayAndLeaderChange() {
         pastRecoveries.addCompleted("db1", "db2");
         assertThat(probe("db1", DB1_WRITABLE)).isEqualTo(FENCE_CALLS);
         assertThat(probe("db1", DB1_READ_ONLY)).isEmpty();
@@ -137,7 +137,7 @@ class FenceRepairTest {
 
         assertThat(probe("db1", DB1_WRITABLE)).isEqualTo(FENCE_CALLS);
         assertThat(state("db1")).isEqualTo(State.FENCED);
-        assertThat(awaitedServers).containsExactly(key("db1"));
+        assertThat(reportedFencedServers).containsExactly(key("db1"));
     }
 
     @Test
@@ -152,9 +152,9 @@ class FenceRepairTest {
     void aReleasedServerIsLeftWritable() {
         pastRecoveries.addCompleted("db1", "db2");
         probe("db1", DB1_READ_ONLY);
-        log.propose(StatusWriter.release(log, key("db1"), Topologies.NOW).orElseThrow());
+        log.propose(StatusWriter.fenceReleaseChange(log, key("db1"), Topologies.NOW).orElseThrow());
         assertThat(probe("db1", DB1_WRITABLE)).isEmpty();
-        assertThat(awaitedServers).isEmpty();
+        assertThat(reportedFencedServers).isEmpty();
     }
 
     @Test
@@ -166,9 +166,9 @@ class FenceRepairTest {
     }
 
     @Test
-    void aHalfPromotedCandidateIsFencedButALostReplicaIsNot() {
+    void aPartlyPromotedCandidateIsFencedButALostReplicaIsNot() {
         String uid = pastRecoveries.addRunning(RecoveryKind.PRIMARY, "db1");
-        log.propose(writer.change(uid, key("db3"), Event.FENCE, "any message"));
+        log.propose(writer.statusChange(uid, key("db3"), Event.FENCE, "any message"));
         pastRecoveries.complete(uid, "db2", "db3", "db4");
         assertThat(probe("db3", "db2 primary\ndb3")).isEqualTo(FENCE_CALLS);
         assertThat(probe("db4", "db2 primary\ndb4")).isEmpty();
@@ -177,7 +177,7 @@ class FenceRepairTest {
     @Test
     void offlineModeIsDisabledOnlyWhenTheServerHasRejoined() {
         String uid = pastRecoveries.addRunning(RecoveryKind.CO_PRIMARY, "db1");
-        log.propose(writer.change(uid, key("db1"), Event.OFFLINE_MODE, ""));
+        log.propose(writer.statusChange(uid, key("db1"), Event.OFFLINE_MODE, ""));
         pastRecoveries.complete(uid, "db2");
         assertThat(probe("db1", "db2 primary\n+ db1 writable")).isEqualTo(FENCE_CALLS);
         assertThat(probe("db1", "db2 primary\n+ db1 read-only")).containsExactly("setOfflineMode false");
@@ -205,14 +205,14 @@ class FenceRepairTest {
     }
 
     @Test
-    void aRebuiltPrimaryThatHasDiedIsReleasedSoThatItCanFailOver() {
+    void anOldPrimaryThatDiedAfterBecomingTheSourceAgainIsReleased() {
         pastRecoveries.addCompleted("db1", "db2");
         probe("db2", "db1 primary refused\n+ db2 io-connecting");
         assertThat(state("db1")).isEqualTo(State.RELEASED);
     }
 
     @Test
-    void staysFencedIfTheSuccessorOnlyKeptItsCoPrimaryChannel() {
+    void anOldCoPrimaryStaysFencedThoughItsSuccessorStillReplicatesFromIt() {
         pastRecoveries.addCompleted(RecoveryKind.CO_PRIMARY, "db1", "db2");
         assertThat(probe("db1", "db1 primary\n+ db2 writable")).isEqualTo(FENCE_CALLS);
     }
@@ -239,7 +239,7 @@ class FenceRepairTest {
     }
 
     @Test
-    void aPromotionWhoseResultWasNeverCommittedStillFences() {
+    void theOldPrimaryIsFencedEvenIfThePromotionResultWasNeverCommitted() {
         String uid = pastRecoveries.addRunning(RecoveryKind.PRIMARY, "db1");
         log.propose(new RecoveryChange.RecordIntent(
                 uid, 1, new RecoveryRecord.RecoveryIntent(List.of(), Optional.of(key("db2")))));

@@ -14,7 +14,7 @@ import io.quorate.hooks.HookResult;
 import io.quorate.log.Leadership;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.LoweredTimeout;
+import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryKind;
@@ -109,7 +109,7 @@ class ReconcilerTest {
         settings = new Reconciler.Settings(Reconcilers.ONE_DAY, true);
         start(OLD_PRIMARY_WRITABLE);
         new PastRecoveries(log).addCompleted("db1", "db2");
-        lowerNetTimeoutAndTag(DB1);
+        lowerNetTimeoutAndRecordOriginal(DB1);
         int earlierChangeCount = log.proposedChanges().size();
 
         observe("db1");
@@ -124,11 +124,11 @@ class ReconcilerTest {
     void aFenceWaitsWhileAnotherTaskFencesTheSameServer(boolean isStartedByFailover) {
         start(OLD_PRIMARY_WRITABLE);
         new PastRecoveries(log).addCompleted("db1", "db2");
-        FenceAttempts.FenceLock otherAttempt = activity.fences().acquireLock(DB1, tasks);
+        FenceAttempts.FenceLock lockOfOtherAttempt = activity.fences().acquireLock(DB1, tasks);
         List<List<String>> callsWhileWaiting = new ArrayList<>();
         tasks.whileWaiting = () -> {
             callsWhileWaiting.add(calls("db1"));
-            otherAttempt.close();
+            lockOfOtherAttempt.close();
         };
 
         if (isStartedByFailover) {
@@ -145,7 +145,7 @@ class ReconcilerTest {
     void aFenceDoesNotWaitForeverForAnAttemptThatIsStuck() {
         start(OLD_PRIMARY_WRITABLE);
         new PastRecoveries(log).addCompleted("db1", "db2");
-        try (FenceAttempts.FenceLock stuckAttempt = activity.fences().acquireLock(DB1, tasks)) {
+        try (FenceAttempts.FenceLock lockOfStuckAttempt = activity.fences().acquireLock(DB1, tasks)) {
             observe("db1");
         }
 
@@ -182,7 +182,7 @@ class ReconcilerTest {
     void fenceRetriesStopWhenTheFenceIsReleasedOrTheLeaseIsLost(boolean isReleased) {
         String uid = startFenceOnUnreachablePrimary();
         if (isReleased) {
-            log.propose(new StatusWriter(log, tasks).change(uid, DB1, ServerStatus.Event.RELEASED, ""));
+            log.propose(new StatusWriter(log, tasks).statusChange(uid, DB1, ServerStatus.Event.RELEASED, ""));
         } else {
             loseLeadership();
         }
@@ -203,7 +203,7 @@ class ReconcilerTest {
         operationRunner = request -> rejoin;
         List<String> callsDuringRejoin = new ArrayList<>();
         tasks.whileWaiting = () -> {
-            lowerNetTimeoutAndTag(DB1);
+            lowerNetTimeoutAndRecordOriginal(DB1);
             topologyText = OLD_PRIMARY_WRITABLE;
             observe("db1");
             tickFor(5);
@@ -279,7 +279,7 @@ class ReconcilerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void finishesAReconnectOfThePreviousLeaderUnlessTheReplicaIsInMaintenance(boolean isInMaintenance) {
+    void finishesAReconnectStartedByThePreviousLeaderUnlessTheReplicaIsInMaintenance(boolean isInMaintenance) {
         start(HEALTHY);
         servers.server("db2").stopIoThread();
         log.propose(new MetadataChange.PutTag(DB2, ReconnectIntent.TAG, DB1 + " 47"));
@@ -323,7 +323,7 @@ class ReconcilerTest {
         log.propose(new FleetChange.Forget(List.of(DB2), NOW));
         reconciler.tick();
         log.propose(new FleetChange.Discover(new TreeSet<>(List.of(DB2))));
-        lowerNetTimeoutAndTag(DB2);
+        lowerNetTimeoutAndRecordOriginal(DB2);
 
         tickFor(5);
         assertThat(calls("db2")).isEmpty();
@@ -387,14 +387,14 @@ class ReconcilerTest {
 
     private void startWithLoweredTimeout() {
         start(HEALTHY);
-        lowerNetTimeoutAndTag(DB2);
+        lowerNetTimeoutAndRecordOriginal(DB2);
         observe("db2");
     }
 
     /** Lowers {@code replica_net_timeout} to 14 s, and records the original 47 s in a tag. */
-    private void lowerNetTimeoutAndTag(InstanceKey server) {
+    private void lowerNetTimeoutAndRecordOriginal(InstanceKey server) {
         servers.server(server.host()).setNetTimeout(14);
-        log.propose(new MetadataChange.PutTag(server, LoweredTimeout.TAG, "47"));
+        log.propose(new MetadataChange.PutTag(server, OriginalNetTimeout.TAG, "47"));
     }
 
     private void beginMaintenance(InstanceKey server) {

@@ -113,7 +113,7 @@ class RejoinRepairTest {
     }
 
     @Test
-    void noServerRejoinsAfterTheTimeLimitEvenIfTheHistoryIsUnchanged() {
+    void noServerRejoinsAfterTheTimeLimitEvenIfTheRecoveryHistoryIsUnchanged() {
         observe("db2");
         now = now.plus(Duration.ofHours(25));
         setTopology(OLD_PRIMARY_RETURNED);

@@ -41,7 +41,7 @@ class AbandonedSandboxIT {
     @Test
     void aTerminatedOwnerLeavesNoServerAndNoFiles() throws IOException, InterruptedException {
         Process owner = startOwner();
-        ProcessHandle server = serverOf(owner);
+        ProcessHandle server = serverProcessOf(owner);
 
         owner.destroy();
 
@@ -55,7 +55,7 @@ class AbandonedSandboxIT {
         Assumptions.assumeTrue(
                 Files.isExecutable(Path.of("/usr/bin/setpriv")), "setpriv (util-linux) is not on this machine");
         Process owner = startOwner();
-        ProcessHandle server = serverOf(owner);
+        ProcessHandle server = serverProcessOf(owner);
 
         owner.destroyForcibly().waitFor();
 
@@ -78,7 +78,7 @@ class AbandonedSandboxIT {
                 .start();
     }
 
-    private static ProcessHandle serverOf(Process owner) throws IOException {
+    private static ProcessHandle serverProcessOf(Process owner) throws IOException {
         BufferedReader output = owner.inputReader(StandardCharsets.UTF_8);
         return ProcessHandle.of(Long.parseLong(output.readLine())).orElseThrow();
     }

@@ -85,7 +85,7 @@ class SandboxIT {
             statement.execute(sql.status());
             statement.execute("SHOW PROCESSLIST");
             statement.execute(sql.stop());
-            statement.execute(sql.changeSource(topology.primary().key(), ReplicationLink.standard()));
+            statement.execute(sql.changeSource(topology.primary().key(), ChannelSpec.standard()));
             statement.execute(sql.start());
             statement.execute(sql.stop());
             statement.execute(sql.reset());

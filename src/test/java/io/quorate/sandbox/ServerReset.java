@@ -10,10 +10,10 @@ import java.util.List;
 /** Resets a server for reuse: running, with no source, no data and no GTIDs. */
 final class ServerReset {
 
-    private static final String DROP_TEST_SCHEMAS = "SELECT CONCAT('DROP DATABASE `', schema_name, '`')"
+    private static final String DROP_SCHEMA_STATEMENTS_QUERY = "SELECT CONCAT('DROP DATABASE `', schema_name, '`')"
             + " FROM information_schema.schemata"
             + " WHERE schema_name NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys')";
-    private static final String DROP_TEST_ACCOUNTS =
+    private static final String DROP_USER_STATEMENTS_QUERY =
             "SELECT CONCAT('DROP USER `', user, '`@`', host, '`') FROM mysql.user"
                     + " WHERE user NOT IN ('root', 'quorate', 'repl') AND user NOT LIKE '%.%'";
 
@@ -38,7 +38,7 @@ final class ServerReset {
             for (String sql : statementsBeforeDrop(server)) {
                 statement.execute(sql);
             }
-            for (String query : List.of(DROP_TEST_SCHEMAS, DROP_TEST_ACCOUNTS)) {
+            for (String query : List.of(DROP_SCHEMA_STATEMENTS_QUERY, DROP_USER_STATEMENTS_QUERY)) {
                 for (String sql : queryFirstColumn(statement, query)) {
                     statement.execute(sql);
                 }
@@ -59,7 +59,7 @@ final class ServerReset {
         }
         statements.addAll(List.of("SET GLOBAL read_only = 0", "SET SESSION sql_log_bin = 0"));
         statements.add(
-                server.installation().isOracle() && server.version() >= 80_023
+                server.installation().isOracleMySql() && server.version() >= 80_023
                         ? "TRUNCATE performance_schema.host_cache"
                         : "FLUSH HOSTS");
         return statements;
@@ -68,7 +68,7 @@ final class ServerReset {
     private static List<String> statementsAfterDrop(SandboxServer server) {
         List<String> statements = new ArrayList<>();
         statements.add(
-                server.installation().isOracle() && server.version() >= 80_400
+                server.installation().isOracleMySql() && server.version() >= 80_400
                         ? "RESET BINARY LOGS AND GTIDS"
                         : "RESET MASTER");
         if (server.distribution().isMariaDb()) {

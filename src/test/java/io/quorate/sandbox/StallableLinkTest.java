@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class StallableLinkTest {
 
     private static final int READ_TIMEOUT_MILLIS = 5000;
-    private static final int EXPECTED_TIMEOUT_MILLIS = 150;
+    private static final int STALLED_READ_TIMEOUT_MILLIS = 150;
 
     private ServerSocket target;
     private StallableLink link;
@@ -52,7 +52,7 @@ class StallableLinkTest {
                 Socket server = target.accept()) {
             link.stall();
             send(client, "question");
-            server.setSoTimeout(EXPECTED_TIMEOUT_MILLIS);
+            server.setSoTimeout(STALLED_READ_TIMEOUT_MILLIS);
             assertThatThrownBy(() -> server.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
 
             link.resume();
@@ -72,7 +72,7 @@ class StallableLinkTest {
             send(replica, loginPacket("repl"));
 
             assertThat(receive(otherServer, loginPacket("repl").length())).isEqualTo(loginPacket("repl"));
-            server.setSoTimeout(EXPECTED_TIMEOUT_MILLIS);
+            server.setSoTimeout(STALLED_READ_TIMEOUT_MILLIS);
             assertThatThrownBy(() -> server.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
         }
     }
@@ -84,7 +84,7 @@ class StallableLinkTest {
             link.stallAllBut("repl");
             send(quorate, loginPacket("quorate"));
 
-            server.setSoTimeout(EXPECTED_TIMEOUT_MILLIS);
+            server.setSoTimeout(STALLED_READ_TIMEOUT_MILLIS);
             assertThatThrownBy(() -> server.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
         }
     }

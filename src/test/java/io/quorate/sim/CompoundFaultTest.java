@@ -198,7 +198,7 @@ class CompoundFaultTest {
     }
 
     @Test
-    void startsAPendingReplicaLeftStoppedByAnInterruptedReconnect() {
+    void startsAReplicaAwaitingARepointThatAnInterruptedReconnectLeftStopped() {
         Simulation.run(sim -> {
             startCluster(sim, "db1", "db2", "db3");
             sim.faults()
@@ -274,7 +274,7 @@ class CompoundFaultTest {
     }
 
     @Test
-    void aPendingReplicaIsNotRepointedIfItJustReceivedEventsFromTheOldPrimary() {
+    void aPendingRepointIsDroppedIfTheReplicaJustReceivedEventsFromTheOldPrimary() {
         Simulation.run(sim -> {
             startCluster(sim, "db1", "db2", "db3");
             sim.faults().beginOutage("db3", Faults.Outage.CUT_FROM_NODES);

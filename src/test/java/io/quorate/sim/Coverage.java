@@ -22,7 +22,7 @@ public enum Coverage {
     CATCH_UP,
     FORCED_RECONNECT,
     /** A replica was marked to be repointed later. */
-    PENDING_REPLICA,
+    PENDING_REPOINT,
     LEADER_CHANGE,
 
     // Invariants that apply only to some seeds

@@ -247,8 +247,8 @@ public final class EventLoop implements AutoCloseable {
                 fail(new InvariantViolation(Invariant.NO_DEADLOCK, "all tasks are blocked and no timer is set"));
                 break;
             }
-            boolean isUnwinding = event.task != null && event.task.thread != null;
-            if (event.isCancelled || (event.owner.isCrashed() && !isUnwinding)) {
+            boolean resumesStartedTask = event.task != null && event.task.thread != null;
+            if (event.isCancelled || (event.owner.isCrashed() && !resumesStartedTask)) {
                 continue;
             }
             if (event.dueAtNanos / NANOS_PER_SECOND != now / NANOS_PER_SECOND) {

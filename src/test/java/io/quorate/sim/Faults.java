@@ -84,7 +84,7 @@ public final class Faults {
     private long lastNodeFaultEnd = -1;
     private int nodeFaultCount;
     private long lastFaultChangeNanos;
-    private boolean hasLag;
+    private boolean wasLagInjected;
     private boolean mayReuseGtids;
 
     Faults(Simulation simulation, EventLoop loop) {
@@ -172,7 +172,7 @@ public final class Faults {
     public void delayReceiver(String host, Duration duration) {
         SimServer replica = simulation.server(host);
         replica.source().map(simulation.network()::server).ifPresent(source -> {
-            hasLag = true;
+            wasLagInjected = true;
             traceFault(host + " receives nothing from " + source.name() + " for " + duration);
             simulation.network().cut(host, source.name());
             loop.environmentTasks().after(duration, () -> {
@@ -185,7 +185,7 @@ public final class Faults {
 
     /** Makes the replica's SQL thread take the given time for each transaction. */
     public void slowApplier(String host, Duration perTransaction) {
-        hasLag = true;
+        wasLagInjected = true;
         traceFault(host + " now applies each transaction in " + perTransaction);
         slowAppliers.add(simulation.server(host));
         simulation.server(host).setApplyTime(perTransaction);
@@ -446,8 +446,8 @@ public final class Faults {
         return outages(server).stream().anyMatch(period -> period.hasLostData);
     }
 
-    boolean hasLag() {
-        return hasLag;
+    boolean wasLagInjected() {
+        return wasLagInjected;
     }
 
     /** Whether a server restarted writable without its last transactions, which Quorate does not always detect. */

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 /** Checks {@link Invariant#CONVERGENCE}, {@link Invariant#TABLES_AGREE} and {@link Invariant#DURABILITY} at the end. */
 final class FinalStateChecks implements SimRaft.Listener {
 
-    private static final List<String> REPAIR_TAGS =
+    private static final List<String> TEMPORARY_TAGS =
             List.of(StatementChecks.RECONNECT_TAG, "original-net-timeout", "isolation-fence");
 
     /** How long to wait after a fault or a recovery, so that any reaction to it has begun. */
@@ -42,11 +42,11 @@ final class FinalStateChecks implements SimRaft.Listener {
 
     private static final long MAX_TASK_WAIT_NANOS = Duration.ofSeconds(2).toNanos();
 
-    private static final int MAX_FAILURES_THAT_RESET_QUIET_PERIOD = 3;
+    private static final int MAX_FAILED_RECOVERIES_THAT_RESET_QUIET_PERIOD = 3;
 
     private final Simulation simulation;
     private final EventLoop loop;
-    private long lastRecoveryChange;
+    private long lastRecoveryEndNanos;
     private int unsuccessfulRecoveries;
 
     FinalStateChecks(Simulation simulation, EventLoop loop) {
@@ -60,11 +60,11 @@ final class FinalStateChecks implements SimRaft.Listener {
         if (change instanceof RecoveryChange.ResolveRecovery resolution) {
             // A refused recovery is repeated for as long as the failure lasts.
             RecoveryRecord.Result result = resolution.result();
-            if (result.successor().isPresent() || ++unsuccessfulRecoveries <= MAX_FAILURES_THAT_RESET_QUIET_PERIOD) {
-                lastRecoveryChange = loop.now();
+            if (result.successor().isPresent() || ++unsuccessfulRecoveries <= MAX_FAILED_RECOVERIES_THAT_RESET_QUIET_PERIOD) {
+                lastRecoveryEndNanos = loop.now();
             }
         } else if (change instanceof RecoveryChange.AbandonRecovery) {
-            lastRecoveryChange = loop.now();
+            lastRecoveryEndNanos = loop.now();
         }
     }
 
@@ -75,7 +75,7 @@ final class FinalStateChecks implements SimRaft.Listener {
         }
         return findUnfinishedWork()
                 .or(this::findWrongPrimaryCount)
-                .or(this::findUnreportedDetachedReplica)
+                .or(this::findUnreportedNonReplicatingReplica)
                 .map(text -> new InvariantViolation(Invariant.CONVERGENCE, text))
                 .or(() -> findTableMismatch().map(text -> new InvariantViolation(Invariant.TABLES_AGREE, text)))
                 .or(() -> loop.stacksOfTasksWaitingSince(loop.now() - MAX_TASK_WAIT_NANOS).stream()
@@ -89,7 +89,7 @@ final class FinalStateChecks implements SimRaft.Listener {
     }
 
     private long nanosSinceLastChange() {
-        return loop.now() - Math.max(lastRecoveryChange, simulation.faults().lastFaultChangeNanos());
+        return loop.now() - Math.max(lastRecoveryEndNanos, simulation.faults().lastFaultChangeNanos());
     }
 
     private Optional<String> findUnfinishedWork() {
@@ -103,7 +103,7 @@ final class FinalStateChecks implements SimRaft.Listener {
             }
         }
         for (SimServer server : reachableServers()) {
-            for (String tag : REPAIR_TAGS) {
+            for (String tag : TEMPORARY_TAGS) {
                 // A promoted server has no source, and keeps its forced-reconnect tag until it is a replica again.
                 if (tagsOf(server).containsKey(tag) && server.source().isPresent()) {
                     return Optional.of(server.name() + " still has the tag " + tag);
@@ -219,7 +219,7 @@ final class FinalStateChecks implements SimRaft.Listener {
     }
 
     /** A replica that had no fault must still replicate, unless a recovery reported it or its source is down. */
-    private Optional<String> findUnreportedDetachedReplica() {
+    private Optional<String> findUnreportedNonReplicatingReplica() {
         SimServer primary = primary().orElse(null);
         for (SimServer server : simulation.servers()) {
             if (server == primary
@@ -351,9 +351,9 @@ final class FinalStateChecks implements SimRaft.Listener {
         for (Write write : acknowledgedWrites) {
             if (!primary.hasRowOf(write)
                     && !isLossReported(write)
-                    && !hasLostWriteOfFormerPrimary(primary, write)
+                    && !hasLostEarlierPrimarysWriteInRestart(primary, write)
                     && !write.receivers().stream()
-                            .allMatch(host -> faults.wasImpaired(simulation.server(host), write.committedAtNanos()))) {
+                            .allMatch(host -> faults.wasImpaired(simulation.server(host), write.loggedAtNanos()))) {
                 throw new InvariantViolation(
                         Invariant.DURABILITY,
                         primary.name() + " lacks " + write.gtid().orElseThrow() + ", which " + write.receivers()
@@ -363,7 +363,7 @@ final class FinalStateChecks implements SimRaft.Listener {
     }
 
     /** No diagnosis detects that a restarted primary has lost transactions that it did not write itself. */
-    private boolean hasLostWriteOfFormerPrimary(SimServer primary, Write write) {
+    private boolean hasLostEarlierPrimarysWriteInRestart(SimServer primary, Write write) {
         long promotedAt = simulation.recoveries().stream()
                 .filter(recovery -> recovery.kind().replacesPrimary()
                         && recovery.successor().equals(Optional.of(primary.key())))

@@ -49,7 +49,7 @@ final class Invariants {
     }
 
     /** Records what {@code readiness} predicts. The caller then makes the primary fail. */
-    void predictFailureOf(String primary) {
+    void recordReadinessForecast(String primary) {
         readinessCheck = Optional.of(new ReadinessCheck(simulation, primary));
     }
 
@@ -74,10 +74,10 @@ final class Invariants {
 
     /** A statement without a reply blocks its caller until the gateway's read timeout expires. */
     private long settleTimeoutNanos() {
-        boolean hasLostStatement = simulation.servers().stream()
+        boolean hasLostOrFailedStatement = simulation.servers().stream()
                 .anyMatch(server -> simulation.faults().hadFailedStatement(server, 0));
         return SETTLE_TIMEOUT
-                .plus(hasLostStatement ? MySqlSettings.TimeLimits.DEFAULT.operationRead() : Duration.ZERO)
+                .plus(hasLostOrFailedStatement ? MySqlSettings.TimeLimits.DEFAULT.operationRead() : Duration.ZERO)
                 .toNanos();
     }
 

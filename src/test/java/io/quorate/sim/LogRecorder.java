@@ -78,7 +78,7 @@ record LogRecorder(Simulation simulation, Trace trace) implements SimRaft.Listen
         }
         if (change instanceof RecoveryChange.SetServerStatus status) {
             return switch (status.event()) {
-                case REPOINT_PENDING -> Optional.of(Coverage.PENDING_REPLICA);
+                case REPOINT_PENDING -> Optional.of(Coverage.PENDING_REPOINT);
                 case REJOINED ->
                     Optional.of(Coverage.REJOIN)
                             .filter(event -> !status.message().isEmpty());

@@ -168,7 +168,7 @@ final class PromotionChecks implements SimRaft.Listener {
             RecoveryRecord recovery =
                     transition.state().recoveries().recovery(resolution.uid()).orElseThrow();
             if (recovery.kind().replacesPrimary() && resolution.result().isSuccessful()) {
-                checkSuccess(recovery, resolution.result());
+                checkSuccessfulRecovery(recovery, resolution.result());
             }
         }
     }
@@ -179,7 +179,7 @@ final class PromotionChecks implements SimRaft.Listener {
         }
     }
 
-    private void checkSuccess(RecoveryRecord recovery, RecoveryRecord.Result result) {
+    private void checkSuccessfulRecovery(RecoveryRecord recovery, RecoveryRecord.Result result) {
         SimServer successor =
                 result.successor().map(simulation.network()::server).orElse(null);
         if (successor == null) {

@@ -59,10 +59,10 @@ final class ReadinessCheck {
                 && !faults.hadFailedStatement(primary, forecastAtNanos)
                 && simulation.servers().stream()
                         .filter(server -> server != primary)
-                        .noneMatch(this::hasChanged);
+                        .noneMatch(this::hasFailedOrReturnedSinceForecast);
     }
 
-    private boolean hasChanged(SimServer server) {
+    private boolean hasFailedOrReturnedSinceForecast(SimServer server) {
         return simulation.faults().hadFailedStatement(server, forecastAtNanos)
                 || simulation.faults().outages(server).stream()
                         .anyMatch(period -> period.startNanos >= forecastAtNanos
@@ -91,7 +91,7 @@ final class ReadinessCheck {
         }
         String successorName = successor.get().toString();
         boolean isUndisturbed =
-                !simulation.faults().hasLag() && simulation.faults().nodeFaultCount() == 0;
+                !simulation.faults().wasLagInjected() && simulation.faults().nodeFaultCount() == 0;
         if (isUndisturbed
                 && !forecast.successor().equals(Optional.of(successorName))
                 && !forecast.alternativeSuccessors().contains(successorName)) {
@@ -103,7 +103,7 @@ final class ReadinessCheck {
                 .filter(write -> write.isAcknowledged()
                         && write.server() == primary
                         && !promotedServer.hasRowOf(write)
-                        && write.committedAtNanos() <= primaryReturnedAtNanos())
+                        && write.loggedAtNanos() <= primaryReturnedAtNanos())
                 .findFirst()
                 .map(write -> successorName + " lacks the acknowledged commit "
                         + write.gtid().orElseThrow());

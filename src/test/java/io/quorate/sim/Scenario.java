@@ -72,16 +72,16 @@ final class Scenario {
         sim.start();
         applyInitialConditions();
         sim.sleep(randomMillis(0, 2_000));
-        int incident = random.nextInt(20);
-        if (incident < 11 && primaryRestartsImmediately) {
+        int incidentChoice = random.nextInt(20);
+        if (incidentChoice < 11 && primaryRestartsImmediately) {
             restartPrimaryImmediately();
-        } else if (incident < 11) {
+        } else if (incidentChoice < 11) {
             failPrimary();
-        } else if (incident < 13) {
+        } else if (incidentChoice < 13) {
             injectHarmlessFault();
-        } else if (incident < 16) {
+        } else if (incidentChoice < 16) {
             runTakeover();
-        } else if (incident < 18 || !hasIntermediate) {
+        } else if (incidentChoice < 18 || !hasIntermediate) {
             runForcedFailover();
         } else {
             failIntermediateSource();
@@ -186,11 +186,11 @@ final class Scenario {
     // Incidents
 
     private void failPrimary() {
-        letReplicasDiverge();
-        sim.invariants().predictFailureOf(PRIMARY);
+        makeReplicasLag();
+        sim.invariants().recordReadinessForecast(PRIMARY);
         scheduleExtraFaults();
         sometimesRestartCandidate();
-        sometimesInterruptTwice();
+        sometimesCrashLeaderTwice();
         faults.beginOutage(PRIMARY, randomOutageVisibleToReplicas());
         int restoreChoice = random.nextInt(10);
         if (restoreChoice == 0) {
@@ -255,7 +255,7 @@ final class Scenario {
     }
 
     private void runTakeover() {
-        letReplicasDiverge();
+        makeReplicasLag();
         scheduleExtraFaults();
         var result = sim.takeOver(PRIMARY, randomTarget());
         sim.waitUntil(result::isDone, Duration.ofSeconds(2));
@@ -263,7 +263,7 @@ final class Scenario {
     }
 
     private void runForcedFailover() {
-        letReplicasDiverge();
+        makeReplicasLag();
         if (oneIn(3)) {
             faults.beginOutage(PRIMARY, pick(List.of(Outage.values())));
         }
@@ -284,7 +284,7 @@ final class Scenario {
         }
     }
 
-    private void letReplicasDiverge() {
+    private void makeReplicasLag() {
         if (oneIn(2)) {
             for (String replica : directReplicas) {
                 if (oneIn(3)) {
@@ -382,7 +382,7 @@ final class Scenario {
         sim.hooks().set(HookPoint.FENCING, Duration.ofMillis(rareFaultRandom.nextInt(1_000, 3_000)), values -> true);
         onFirstCommit(
                 change -> candidateIn(change).isPresent(),
-                change -> restartWithLoss(candidateIn(change).orElseThrow().host()));
+                change -> restartWithDataLoss(candidateIn(change).orElseThrow().host()));
     }
 
     private static Optional<InstanceKey> candidateIn(Change change) {
@@ -391,7 +391,7 @@ final class Scenario {
                 : Optional.empty();
     }
 
-    private void restartWithLoss(String host) {
+    private void restartWithDataLoss(String host) {
         Duration killDelay = Duration.ofMillis(rareFaultRandom.nextInt(300));
         Duration restartDelay = killDelay.plusMillis(rareFaultRandom.nextInt(100, 1_000));
         faults.runAfter(killDelay, () -> faults.kill(host));
@@ -399,7 +399,7 @@ final class Scenario {
     }
 
     /** The leader crashes during the recovery, and so does the leader that resumes the recovery. */
-    private void sometimesInterruptTwice() {
+    private void sometimesCrashLeaderTwice() {
         if (rareFaultRandom.nextInt(16) == 0) {
             onFirstCommit(RecoveryChange.RegisterRecovery.class::isInstance, change -> crashLeaderSoon());
             onFirstCommit(RecoveryChange.ReplaceRecovery.class::isInstance, change -> crashLeaderSoon());
@@ -479,8 +479,8 @@ final class Scenario {
         return oneIn(2) ? Optional.of(pick(directReplicas)) : Optional.empty();
     }
 
-    private <T> void configureSometimes(int odds, Key<T> key, T value) {
-        if (oneIn(odds)) {
+    private <T> void configureSometimes(int oneInCount, Key<T> key, T value) {
+        if (oneIn(oneInCount)) {
             sim.configure(key, value);
         }
     }

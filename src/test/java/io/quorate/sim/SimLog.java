@@ -131,7 +131,7 @@ final class SimLog implements ReplicatedLog {
     }
 
     /** Commits a random prefix of this node's proposals, as if the new leader had received only those. */
-    void commitReplicated() {
+    void commitRandomPrefixOfProposals() {
         while (!uncommittedProposals.isEmpty()
                 && uncommittedProposals.peek().isReplicated
                 && uncommittedProposals.peek().epoch == raft.epoch()
@@ -257,7 +257,7 @@ final class SimLog implements ReplicatedLog {
     }
 
     @Override
-    public Subscription followLeadership(Consumer<Leadership> listener) {
+    public Subscription onCurrentAndFutureLeadership(Consumer<Leadership> listener) {
         Subscription subscription = onLeadership(listener);
         listener.accept(knownLeadership);
         return subscription;

@@ -92,7 +92,7 @@ public final class SimNode {
                 (server, seenAt) -> LastKnownServer.of(server, seenAt, List.of(), List.of()),
                 server -> {}));
         controlPlane.start();
-        log.followLeadership(this::onLeadership);
+        log.onCurrentAndFutureLeadership(this::onLeadership);
     }
 
     private void observe(Observation result) {

@@ -33,7 +33,7 @@ final class SimProber {
     private final SimGateway gateway;
     private final ProbeSettings settings;
     private final Consumer<Observation> sink;
-    private final List<CompletableFuture<Observation>> pendingReplies = new ArrayList<>();
+    private final List<CompletableFuture<Observation>> pendingResults = new ArrayList<>();
     private Observation observation;
     private Phase phase = Phase.IDLE;
     private boolean isSource;
@@ -60,9 +60,9 @@ final class SimProber {
         }
     }
 
-    /** @param reply receives the result of a probe that begins after this call */
-    void requestProbe(CompletableFuture<Observation> reply) {
-        pendingReplies.add(reply);
+    /** @param pendingResult receives the result of a probe that begins after this call */
+    void requestProbe(CompletableFuture<Observation> pendingResult) {
+        pendingResults.add(pendingResult);
         requestProbe();
     }
 
@@ -75,7 +75,7 @@ final class SimProber {
 
     void stop() {
         phase = Phase.STOPPED;
-        completePendingReplies(pendingReplies.size());
+        completePendingResults(pendingResults.size());
     }
 
     private void probeOrPing() {
@@ -92,7 +92,7 @@ final class SimProber {
         phase = Phase.PROBING;
         isProbeRequested = false;
         Instant startedAt = tasks.instant();
-        int replyCount = pendingReplies.size();
+        int resultCount = pendingResults.size();
         observation = observation.withProbeStarted(startedAt);
         EventLoop.Event timeoutTimer = tasks.after(settings.probeTimeout(), () -> {
             if (phase == Phase.PROBING && !isSource) {
@@ -103,16 +103,16 @@ final class SimProber {
         Supplier<Duration> maxWait = () -> isSource ? settings.probeTimeout() : SimTasks.NO_LIMIT;
         call(gateway::probeNow, startedAt, maxWait, reply -> {
             timeoutTimer.cancel();
-            onProbeEnded(reply, startedAt, replyCount);
+            onProbeEnded(reply, startedAt, resultCount);
         });
     }
 
-    private void onProbeEnded(Reply<Instance> reply, Instant startedAt, int replyCount) {
+    private void onProbeEnded(Reply<Instance> reply, Instant startedAt, int resultCount) {
         report(
                 reply.error() == null
                         ? observation.succeeded(reply.value(), startedAt, tasks.instant())
                         : observation.failed(reply.error().failure(), startedAt, tasks.instant()));
-        completePendingReplies(replyCount);
+        completePendingResults(resultCount);
         if (isProbeRequested) {
             probeOrPing();
         } else {
@@ -140,7 +140,7 @@ final class SimProber {
             }
         } else if (isProbeRequested || shouldPingFrequently()) {
             report(observation.failed(reply.error().failure(), startedAt, tasks.instant()));
-            completePendingReplies(pendingReplies.size());
+            completePendingResults(pendingResults.size());
             isProbeRequested = false;
             scheduleProbe();
             return;
@@ -171,11 +171,11 @@ final class SimProber {
         sink.accept(newObservation);
     }
 
-    private void completePendingReplies(int count) {
+    private void completePendingResults(int count) {
         Observation result = observation;
         for (int i = 0; i < count; i++) {
-            CompletableFuture<Observation> reply = pendingReplies.remove(0);
-            tasks.after(Duration.ZERO, () -> reply.complete(result));
+            CompletableFuture<Observation> pendingResult = pendingResults.remove(0);
+            tasks.after(Duration.ZERO, () -> pendingResult.complete(result));
         }
     }
 

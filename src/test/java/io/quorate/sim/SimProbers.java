@@ -76,7 +76,7 @@ final class SimProbers implements Probers {
     }
 
     @Override
-    public void awaitReturn(Set<InstanceKey> servers) {
+    public void setAwaitedServers(Set<InstanceKey> servers) {
         serversAwaitingReturn = Set.copyOf(servers);
         updateRoles();
     }

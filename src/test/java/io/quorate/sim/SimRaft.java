@@ -49,7 +49,7 @@ final class SimRaft {
     private SimLog leader;
     private long epoch;
     private long electionAt;
-    private long stalledUntil;
+    private long leaseSuspendedUntil;
 
     SimRaft(EventLoop loop, int nodeCount) {
         this.loop = loop;
@@ -106,7 +106,7 @@ final class SimRaft {
     }
 
     boolean canCommit() {
-        return leader != null && isConnected(leader) && hasQuorum() && loop.now() >= stalledUntil;
+        return leader != null && isConnected(leader) && hasQuorum() && loop.now() >= leaseSuspendedUntil;
     }
 
     private boolean hasQuorum() {
@@ -139,7 +139,7 @@ final class SimRaft {
         long now = loop.now();
         if (canCommit()) {
             confirmLeader();
-        } else if (now >= electionAt && now >= stalledUntil) {
+        } else if (now >= electionAt && now >= leaseSuspendedUntil) {
             leader = null;
             List<SimLog> candidates =
                     members.values().stream().filter(this::isConnected).toList();
@@ -162,7 +162,7 @@ final class SimRaft {
     }
 
     private void elect(SimLog winner) {
-        members.values().forEach(SimLog::commitReplicated);
+        members.values().forEach(SimLog::commitRandomPrefixOfProposals);
         leader = winner;
         epoch++;
         loop.trace().add("raft", winner.node() + " is the leader of epoch " + epoch);
@@ -192,7 +192,7 @@ final class SimRaft {
     void suspendLease(Duration duration) {
         if (canCommit()) {
             leader.setLease(0);
-            stalledUntil = loop.now() + duration.toNanos();
+            leaseSuspendedUntil = loop.now() + duration.toNanos();
         }
     }
 

@@ -50,7 +50,7 @@ final class BackupLockMonitor implements AutoCloseable {
             // Read the locked replica first, so that a transaction that arrives between the two reads does not seem
             // exclusive to it.
             GtidSet receivedByLockedReplica =
-                    TopologyCheck.of(List.of(lockedReplica)).received().subtract(setup.foreignTransactions());
+                    TopologyCheck.of(List.of(lockedReplica)).received().subtract(setup.errantAndSecondSourceGtids());
             if (unlockedCandidates.size() - 1 < requiredAcknowledgements
                     || !TopologyCheck.of(unlockedCandidates).received().contains(receivedByLockedReplica)) {
                 wasReleasedEarly = true;

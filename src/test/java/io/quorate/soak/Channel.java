@@ -1,7 +1,7 @@
 package io.quorate.soak;
 
 import io.quorate.model.InstanceKey;
-import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.SandboxServer;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +38,7 @@ record Channel(String name, InstanceKey source, String account, boolean usesTls,
         return source.equals(server.key()) && ioThread.equals("Yes") && sqlThread.equals("Yes");
     }
 
-    boolean uses(ReplicationLink link) {
-        return name.equals(link.channel()) && account.equals(link.account()) && usesTls == link.usesTls();
+    boolean uses(ChannelSpec link) {
+        return name.equals(link.name()) && account.equals(link.account()) && usesTls == link.usesTls();
     }
 }

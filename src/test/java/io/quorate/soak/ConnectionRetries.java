@@ -23,7 +23,7 @@ final class ConnectionRetries {
 
     /** Suspends all nodes, injects the fault, and resumes the nodes when every I/O thread has stopped. */
     static void exhaust(SoakEnvironment environment, String channel, Runnable fault) {
-        List<ClusterNode> nodes = environment.nodes().group().nodes();
+        List<ClusterNode> nodes = environment.nodes().quorateCluster().nodes();
         nodes.forEach(ClusterNode::pause);
         try {
             fault.run();

@@ -194,7 +194,7 @@ enum Fault {
     abstract void inject(SoakEnvironment environment, RandomGenerator random);
 
     private static ClusterNode leader(SoakEnvironment environment) {
-        return environment.nodes().group().leader();
+        return environment.nodes().quorateCluster().leader();
     }
 
     private static SandboxServer randomServer(List<SandboxServer> servers, RandomGenerator random) {
@@ -205,7 +205,7 @@ enum Fault {
     private static SandboxServer awaitPromoted(SoakEnvironment environment) {
         environment
                 .nodes()
-                .group()
+                .quorateCluster()
                 .await(
                         "a replica is promoted",
                         SoakEnvironment.TIMEOUT,

@@ -1,6 +1,6 @@
 package io.quorate.soak;
 
-import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import java.sql.Connection;
@@ -31,7 +31,7 @@ record LogicalBackup(String executedGtids, String position, Map<Long, Integer> r
     }
 
     /** Replaces the server's data and GTID history, and makes it a replica of the source. */
-    void rebuildAsReplica(SandboxServer server, SandboxServer source, ReplicationLink link) {
+    void rebuildAsReplica(SandboxServer server, SandboxServer source, ChannelSpec link) {
         restore(server);
         server.replication().replaceChannel(source, link);
         SandboxTopology.awaitReplicating(server, SoakEnvironment.TIMEOUT);

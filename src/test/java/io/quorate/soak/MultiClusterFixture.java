@@ -43,7 +43,7 @@ public final class MultiClusterFixture implements AutoCloseable {
         }
         this.nodes = new SoakNodes(
                 clusters.stream().map(cluster -> cluster.replica().key()).toList(), Map.of());
-        nodes.group()
+        nodes.quorateCluster()
                 .await(
                         "every node sees all clusters",
                         () -> clusters.stream()
@@ -60,7 +60,7 @@ public final class MultiClusterFixture implements AutoCloseable {
         List<Cluster> targetClusters = List.copyOf(clusters.subList(0, count));
         List<PrimaryFailure> failures =
                 targetClusters.parallelStream().map(PrimaryFailure::killPrimary).toList();
-        nodes.group()
+        nodes.quorateCluster()
                 .await(
                         "the replicas of all " + count + " clusters accept writes",
                         () -> failures.stream().allMatch(PrimaryFailure::isRecovered));

@@ -3,7 +3,7 @@ package io.quorate.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sandbox.LosslessSemiSync;
-import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxException;
 import io.quorate.sandbox.SandboxHost;
@@ -46,7 +46,7 @@ public final class NodeSoakServers implements AutoCloseable {
         primary.execute("SET GLOBAL read_only = OFF");
         Application.prepare(primary);
         for (SandboxServer replica : replicas()) {
-            replica.replication().replicateFrom(primary, ReplicationLink.standard());
+            replica.replication().replicateFrom(primary, ChannelSpec.standard());
             SandboxTopology.awaitCaughtUp(replica, primary, SoakEnvironment.TIMEOUT);
         }
         LosslessSemiSync.setSourceEnabled(primary, true);
@@ -113,7 +113,7 @@ public final class NodeSoakServers implements AutoCloseable {
                 .pollDelay(Duration.ZERO)
                 .ignoreExceptionsInstanceOf(SandboxException.class)
                 .untilAsserted(() -> LogicalBackup.of(primary, new GtidHistories())
-                        .rebuildAsReplica(server, primary, ReplicationLink.standard()));
+                        .rebuildAsReplica(server, primary, ChannelSpec.standard()));
     }
 
     @Override

@@ -30,11 +30,11 @@ final class Repair {
 
     /** Restores all processes and links, and waits until the nodes have fenced every former primary. */
     void restartOrResume() {
-        environment.nodes().group().nodes().forEach(Repair::restartOrResume);
+        environment.nodes().quorateCluster().nodes().forEach(Repair::restartOrResume);
         environment.servers().forEach(server -> SoakEnvironment.link(server).restore());
         environment.faultedServers().parallelStream().forEach(Repair::restartOrResume);
         otherServers().forEach(server -> SoakEnvironment.await(server + " is fenced", server::reportsReadOnly));
-        environment.nodes().group().awaitHealthy();
+        environment.nodes().quorateCluster().awaitHealthy();
     }
 
     /** Returns when the leader sees all other servers as replicas of the primary. */
@@ -89,7 +89,7 @@ final class Repair {
         } else if (environment.hasLostTransactions(server)) {
             SoakEnvironment.require(
                     !hasPrimaryAsSource(server)
-                            && tryCommand("rejoin/" + serverAndPrimaryPath).isPresent(),
+                            && runAndGetRefusal("rejoin/" + serverAndPrimaryPath).isPresent(),
                     server + " was rejoined although it cannot receive the transactions that it lost");
             rebuild(server);
         } else if (!gtidHistories
@@ -97,7 +97,7 @@ final class Repair {
                 .isEmpty()) {
             SoakEnvironment.require(
                     hasPrimaryAsSource(server)
-                            || tryCommand("rejoin/" + serverAndPrimaryPath).isPresent(),
+                            || runAndGetRefusal("rejoin/" + serverAndPrimaryPath).isPresent(),
                     server + " was rejoined below " + primary + " with errant transactions");
             rebuild(server);
         } else if (hasPrimaryAsSource(server)) {
@@ -105,26 +105,26 @@ final class Repair {
             if (!server.replication().isRunning()) {
                 startReplication(server);
             }
-        } else if (primary.distribution().isMariaDb() && setup.has(primary, Circumstance.RESET_BINARY_LOGS)) {
+        } else if (primary.distribution().isMariaDb() && setup.isAffectedBy(primary, Circumstance.RESET_BINARY_LOGS)) {
             // A documented limitation: after its binary logs were reset, the primary may be unable to prove that it has
             // all of this server's transactions.
-            if (tryCommand("rejoin/" + serverAndPrimaryPath).isPresent()) {
+            if (runAndGetRefusal("rejoin/" + serverAndPrimaryPath).isPresent()) {
                 rebuild(server);
             }
         } else if (isRejoinAutomatic) {
             SoakEnvironment.await(server + " rejoins automatically below " + primary, () -> hasPrimaryAsSource(server));
         } else {
-            int leaderNumber = environment.nodes().group().leader().number();
-            Optional<String> rejoinRefusal = tryCommand("rejoin/" + serverAndPrimaryPath);
+            int leaderNumber = environment.nodes().quorateCluster().leader().number();
+            Optional<String> rejoinRefusal = runAndGetRefusal("rejoin/" + serverAndPrimaryPath);
             if (rejoinRefusal.isPresent()
-                    && environment.nodes().group().leader().number() != leaderNumber) {
+                    && environment.nodes().quorateCluster().leader().number() != leaderNumber) {
                 // A leader election interrupted the operation, so retry from the server's current state.
                 rejoinOrRebuild(server);
                 return;
             }
             // A replica that was down during the failover still replicates from the former primary.
             rejoinRefusal
-                    .flatMap(rejoinReason -> tryCommand("relocate/" + serverAndPrimaryPath)
+                    .flatMap(rejoinReason -> runAndGetRefusal("relocate/" + serverAndPrimaryPath)
                             .map(relocateReason -> rejoinReason + "; " + relocateReason))
                     .ifPresent(refusals -> SoakEnvironment.require(hasPrimaryAsSource(server), refusals));
         }
@@ -139,7 +139,7 @@ final class Repair {
      * event. The channel then fails with error 1872 until it is reset.
      */
     private void startReplication(SandboxServer replica) {
-        Optional<String> startRefusal = tryCommand("start-replica/" + SoakNodes.path(replica.key()));
+        Optional<String> startRefusal = runAndGetRefusal("start-replica/" + SoakNodes.path(replica.key()));
         if (startRefusal.isPresent()) {
             SoakEnvironment.require(
                     replica.distribution() == ServerDistribution.MYSQL_5_7
@@ -155,7 +155,7 @@ final class Repair {
     }
 
     /** Runs the command. Returns the reason if the leader refused it, and empty if it succeeded. */
-    private Optional<String> tryCommand(String command) {
-        return environment.nodes().tryCommand(command);
+    private Optional<String> runAndGetRefusal(String command) {
+        return environment.nodes().runAndGetRefusal(command);
     }
 }

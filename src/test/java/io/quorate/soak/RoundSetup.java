@@ -4,7 +4,7 @@ import static io.quorate.soak.SoakEnvironment.require;
 
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.sandbox.LosslessSemiSync;
-import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.SandboxServer;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -111,7 +111,7 @@ final class RoundSetup {
         chooseReplica(Circumstance.FILTER, anyReplica -> true)
                 .ifPresent(replica -> setFilter(replica, Application.TABLE));
         // Skip the restored server: its write would reuse a GTID that it lost, and so would not look errant.
-        chooseReplica(Circumstance.ERRANT_GTID, replica -> !has(replica, Circumstance.RESTORED_FROM_OLDER_COPY))
+        chooseReplica(Circumstance.ERRANT_GTID, replica -> !isAffectedBy(replica, Circumstance.RESTORED_FROM_OLDER_COPY))
                 .ifPresent(this::writeErrantTransaction);
         awaitReplicas();
         if (plan.has(Circumstance.RESTARTED_PRIMARY) || plan.has(Circumstance.STALE_IO_ERRORS)) {
@@ -121,7 +121,7 @@ final class RoundSetup {
             environment
                     .replicas()
                     .forEach(replica ->
-                            ConnectionRetries.shorten(replica, replicationLink().channel()));
+                            ConnectionRetries.shorten(replica, replicationLink().name()));
             awaitReplicas();
         }
         if (plan.restartsServers()) {
@@ -160,12 +160,12 @@ final class RoundSetup {
 
     // ---- affected servers
 
-    ReplicationLink replicationLink() {
+    ChannelSpec replicationLink() {
         boolean usesTls = plan.has(Circumstance.TLS);
-        return new ReplicationLink(
+        return new ChannelSpec(
                 usesTls
                         ? SoakEnvironment.TLS_ACCOUNT
-                        : ReplicationLink.standard().account(),
+                        : ChannelSpec.standard().account(),
                 Optional.empty(),
                 Optional.empty(),
                 plan.has(Circumstance.NAMED_CHANNEL) ? "east" : "",
@@ -177,21 +177,21 @@ final class RoundSetup {
         return Optional.ofNullable(affectedServers.get(circumstance));
     }
 
-    boolean has(SandboxServer server, Circumstance circumstance) {
+    boolean isAffectedBy(SandboxServer server, Circumstance circumstance) {
         return affectedServers.get(circumstance) == server;
     }
 
     boolean isFiltered(SandboxServer server) {
-        return has(server, Circumstance.FILTER);
+        return isAffectedBy(server, Circumstance.FILTER);
     }
 
     boolean isMultiSource(SandboxServer server) {
-        return has(server, Circumstance.MULTI_SOURCE);
+        return isAffectedBy(server, Circumstance.MULTI_SOURCE);
     }
 
     /** Whether this server lacks rows because of a circumstance of the round. */
     boolean isIncomplete(SandboxServer server) {
-        return isFiltered(server) || has(server, Circumstance.RESTORED_FROM_OLDER_COPY);
+        return isFiltered(server) || isAffectedBy(server, Circumstance.RESTORED_FROM_OLDER_COPY);
     }
 
     boolean isPromotable(SandboxServer server) {
@@ -203,7 +203,7 @@ final class RoundSetup {
     }
 
     /** Transactions that the soak put on one replica and that the primary never had. */
-    GtidSet foreignTransactions() {
+    GtidSet errantAndSecondSourceGtids() {
         return plan.has(Circumstance.MULTI_SOURCE)
                 ? errantGtids.union(environment.secondSource().transactions())
                 : errantGtids;
@@ -319,7 +319,7 @@ final class RoundSetup {
         olderBackup.orElseThrow().restore(server);
         environment.probeAll();
         require(
-                nodes.tryCommand("rejoin/" + path + "/"
+                nodes.runAndGetRefusal("rejoin/" + path + "/"
                                 + SoakNodes.path(environment.primary().key()))
                         .isPresent(),
                 server + " was rejoined although it cannot receive the transactions that it lacks");

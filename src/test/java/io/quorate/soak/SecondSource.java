@@ -1,7 +1,7 @@
 package io.quorate.soak;
 
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.SandboxServer;
 import java.util.List;
 import java.util.Optional;
@@ -31,8 +31,8 @@ final class SecondSource implements AutoCloseable {
         replica.replication()
                 .replicateFrom(
                         server,
-                        new ReplicationLink(
-                                ReplicationLink.standard().account(),
+                        new ChannelSpec(
+                                ChannelSpec.standard().account(),
                                 Optional.empty(),
                                 Optional.empty(),
                                 CHANNEL,

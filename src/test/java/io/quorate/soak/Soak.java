@@ -74,7 +74,7 @@ public final class Soak {
      * @param duration the duration of the whole round, including setup and repair
      * @param phases the name and duration of each phase of the round
      */
-    public record Round(
+    public record RoundResult(
             int number,
             String fault,
             String circumstances,
@@ -92,7 +92,7 @@ public final class Soak {
      * @param onFailed receives the report and timeline of each failed round, if {@link SoakOption#KEEP_GOING} is set
      * @throws AssertionError unless all requested rounds ran and passed
      */
-    public static void run(Sandbox sandbox, SoakPlan soakPlan, Consumer<Round> onPassed, Consumer<String> onFailed) {
+    public static void run(Sandbox sandbox, SoakPlan soakPlan, Consumer<RoundResult> onPassed, Consumer<String> onFailed) {
         if (soakPlan.soakOptions().contains(SoakOption.SEMI_SYNC)
                 && !LosslessSemiSync.isAvailable(soakPlan.distribution())) {
             throw new IllegalArgumentException(
@@ -172,7 +172,7 @@ public final class Soak {
 
     /** Repeatedly kills a primary with three replicas, to measure failover times. */
     public static void killPrimaries(
-            Sandbox sandbox, ServerDistribution distribution, int roundCount, Consumer<Round> onPassed) {
+            Sandbox sandbox, ServerDistribution distribution, int roundCount, Consumer<RoundResult> onPassed) {
         try (SoakEnvironment environment = SoakEnvironment.open(
                 sandbox, distribution, 3, credentialSettings(distribution), List.of(), MEASURED_WRITE_INTERVAL)) {
             for (int number = 1; number <= roundCount; number++) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;
-import io.quorate.soak.Soak.Round;
+import io.quorate.soak.Soak.RoundResult;
 import io.quorate.soak.Soak.SoakPlan;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A short fixed set of rounds that includes every circumstance; {@code bin/bench soak} runs more. */
 class SoakIT {
 
-    private static final Duration LIMIT = Duration.ofMinutes(6);
+    private static final Duration TIME_LIMIT = Duration.ofMinutes(6);
 
     static List<SoakPlan> soakPlans() {
         return List.of(
@@ -36,13 +36,13 @@ class SoakIT {
     }
 
     private static SoakPlan soakPlan(ServerDistribution distribution, String... scripts) {
-        return new SoakPlan(distribution, Set.of(), 1, 1, scripts.length, LIMIT, List.of(scripts));
+        return new SoakPlan(distribution, Set.of(), 1, 1, scripts.length, TIME_LIMIT, List.of(scripts));
     }
 
     @ParameterizedTest
     @MethodSource("soakPlans")
     void everyRoundPassesItsChecks(SoakPlan soakPlan) {
-        List<Round> rounds = new ArrayList<>();
+        List<RoundResult> rounds = new ArrayList<>();
         Soak.run(
                 TestServers.sandbox(soakPlan.distribution()),
                 soakPlan,

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cluster.ClusterNode;
 import io.quorate.cluster.LoopbackNetwork;
 import io.quorate.cluster.Network;
-import io.quorate.cluster.NodeGroup;
+import io.quorate.cluster.QuorateCluster;
 import io.quorate.cluster.NodeOptions;
 import io.quorate.cluster.PlainHttp;
 import io.quorate.model.InstanceKey;
@@ -30,7 +30,7 @@ final class SoakNodes implements AutoCloseable {
     private static final int LOG_LINES = 40;
 
     private final Network network = new LoopbackNetwork(NODE_COUNT);
-    private final NodeGroup group;
+    private final QuorateCluster quorateCluster;
 
     /**
      * Starts the nodes with default settings plus automatic recovery, which includes making a restarted primary
@@ -51,9 +51,9 @@ final class SoakNodes implements AutoCloseable {
         for (Map.Entry<String, String> setting : settings.entrySet()) {
             options = options.with(setting.getKey(), setting.getValue());
         }
-        this.group = NodeGroup.of(network, options);
+        this.quorateCluster = QuorateCluster.of(network, options);
         try {
-            group.start();
+            quorateCluster.start();
         } catch (AssertionError e) {
             close();
             throw e;
@@ -64,8 +64,8 @@ final class SoakNodes implements AutoCloseable {
         return keys.stream().map(key -> "\"" + key + "\"").collect(Collectors.joining(", ", "[", "]"));
     }
 
-    NodeGroup group() {
-        return group;
+    QuorateCluster quorateCluster() {
+        return quorateCluster;
     }
 
     static final class CommandRefusedException extends RuntimeException {
@@ -82,7 +82,7 @@ final class SoakNodes implements AutoCloseable {
     }
 
     /** Runs a command. Returns the reason if the leader refused it, and empty if it succeeded. */
-    Optional<String> tryCommand(String path) {
+    Optional<String> runAndGetRefusal(String path) {
         try {
             command(path);
             return Optional.empty();
@@ -93,7 +93,7 @@ final class SoakNodes implements AutoCloseable {
 
     /** Status 503 means that nothing was changed, as after an election, and that the client should repeat the request. */
     private JsonNode command(String path, int attempts) {
-        ClusterNode leader = group.leader();
+        ClusterNode leader = quorateCluster.leader();
         try (PlainHttp http = leader.connect(OPERATION_TIMEOUT)) {
             PlainHttp.Response response = http.get("/api/" + path);
             if (response.status() == 503 && attempts > 1) {
@@ -127,7 +127,7 @@ final class SoakNodes implements AutoCloseable {
 
     /** The leader's {@code v2/fleet} document; empty while there is no leader. */
     Optional<JsonNode> fleet() {
-        return group.currentLeader().flatMap(SoakNodes::fleet);
+        return quorateCluster.currentLeader().flatMap(SoakNodes::fleet);
     }
 
     /**
@@ -135,7 +135,7 @@ final class SoakNodes implements AutoCloseable {
      * downtimed.
      */
     boolean allNodesSeeHealthyCluster(InstanceKey primary, int replicaCount) {
-        return group.nodes().stream()
+        return quorateCluster.nodes().stream()
                 .allMatch(node -> fleet(node)
                         .filter(view -> isHealthy(view, primary, replicaCount))
                         .isPresent());
@@ -155,7 +155,7 @@ final class SoakNodes implements AutoCloseable {
     }
 
     boolean isTagged(InstanceKey server, String tag) {
-        return read(group.leader(), "tags/" + path(server)).stream()
+        return read(quorateCluster.leader(), "tags/" + path(server)).stream()
                 .flatMap(SoakNodes::elements)
                 .anyMatch(entry -> entry.asText().startsWith(tag + "="));
     }
@@ -178,7 +178,7 @@ final class SoakNodes implements AutoCloseable {
 
     /** The leader's readiness for this server's cluster; empty if the request fails. */
     Optional<ReadinessPrediction> readiness(InstanceKey server) {
-        return read(group.leader(), "v2/clusters/" + server + "/readiness")
+        return read(quorateCluster.leader(), "v2/clusters/" + server + "/readiness")
                 .map(json -> new ReadinessPrediction(json.path("summary")));
     }
 
@@ -207,7 +207,7 @@ final class SoakNodes implements AutoCloseable {
     List<JsonNode> recoveries() {
         List<JsonNode> recoveries = new ArrayList<>();
         List<JsonNode> fleetDocuments = new ArrayList<>();
-        group.await("the leader returns the list of recoveries", () -> {
+        quorateCluster.await("the leader returns the list of recoveries", () -> {
             fleet().ifPresent(fleetDocuments::add);
             return !fleetDocuments.isEmpty();
         });
@@ -225,7 +225,7 @@ final class SoakNodes implements AutoCloseable {
                         .collect(Collectors.joining("\n"))
                 + "\ndiagnoses: "
                 + fleet().map(view -> view.findValues("diagnoses")).orElse(List.of()) + "\n"
-                + group.nodes().stream().map(SoakNodes::logTail).collect(Collectors.joining("\n"));
+                + quorateCluster.nodes().stream().map(SoakNodes::logTail).collect(Collectors.joining("\n"));
     }
 
     /** The end of the node's log, without the recovery steps, which the timeline already includes. */
@@ -258,7 +258,7 @@ final class SoakNodes implements AutoCloseable {
 
     @Override
     public void close() {
-        group.close();
+        quorateCluster.close();
         network.close();
     }
 }

@@ -8,7 +8,7 @@ import io.quorate.sandbox.LosslessSemiSync;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.TopologyCheck;
 import io.quorate.soak.Application.Acknowledgement;
-import io.quorate.soak.Soak.Round;
+import io.quorate.soak.Soak.RoundResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ final class SoakRound {
     private final long startedAt = System.nanoTime();
     private final long lastRecoveryIdBeforeRound;
     private final List<String> phases = new ArrayList<>();
-    private final List<SandboxServer> primaries = new ArrayList<>();
+    private final List<SandboxServer> possiblePrimaries = new ArrayList<>();
     private Optional<ReadinessPrediction> readiness = Optional.empty();
     private boolean isRepaired;
     private long phaseStartedAt = startedAt;
@@ -65,7 +65,7 @@ final class SoakRound {
     }
 
     /** @throws AssertionError with the timeline if a check fails */
-    Round run() {
+    RoundResult run() {
         try {
             takeOverBeforeTheFault();
             setup.beforeFault();
@@ -129,7 +129,7 @@ final class SoakRound {
     private void takeOverAfterTheRepair() {
         if (plan.takeoverTarget().isPresent()) {
             List<SandboxServer> targets = environment.replicas().stream()
-                    .filter(server -> !setup.has(server, Circumstance.RESET_BINARY_LOGS))
+                    .filter(server -> !setup.isAffectedBy(server, Circumstance.RESET_BINARY_LOGS))
                     .toList();
             takeOver(targets.contains(oldPrimary) ? oldPrimary : targets.get(plan.number() % targets.size()));
             setup.undo();
@@ -186,7 +186,7 @@ final class SoakRound {
         return prediction;
     }
 
-    private Round injectAndCheck(ReadinessPrediction prediction) {
+    private RoundResult injectAndCheck(ReadinessPrediction prediction) {
         long faultAt = System.nanoTime();
         SandboxServer primary;
         boolean wasUnlockedEarly;
@@ -194,7 +194,7 @@ final class SoakRound {
                 new BackupLockMonitor(environment, setup, plan.requiredAcknowledgements())) {
             Runnable fault = () -> plan.fault().inject(environment, new Random(plan.faultSeed()));
             if (plan.has(Circumstance.EXHAUSTED_RETRIES)) {
-                ConnectionRetries.exhaust(environment, setup.replicationLink().channel(), fault);
+                ConnectionRetries.exhaust(environment, setup.replicationLink().name(), fault);
             } else {
                 fault.run();
             }
@@ -208,9 +208,9 @@ final class SoakRound {
         } else {
             // Every faulted server may have been the primary: the old primary fails first, and a replica that fails
             // later may have been promoted before it failed.
-            primaries.addAll(environment.faultedServers());
+            possiblePrimaries.addAll(environment.faultedServers());
         }
-        primaries.add(primary);
+        possiblePrimaries.add(primary);
         boolean isSuccessorPredictable =
                 primary != oldPrimary && environment.faultedServers().size() == 1 && !wasUnlockedEarly;
         List<SandboxServer> replicas = awaitReplicas(primary, prediction);
@@ -232,7 +232,7 @@ final class SoakRound {
         require(
                 !isSuccessorPredictable || prediction.listsAsSuccessor(primary),
                 primary + " was promoted, but readiness named another successor");
-        return new Round(
+        return new RoundResult(
                 plan.number(),
                 plan.fault().name(),
                 plan.describeCircumstances(),
@@ -326,7 +326,7 @@ final class SoakRound {
         List<String> problems = new ArrayList<>();
         SoakEnvironment.eventually(() -> {
             problems.clear();
-            problems.addAll(TopologyCheck.of(singleSourceServers).problems(setup.foreignTransactions()));
+            problems.addAll(TopologyCheck.of(singleSourceServers).problems(setup.errantAndSecondSourceGtids()));
             return problems.isEmpty();
         });
         require(problems.isEmpty(), String.join("; ", problems));
@@ -338,7 +338,7 @@ final class SoakRound {
         return environment
                 .gtidHistories()
                 .missingOn(
-                        primary, received.subtract(setup.foreignTransactions()).toLine());
+                        primary, received.subtract(setup.errantAndSecondSourceGtids()).toLine());
     }
 
     private void checkRoles(SandboxServer primary, List<SandboxServer> replicas) {
@@ -381,7 +381,7 @@ final class SoakRound {
 
     private List<Acknowledgement> rowsAcknowledgedByNonPrimaries() {
         return DataChecks.acknowledgedByReplacedPrimaries(
-                environment.application().acknowledgedSince(takeoversEndedAt), primaries);
+                environment.application().acknowledgedSince(takeoversEndedAt), possiblePrimaries);
     }
 
     /**

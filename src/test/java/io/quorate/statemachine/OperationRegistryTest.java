@@ -28,9 +28,9 @@ class OperationRegistryTest {
     }
 
     private void end(String id, String message, Instant at) {
-        OperationRegistry.OperationResult ending = new OperationRegistry.OperationResult(
+        OperationRegistry.OperationResult result = new OperationRegistry.OperationResult(
                 List.of(), new TreeMap<>(), new TreeMap<>(Map.of(DB1, message)), Optional.empty(), Optional.empty());
-        apply(new OperationChange.EndOperation(id, ending, at));
+        apply(new OperationChange.EndOperation(id, result, at));
     }
 
     @Test
@@ -66,7 +66,7 @@ class OperationRegistryTest {
     }
 
     @Test
-    void endedOperationsExpireAfterAnHourAndOpenOperationsAfterADay() {
+    void endedOperationsExpireAfterAnHourAndRunningOperationsAfterADay() {
         begin("ended", NOW);
         end("ended", "failed", NOW);
         begin("running", NOW);

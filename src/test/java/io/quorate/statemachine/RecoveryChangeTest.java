@@ -25,43 +25,43 @@ class RecoveryChangeTest {
 
     @Test
     void aFailureIsRegisteredOncePerBlockPeriod() {
-        assertThat(detect(DB1, NOW).isDone()).isTrue();
-        assertThat(detect(DB1, NOW.plusSeconds(3599)).isDone()).isFalse();
-        assertThat(detect(DB1, NOW.plusSeconds(3600)).isDone()).isTrue();
+        assertThat(registerDetection(DB1, NOW).isDone()).isTrue();
+        assertThat(registerDetection(DB1, NOW.plusSeconds(3599)).isDone()).isFalse();
+        assertThat(registerDetection(DB1, NOW.plusSeconds(3600)).isDone()).isTrue();
     }
 
     @Test
     void oneRecoveryRunsOnAClusterAtATime() {
-        assertThat(recover("u1", DB1, "db1:3306", false, NOW).isDone()).isTrue();
-        assertThat(reason(recover("u2", DB2, "db1:3306", false, NOW.plusSeconds(1))))
+        assertThat(registerRecovery("u1", DB1, "db1:3306", false, NOW).isDone()).isTrue();
+        assertThat(reason(registerRecovery("u2", DB2, "db1:3306", false, NOW.plusSeconds(1))))
                 .contains("recovery 1 of db1:3306")
                 .contains("is running");
-        assertThat(recover("u3", DB2, "db2:3306", false, NOW).isDone()).isTrue();
+        assertThat(registerRecovery("u3", DB2, "db2:3306", false, NOW).isDone()).isTrue();
     }
 
     /** Two concurrent recoveries could promote two primaries. */
     @Test
     void aRunningRecoveryBlocksOtherRecoveriesEvenAfterTheBlockPeriod() {
-        recover("u1", DB1, "db1:3306", false, NOW);
+        registerRecovery("u1", DB1, "db1:3306", false, NOW);
         Instant afterBlockPeriod = NOW.plus(HOUR).plus(HOUR);
-        assertThat(reason(recover("u2", DB2, "db1:3306", false, afterBlockPeriod)))
+        assertThat(reason(registerRecovery("u2", DB2, "db1:3306", false, afterBlockPeriod)))
                 .endsWith("is running");
-        assertThat(reason(recover("u3", DB1, "db1:3306", true, afterBlockPeriod)))
+        assertThat(reason(registerRecovery("u3", DB1, "db1:3306", true, afterBlockPeriod)))
                 .endsWith("is running");
         resolve("u1", Optional.empty());
-        assertThat(recover("u4", DB2, "db1:3306", false, afterBlockPeriod).isDone())
+        assertThat(registerRecovery("u4", DB2, "db1:3306", false, afterBlockPeriod).isDone())
                 .isTrue();
     }
 
     @Test
     void aForcedRecoveryIsRefusedOnlyWhileAnotherRecoveryIsRunning() {
-        recover("u1", DB1, "db1:3306", false, NOW);
-        assertThat(recover("u2", DB1, "db1:3306", true, NOW.plusSeconds(1)).isDone())
+        registerRecovery("u1", DB1, "db1:3306", false, NOW);
+        assertThat(registerRecovery("u2", DB1, "db1:3306", true, NOW.plusSeconds(1)).isDone())
                 .isFalse();
         resolve("u1", Optional.of(DB2));
-        assertThat(recover("u3", DB1, "db1:3306", false, NOW.plusSeconds(2)).isDone())
+        assertThat(registerRecovery("u3", DB1, "db1:3306", false, NOW.plusSeconds(2)).isDone())
                 .isFalse();
-        assertThat(recover("u4", DB1, "db1:3306", true, NOW.plusSeconds(2)).isDone())
+        assertThat(registerRecovery("u4", DB1, "db1:3306", true, NOW.plusSeconds(2)).isDone())
                 .isTrue();
         assertThat(state.recoveries().recovery("u1").orElseThrow().acknowledgement())
                 .isPresent();
@@ -69,22 +69,22 @@ class RecoveryChangeTest {
 
     @Test
     void theSuccessorIsNotFailedOverWithinTheBlockPeriod() {
-        recover("u1", DB1, "db1:3306", false, NOW);
+        registerRecovery("u1", DB1, "db1:3306", false, NOW);
         resolve("u1", Optional.of(DB2));
-        Outcome secondFailover = recover("u2", DB2, "db2:3306", false, NOW.plusSeconds(10));
+        Outcome secondFailover = registerRecovery("u2", DB2, "db2:3306", false, NOW.plusSeconds(10));
         assertThat(reason(secondFailover)).contains("blocks further recoveries until 2026-03-01T11:00:00Z");
-        assertThat(recover("u3", DB2, "db2:3306", false, NOW.plus(HOUR)).isDone())
+        assertThat(registerRecovery("u3", DB2, "db2:3306", false, NOW.plus(HOUR)).isDone())
                 .isTrue();
     }
 
     @Test
     void aRecoveryThatFailedWithoutChangingAServerBlocksRetriesOnlyBriefly() {
-        recover("u1", DB1, "db1:3306", false, NOW);
+        registerRecovery("u1", DB1, "db1:3306", false, NOW);
         apply(new RecoveryChange.ResolveRecovery(
                 "u1", RecoveryRecord.Result.failed(List.of("vetoed")), NOW.plusSeconds(2)));
-        assertThat(reason(recover("u2", DB1, "db1:3306", false, NOW.plusSeconds(31))))
+        assertThat(reason(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(31))))
                 .contains("blocks further recoveries until 2026-03-01T10:00:32Z");
-        assertThat(recover("u3", DB1, "db1:3306", false, NOW.plusSeconds(32)).isDone())
+        assertThat(registerRecovery("u3", DB1, "db1:3306", false, NOW.plusSeconds(32)).isDone())
                 .isTrue();
     }
 
@@ -92,20 +92,20 @@ class RecoveryChangeTest {
     void aPlannedTakeoverBlocksNothingOnceItHasEnded() {
         apply(new RecoveryChange.RegisterRecovery(
                 "u1", RecoveryKind.TAKEOVER, failure(DB1, "db1:3306"), "n1", 1, 0, true, NOW, HOUR));
-        assertThat(recover("u2", DB1, "db1:3306", false, NOW.plusSeconds(1)).isDone())
+        assertThat(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(1)).isDone())
                 .isFalse();
         resolve("u1", Optional.of(DB2));
-        assertThat(recover("u3", DB2, "db2:3306", false, NOW.plusSeconds(2)).isDone())
+        assertThat(registerRecovery("u3", DB2, "db2:3306", false, NOW.plusSeconds(2)).isDone())
                 .isTrue();
     }
 
     @Test
     void aRecoveryThatFailedAfterChangingAServerBlocksRetriesForTheFullBlockPeriod() {
-        recover("u1", DB1, "db1:3306", false, NOW);
+        registerRecovery("u1", DB1, "db1:3306", false, NOW);
         RecoveryRecord.Result result = new RecoveryRecord.Result(
                 false, Optional.empty(), "", "", BinlogCoordinates.NONE, List.of(DB2), List.of(), List.of("a step failed"));
         apply(new RecoveryChange.ResolveRecovery("u1", result, NOW.plusSeconds(2)));
-        assertThat(reason(recover("u2", DB1, "db1:3306", false, NOW.plusSeconds(40))))
+        assertThat(reason(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(40))))
                 .contains("blocks further recoveries until 2026-03-01T11:00:00Z");
     }
 
@@ -127,33 +127,33 @@ class RecoveryChangeTest {
                 "u1", RecoveryKind.PRIMARY, failure(DB1, "db1:3306"), "n1", 1, 0, false, NOW, Duration.ofSeconds(5)));
         apply(new RecoveryChange.ResolveRecovery(
                 "u1", RecoveryRecord.Result.failed(List.of("vetoed")), NOW.plusSeconds(2)));
-        assertThat(recover("u2", DB1, "db1:3306", false, NOW.plusSeconds(5)).isDone())
+        assertThat(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(5)).isDone())
                 .isTrue();
     }
 
     @Test
     void acknowledgingAClusterAllowsANewDetectionAndANewRecovery() {
-        detect(DB1, NOW);
-        recover("u1", DB1, "db1:3306", false, NOW);
+        registerDetection(DB1, NOW);
+        registerRecovery("u1", DB1, "db1:3306", false, NOW);
         resolve("u1", Optional.empty());
         apply(new Acknowledge(
                 new Acknowledge.Scope(Acknowledge.Scope.Kind.CLUSTER, "orders"), "me", "acknowledged", NOW.plusSeconds(5)));
-        assertThat(detect(DB1, NOW.plusSeconds(6)).isDone()).isTrue();
-        assertThat(recover("u2", DB1, "db1:3306", false, NOW.plusSeconds(6)).isDone())
+        assertThat(registerDetection(DB1, NOW.plusSeconds(6)).isDone()).isTrue();
+        assertThat(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(6)).isDone())
                 .isTrue();
     }
 
     @Test
     void anAbandonedRecoveryDoesNotBlockTheNextRecovery() {
-        recover("u1", DB1, "db1:3306", false, NOW);
+        registerRecovery("u1", DB1, "db1:3306", false, NOW);
         apply(new RecoveryChange.AbandonRecovery("u1", "the node stopped", NOW.plusSeconds(3)));
-        assertThat(recover("u2", DB1, "db1:3306", false, NOW.plusSeconds(4)).isDone())
+        assertThat(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(4)).isDone())
                 .isTrue();
     }
 
     @Test
     void anEndedRecoveryCannotEndAgain() {
-        recover("u1", DB1, "db1:3306", false, NOW);
+        registerRecovery("u1", DB1, "db1:3306", false, NOW);
         assertThat(resolve("u1", Optional.of(DB2)).isDone()).isTrue();
         assertThat(resolve("u1", Optional.empty()).isDone()).isFalse();
         assertThat(state.recoveries().recovery("u1").orElseThrow().successor()).contains(DB2);
@@ -161,7 +161,7 @@ class RecoveryChangeTest {
 
     @Test
     void housekeepingKeepsRunningRecoveries() {
-        recover("u1", DB1, "db1:3306", false, NOW);
+        registerRecovery("u1", DB1, "db1:3306", false, NOW);
         apply(new RecoveryChange.RecordSteps("u1", List.of(new RecoveryChange.RecordSteps.Step(NOW, "started"))));
         Instant later = NOW.plus(Duration.ofDays(30));
         apply(new HousekeepingChange.RemoveExpired(later, later, later));
@@ -172,12 +172,12 @@ class RecoveryChangeTest {
         assertThat(state.recoveries().steps()).isEmpty();
     }
 
-    private Outcome detect(InstanceKey failedServer, Instant at) {
+    private Outcome registerDetection(InstanceKey failedServer, Instant at) {
         return apply(new RecoveryChange.RegisterDetection(
                 failure(failedServer, failedServer.toString()), true, "n1", at, HOUR));
     }
 
-    private Outcome recover(String uid, InstanceKey failedServer, String cluster, boolean forced, Instant at) {
+    private Outcome registerRecovery(String uid, InstanceKey failedServer, String cluster, boolean forced, Instant at) {
         return apply(new RecoveryChange.RegisterRecovery(
                 uid, RecoveryKind.PRIMARY, failure(failedServer, cluster), "n1", 1, 0, forced, at, HOUR));
     }

@@ -29,7 +29,7 @@ class ServerStatusesTest {
     private final PastRecoveries recoveries = new PastRecoveries(log);
 
     @BeforeEach
-    void migrate() {
+    void migrateServerStatuses() {
         log.propose(new RecoveryChange.MigrateServerStatuses(NOW));
     }
 
@@ -44,7 +44,7 @@ class ServerStatusesTest {
                 .isDone();
     }
 
-    private void promote(String uid, String candidate) {
+    private void recordPromotionIntent(String uid, String candidate) {
         log.propose(new RecoveryChange.RecordIntent(
                 uid, 1, new RecoveryRecord.RecoveryIntent(List.of(), Optional.of(key(candidate)))));
     }
@@ -52,7 +52,7 @@ class ServerStatusesTest {
     @Test
     void eachStepOfAFailoverUpdatesTheServerStatuses() {
         String uid = recoveries.addRunning(RecoveryKind.PRIMARY, "db1");
-        promote(uid, "db2");
+        recordPromotionIntent(uid, "db2");
         assertThat(status("db1")).map(ServerStatus::state).contains(State.REPLACING);
         log.propose(
                 new RecoveryChange.PublishSuccessor(uid, new TreeMap<>(Map.of("shop", "db2:3306")), new TreeSet<>()));
@@ -91,7 +91,7 @@ class ServerStatusesTest {
     @Test
     void aServerIsUnfencedBeforeItIsPromotedAgain() {
         String firstRecoveryUid = recoveries.addCompleted("db1", "db2");
-        promote(recoveries.addRunning(RecoveryKind.TAKEOVER, "db2"), "db1");
+        recordPromotionIntent(recoveries.addRunning(RecoveryKind.TAKEOVER, "db2"), "db1");
         assertThat(recordEvent(firstRecoveryUid, "db1", Event.FENCE)).isFalse();
         assertThat(status("db1")).isEmpty();
     }

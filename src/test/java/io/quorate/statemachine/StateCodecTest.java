@@ -155,7 +155,7 @@ class StateCodecTest {
     }
 
     @Test
-    void everyChangeTypeHasAStoredNameAndEveryFormatOneTypeHasAnExample() {
+    void everyChangeTypeHasAStoredNameAndEveryTypeOfStorageFormat1HasAnExample() {
         Set<Class<?>> kinds = new HashSet<>();
         for (Class<?> category : Change.class.getPermittedSubclasses()) {
             kinds.addAll(List.of(category.getPermittedSubclasses()));

@@ -31,19 +31,19 @@ class ClusterMatcherTest {
     private Set<InstanceKey> serversInRecovery = Set.of();
 
     private static ClusterMatcher.ObservedTopology observedTopology(
-            String name, ClusterMatcher.PrimaryState primaryState, String members) {
-        return topologyWithAlias(name + ":3306", name, primaryState, members);
+            String primaryHost, ClusterMatcher.PrimaryState primaryState, String members) {
+        return topologyWithAlias(primaryHost + ":3306", primaryHost, primaryState, members);
     }
 
     private static ClusterMatcher.ObservedTopology topologyWithAlias(
-            String alias, String name, ClusterMatcher.PrimaryState primaryState, String members) {
-        return topologyWithClaimedAlias(alias, alias, name, primaryState, members);
+            String alias, String primaryHost, ClusterMatcher.PrimaryState primaryState, String members) {
+        return topologyWithClaimedAlias(alias, alias, primaryHost, primaryState, members);
     }
 
     private static ClusterMatcher.ObservedTopology topologyWithClaimedAlias(
-            String claimedAlias, String alias, String name, ClusterMatcher.PrimaryState primaryState, String members) {
+            String claimedAlias, String alias, String primaryHost, ClusterMatcher.PrimaryState primaryState, String members) {
         return new ClusterMatcher.ObservedTopology(
-                name + ":3306",
+                primaryHost + ":3306",
                 alias,
                 claimedAlias,
                 primaryState,
@@ -61,7 +61,7 @@ class ClusterMatcherTest {
     }
 
     /** Matches the same topologies once a second for the given time, and applies the changes. */
-    private void matchFor(Duration duration, ClusterMatcher.ObservedTopology... clusters) {
+    private void runMatcherFor(Duration duration, ClusterMatcher.ObservedTopology... clusters) {
         Set<InstanceKey> knownServers = keys("db1 db2 db3 db4 db5");
         for (Instant end = now.plus(duration); !now.isAfter(end); now = now.plusSeconds(1)) {
             for (ClusterChange change :
@@ -71,18 +71,18 @@ class ClusterMatcherTest {
         }
     }
 
-    private Optional<String> clusterId(String name) {
-        return state.clusters().findByName(name + ":3306").map(ClusterRegistry.Entry::id);
+    private Optional<String> clusterId(String primaryHost) {
+        return state.clusters().findByName(primaryHost + ":3306").map(ClusterRegistry.Entry::id);
     }
 
     private void recordShopCluster() {
-        matchFor(Duration.ZERO, topologyWithAlias("shop", "db1", WRITABLE, "db1 db2 db3 db4"));
+        runMatcherFor(Duration.ZERO, topologyWithAlias("shop", "db1", WRITABLE, "db1 db2 db3 db4"));
         assertThat(clusterId("db1")).contains("id1");
     }
 
     @Test
-    void aClusterOfUnknownServersGetsAnIdImmediately() {
-        matchFor(Duration.ZERO, observedTopology("db1", WRITABLE, "db1 db2"), observedTopology("db3", WRITABLE, "db3"));
+    void aClusterWhoseServersBelongToNoRecordedClusterGetsAnIdImmediately() {
+        runMatcherFor(Duration.ZERO, observedTopology("db1", WRITABLE, "db1 db2"), observedTopology("db3", WRITABLE, "db3"));
         assertThat(clusterId("db1")).contains("id1");
         assertThat(clusterId("db3")).contains("id2");
     }
@@ -102,7 +102,7 @@ class ClusterMatcherTest {
     @Test
     void anUnreachableClusterKeepsItsAlias() {
         recordShopCluster();
-        matchFor(Duration.ofHours(1), observedTopology("db1", UNREACHABLE, "-db1 -db2 -db3 -db4"));
+        runMatcherFor(Duration.ofHours(1), observedTopology("db1", UNREACHABLE, "-db1 -db2 -db3 -db4"));
         assertThat(state.clusters().findByName("db1:3306"))
                 .map(ClusterRegistry.Entry::alias)
                 .contains("shop");
@@ -111,7 +111,7 @@ class ClusterMatcherTest {
     @Test
     void aManuallyPromotedPrimaryInheritsTheClusterId() {
         recordShopCluster();
-        matchFor(
+        runMatcherFor(
                 ClusterMatcher.CONFIRMED_AFTER,
                 observedTopology("db1", UNREACHABLE, "-db1"),
                 topologyWithAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
@@ -123,7 +123,7 @@ class ClusterMatcherTest {
     @Test
     void aNewPrimaryIsRecordedOnlyOnceItIsConfirmed() {
         recordShopCluster();
-        matchFor(
+        runMatcherFor(
                 ClusterMatcher.CONFIRMED_AFTER.minusSeconds(1),
                 observedTopology("db1", UNREACHABLE, "-db1"),
                 topologyWithAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
@@ -133,7 +133,7 @@ class ClusterMatcherTest {
     @Test
     void anAliasThatBelongsToAnotherClusterIsNotRecorded() {
         recordShopCluster();
-        matchFor(
+        runMatcherFor(
                 Duration.ZERO,
                 topologyWithAlias("shop", "db1", WRITABLE, "db1 db2 db3 db4"),
                 topologyWithClaimedAlias("shop", "db5:3306", "db5", WRITABLE, "db5"));
@@ -148,7 +148,7 @@ class ClusterMatcherTest {
     @Test
     void anAliasThatTheNewPrimaryDoesNotReportIsKept() {
         recordShopCluster();
-        matchFor(ClusterMatcher.CONFIRMED_AFTER, observedTopology("db2", WRITABLE, "db1 db2 db3 db4"));
+        runMatcherFor(ClusterMatcher.CONFIRMED_AFTER, observedTopology("db2", WRITABLE, "db1 db2 db3 db4"));
         assertThat(clusterId("db2")).contains("id1");
         assertThat(state.metadata().aliasOverrides()).isEqualTo(new TreeMap<>(java.util.Map.of("db2:3306", "shop")));
     }
@@ -162,7 +162,7 @@ class ClusterMatcherTest {
         state = new ClusterChange.SetPolicy("id1", true, new TreeMap<>(java.util.Map.of("recoverPrimary", "false")))
                 .applyTo(state)
                 .state();
-        matchFor(ClusterMatcher.CONFIRMED_AFTER, observedTopology("db2", WRITABLE, "db1 db2 db3 db4"));
+        runMatcherFor(ClusterMatcher.CONFIRMED_AFTER, observedTopology("db2", WRITABLE, "db1 db2 db3 db4"));
         assertThat(state.metadata().aliasOverrides()).isEqualTo(new TreeMap<>(java.util.Map.of("db2:3306", "store")));
         assertThat(state.clusters().findByName("db2:3306").orElseThrow().settings())
                 .containsEntry("recoverPrimary", "false");
@@ -174,7 +174,7 @@ class ClusterMatcherTest {
         state = new ClusterChange.RenameCluster("db1:3306", "db2:3306", "")
                 .applyTo(state)
                 .state();
-        matchFor(
+        runMatcherFor(
                 Duration.ofMinutes(1),
                 observedTopology("db1", UNREACHABLE, "-db1 db3 db4"),
                 topologyWithAlias("shop", "db2", WRITABLE, "db2"));
@@ -184,16 +184,16 @@ class ClusterMatcherTest {
     @Test
     void aWritablePrimaryWithAReplicaKeepsTheIdAlthoughMostServersLeft() {
         recordShopCluster();
-        ClusterMatcher.ObservedTopology remainingPart = topologyWithAlias("shop", "db1", WRITABLE, "db1 db2");
-        ClusterMatcher.ObservedTopology splitPart = observedTopology("db3", WRITABLE, "db3 db4 db5");
-        matchFor(Duration.ofMinutes(1), remainingPart, splitPart);
+        ClusterMatcher.ObservedTopology remainingTopology = topologyWithAlias("shop", "db1", WRITABLE, "db1 db2");
+        ClusterMatcher.ObservedTopology splitOffTopology = observedTopology("db3", WRITABLE, "db3 db4 db5");
+        runMatcherFor(Duration.ofMinutes(1), remainingTopology, splitOffTopology);
         assertThat(clusterId("db1")).contains("id1");
         assertThat(clusterId("db3")).as("the new cluster is not stable yet").isEmpty();
-        assertThat(state.clusters().of("db3:3306").map(ClusterRegistry.Entry::id))
+        assertThat(state.clusters().findByNameOrMember("db3:3306").map(ClusterRegistry.Entry::id))
                 .as("db3 still belongs to its original cluster")
                 .contains("id1");
 
-        matchFor(ClusterMatcher.STABLE_AFTER, remainingPart, splitPart);
+        runMatcherFor(ClusterMatcher.STABLE_AFTER, remainingTopology, splitOffTopology);
         assertThat(clusterId("db3")).contains("id2");
         assertThat(state.clusters().findByName("db1:3306").orElseThrow().members())
                 .containsExactlyInAnyOrderElementsOf(keys("db1 db2"));
@@ -202,7 +202,7 @@ class ClusterMatcherTest {
     @Test
     void aPrimaryLosesTheClusterIdWhenAllItsReplicasMoveToAnotherPrimary() {
         recordShopCluster();
-        matchFor(
+        runMatcherFor(
                 ClusterMatcher.CONFIRMED_AFTER,
                 observedTopology("db1", WRITABLE, "db1"),
                 topologyWithAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
@@ -212,7 +212,7 @@ class ClusterMatcherTest {
     @Test
     void aReadOnlyRootDoesNotTakeTheClusterIdFromAWritablePrimary() {
         recordShopCluster();
-        matchFor(
+        runMatcherFor(
                 Duration.ofMinutes(1),
                 topologyWithAlias("shop", "db1", WRITABLE, "db1"),
                 observedTopology("db2", READ_ONLY, "db2 db3 db4"));
@@ -223,7 +223,7 @@ class ClusterMatcherTest {
     void theRecordedPrimaryDoesNotChangeDuringAFailover() {
         recordShopCluster();
         serversInRecovery = keys("db1");
-        matchFor(
+        runMatcherFor(
                 Duration.ofMinutes(1),
                 observedTopology("db1", UNREACHABLE, "-db1"),
                 topologyWithAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
@@ -232,14 +232,14 @@ class ClusterMatcherTest {
 
     @Test
     void aClusterThatMergedIntoAnotherIsRetiredOnceTheMergeIsStable() {
-        matchFor(
+        runMatcherFor(
                 Duration.ZERO,
                 observedTopology("db1", WRITABLE, "db1 db2"),
                 observedTopology("db3", WRITABLE, "db3 db4 db5"));
         ClusterMatcher.ObservedTopology mergedTopology = observedTopology("db3", WRITABLE, "db1 db2 db3 db4 db5");
-        matchFor(Duration.ofMinutes(1), mergedTopology);
+        runMatcherFor(Duration.ofMinutes(1), mergedTopology);
         assertThat(clusterId("db1")).contains("id1");
-        matchFor(ClusterMatcher.STABLE_AFTER, mergedTopology);
+        runMatcherFor(ClusterMatcher.STABLE_AFTER, mergedTopology);
         assertThat(clusterId("db1")).isEmpty();
         assertThat(clusterId("db3")).contains("id2");
         assertThat(state.clusters().findByName("db3:3306").orElseThrow().members())
@@ -258,13 +258,13 @@ class ClusterMatcherTest {
     @Test
     void aFencedServerStaysAMemberButLosesTheClusterIdToTheNewPrimary() {
         recordShopCluster();
-        matchFor(
+        runMatcherFor(
                 ClusterMatcher.STABLE_AFTER.multipliedBy(2),
                 observedTopology("db1", ClusterMatcher.PrimaryState.FENCED, "db1 db3 db4"),
                 topologyWithAlias("shop", "db2", WRITABLE, "db2"));
         assertThat(clusterId("db2")).contains("id1");
         assertThat(clusterId("db1")).isEmpty();
-        assertThat(state.clusters().of("db1:3306"))
+        assertThat(state.clusters().findByNameOrMember("db1:3306"))
                 .map(ClusterRegistry.Entry::id)
                 .contains("id1");
     }
@@ -273,19 +273,19 @@ class ClusterMatcherTest {
     void replicasAddedAfterAFailoverAreRecordedImmediatelyAndCanInheritTheClusterId() {
         ClusterMatcher.ObservedTopology fencedTopology =
                 observedTopology("db1", ClusterMatcher.PrimaryState.FENCED, "-db1");
-        matchFor(Duration.ZERO, topologyWithAlias("shop", "db1", WRITABLE, "db1 db2"));
-        matchFor(ClusterMatcher.CONFIRMED_AFTER, fencedTopology, topologyWithAlias("shop", "db2", WRITABLE, "db2"));
+        runMatcherFor(Duration.ZERO, topologyWithAlias("shop", "db1", WRITABLE, "db1 db2"));
+        runMatcherFor(ClusterMatcher.CONFIRMED_AFTER, fencedTopology, topologyWithAlias("shop", "db2", WRITABLE, "db2"));
 
-        matchFor(Duration.ZERO, fencedTopology, topologyWithAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
+        runMatcherFor(Duration.ZERO, fencedTopology, topologyWithAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
         assertThat(state.clusters().findByName("db2:3306").orElseThrow().members())
                 .hasSameElementsAs(keys("db1 db2 db3 db4"));
 
-        matchFor(
+        runMatcherFor(
                 Duration.ZERO,
                 fencedTopology,
                 topologyWithAlias("shop", "db2", READ_ONLY, "db2"),
                 observedTopology("db3", WRITABLE, "db3 db4"));
-        matchFor(ClusterMatcher.CONFIRMED_AFTER, fencedTopology, observedTopology("db3", WRITABLE, "db2 db3 db4"));
+        runMatcherFor(ClusterMatcher.CONFIRMED_AFTER, fencedTopology, observedTopology("db3", WRITABLE, "db2 db3 db4"));
         assertThat(clusterId("db3")).contains("id1");
     }
 
@@ -293,24 +293,24 @@ class ClusterMatcherTest {
     void aManuallyReplacedPrimaryDoesNotRegainTheClusterIdWhenItReturns() {
         recordShopCluster();
         ClusterMatcher.ObservedTopology successor = topologyWithAlias("shop", "db2", WRITABLE, "db2");
-        matchFor(ClusterMatcher.CONFIRMED_AFTER, observedTopology("db1", UNREACHABLE, "-db1 -db3 -db4"), successor);
-        matchFor(Duration.ofMinutes(1), observedTopology("db1", WRITABLE, "db1 db3 db4"), successor);
+        runMatcherFor(ClusterMatcher.CONFIRMED_AFTER, observedTopology("db1", UNREACHABLE, "-db1 -db3 -db4"), successor);
+        runMatcherFor(Duration.ofMinutes(1), observedTopology("db1", WRITABLE, "db1 db3 db4"), successor);
         assertThat(clusterId("db2")).contains("id1");
     }
 
     @Test
     void aDetachedServerInheritsTheClusterIdOnlyIfTheReplicasMoveToIt() {
         recordShopCluster();
-        matchFor(
+        runMatcherFor(
                 ClusterMatcher.CONFIRMED_AFTER,
                 topologyWithAlias("shop", "db1", WRITABLE, "db1 db2 db3"),
                 observedTopology("db4", WRITABLE, "db4"));
-        matchFor(
+        runMatcherFor(
                 Duration.ofMinutes(1),
                 observedTopology("db1", UNREACHABLE, "-db1 -db2 -db3"),
                 observedTopology("db4", WRITABLE, "db4"));
         assertThat(clusterId("db1")).contains("id1");
-        matchFor(
+        runMatcherFor(
                 ClusterMatcher.CONFIRMED_AFTER,
                 observedTopology("db1", UNREACHABLE, "-db1"),
                 observedTopology("db4", WRITABLE, "db2 db3 db4"));

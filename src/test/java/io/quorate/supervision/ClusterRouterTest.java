@@ -27,7 +27,7 @@ class ClusterRouterTest {
             router.route(server, Optional.empty());
         }
 
-        router.retire(server.key().toString());
+        router.stopSupervisorIfIdle(server.key().toString());
 
         assertThat(cluster.isStopped).isEqualTo(!serverReturns);
     }

@@ -21,19 +21,19 @@ class LastKnownTopologyTest {
 
     private final FakeLog log = new FakeLog();
     private final List<LastKnownServer> restoredServers = new ArrayList<>();
-    private final LastKnownTopology topology = new LastKnownTopology(
+    private final LastKnownTopology lastKnownTopology = new LastKnownTopology(
             log,
             (server, seenAt) -> LastKnownServer.of(server, seenAt, List.of("127.0.0.9"), List.of()),
             restoredServers::add);
 
     private Observation observe(String topologyText) {
-        return topology.observe(
+        return lastKnownTopology.observe(
                 Topologies.parse(topologyText).member(DB2).orElseThrow().observation());
     }
 
     private void discover() {
         log.propose(new FleetChange.Discover(new TreeSet<>(Set.of(DB2))));
-        topology.onApplied(log.state());
+        lastKnownTopology.onApplied(log.state());
     }
 
     @Test
@@ -51,7 +51,7 @@ class LastKnownTopologyTest {
     void anUnreachableServerKeepsItsLastKnownSourceUntilItIsForgotten() {
         observe("db1\n+ db2");
         discover();
-        topology.onApplied(StateCodec.decodeState(StateCodec.encode(log.state())));
+        lastKnownTopology.onApplied(StateCodec.decodeState(StateCodec.encode(log.state())));
 
         Observation failedObservation = observe("db2 never-probed refused");
         assertThat(failedObservation.upstream()).contains(Topologies.key("db1"));

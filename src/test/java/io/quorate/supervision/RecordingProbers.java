@@ -49,7 +49,7 @@ final class RecordingProbers implements Probers {
     }
 
     @Override
-    public void awaitReturn(Set<InstanceKey> servers) {
+    public void setAwaitedServers(Set<InstanceKey> servers) {
         awaitedServers = servers;
     }
 }

@@ -1,9 +1,9 @@
 package io.quorate.supervision;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSourceFilter;
 import static io.quorate.analysis.AnalysisSettingsFixtures.withExactSemiSync;
 import static io.quorate.policy.ClusterPolicyFixtures.withAnalysisSettings;
 import static io.quorate.policy.ClusterPolicyFixtures.withRecovery;
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSources;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -91,7 +91,7 @@ class SupervisorTest {
     private final InstantSource clock = () -> Instant.now().plus(clockOffset.get());
     private final CountDownLatch detectionHookStarted = new CountDownLatch(1);
     private final CountDownLatch intermediateRecoveryStarted = new CountDownLatch(1);
-    private final CountDownLatch releaseHooks = new CountDownLatch(1);
+    private final CountDownLatch hookReleaseLatch = new CountDownLatch(1);
 
     private Agreement agreement = Agreement.NONE;
     private volatile boolean blocksDetectionHook;
@@ -108,7 +108,7 @@ class SupervisorTest {
             throw new IllegalStateException("injected failure");
         }
         RecoveryPolicy recovery = withScope(
-                RecoveryPolicy.DEFAULT, withIntermediateSources(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
+                RecoveryPolicy.DEFAULT, withIntermediateSourceFilter(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
         return enforcesExactSemiSync
                 ? withAnalysisSettings(
                         withRecovery(
@@ -155,7 +155,7 @@ class SupervisorTest {
 
     private void awaitHookRelease() {
         try {
-            releaseHooks.await();
+            hookReleaseLatch.await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -199,7 +199,7 @@ class SupervisorTest {
     }
 
     /** Returns once the supervisor has analyzed and published the observation. */
-    private static Observation review(Supervisor supervisor, Observation observation) {
+    private static Observation observeAndAwaitPublication(Supervisor supervisor, Observation observation) {
         CompletableFuture<Observation> published = new CompletableFuture<>();
         supervisor.observe(observation, Optional.of(published::complete));
         return published.join();
@@ -218,7 +218,7 @@ class SupervisorTest {
     }
 
     @Test
-    void aRequestedFailoverCancelsAnIntermediateRecovery() throws InterruptedException {
+    void aRequestedFailoverCancelsTheRecoveryOfAnIntermediateSource() throws InterruptedException {
         Instant now = clock.instant();
         Topology before = Topologies.parse(
                 TOPOLOGY.replace("primary refused failing=10s", "primary").replace("+ db3 io-error", "+ db3"), now);
@@ -229,7 +229,7 @@ class SupervisorTest {
         observe(supervisor, after);
 
         RecoveryOutcome recoveryOutcome = recoverDb1(supervisor).join();
-        releaseHooks.countDown();
+        hookReleaseLatch.countDown();
         assertThat(recoveryOutcome)
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Completed.class,
@@ -238,14 +238,14 @@ class SupervisorTest {
 
     @Test
     void aSuccessorThatHangsDuringItsPromotionIsNotDetectedAsAFailedIntermediateSource() {
-        releaseHooks.countDown();
+        hookReleaseLatch.countDown();
         String uid = new PastRecoveries(log).addRunning(RecoveryKind.PRIMARY, "db1");
         log.propose(new RecoveryChange.RecordIntent(
                 uid, 1, new RecoveryRecord.RecoveryIntent(List.of(), Optional.of(Topologies.key("db2")))));
         Topology topology = Topologies.parse(TOPOLOGY, clock.instant());
         Supervisor supervisor = supervisor(topology);
 
-        topology.members().forEach(member -> review(supervisor, member.observation()));
+        topology.members().forEach(member -> observeAndAwaitPublication(supervisor, member.observation()));
 
         await().during(Duration.ofSeconds(1))
                 .untilAsserted(() -> assertThat(log.state().recoveries().detections())
@@ -263,7 +263,7 @@ class SupervisorTest {
         topology.members().forEach(member -> supervisor.remove(member.key()));
         CompletableFuture<String> firstIdleCallback = new CompletableFuture<>();
         supervisor.ifIdle(() -> firstIdleCallback.complete("early"));
-        releaseHooks.countDown();
+        hookReleaseLatch.countDown();
 
         await().until(() -> {
             supervisor.ifIdle(() -> firstIdleCallback.complete("late"));
@@ -296,7 +296,7 @@ class SupervisorTest {
     void recordsADetectionIfAVoteIsOverdueButRecoversOnlyOnceTheFailureIsConfirmed() {
         AtomicReference<Vote.State> thirdVote = new AtomicReference<>(Vote.State.UNKNOWN);
         agreement = new FixedVotes(thirdVote);
-        releaseHooks.countDown();
+        hookReleaseLatch.countDown();
         Topology topology =
                 Topologies.parse("db1 primary\n+ db2 refused failing=10s\n  + db3 io-error", clock.instant());
         Supervisor supervisor = supervisor(topology);
@@ -325,11 +325,11 @@ class SupervisorTest {
         detectionHookStarted.await();
 
         CompletableFuture<RecoveryOutcome> outcome = recoverDb1(supervisor);
-        review(supervisor, topology.member(DB1).orElseThrow().observation());
+        observeAndAwaitPublication(supervisor, topology.member(DB1).orElseThrow().observation());
         await().during(Duration.ofMillis(300)).until(() -> !outcome.isDone());
         clockOffset.set(Duration.ofSeconds(31));
         RecoveryOutcome recoveryOutcome = outcome.join();
-        releaseHooks.countDown();
+        hookReleaseLatch.countDown();
         assertThat(recoveryOutcome)
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.NotAttempted.class,
@@ -346,7 +346,7 @@ class SupervisorTest {
         policyFailures.set(1);
         supervisor.observe(observation, Optional.empty());
         await().until(() -> policyFailures.get() == 0);
-        assertThat(review(supervisor, observation)).isEqualTo(observation);
+        assertThat(observeAndAwaitPublication(supervisor, observation)).isEqualTo(observation);
         assertThat(policyFailures).hasValue(0);
     }
 
@@ -393,7 +393,7 @@ class SupervisorTest {
         String topologyText =
                 "db1 primary semi-sync-active wait=1 clients=2\n+ db2 semi-sync-replica priority=1\n+ db3";
         Supervisor supervisor = supervisor(Topologies.parse(topologyText, startedAt));
-        reviewAll(supervisor, topologyText);
+        observeAllAndAwaitPublication(supervisor, topologyText);
         Topology laterTopology = Topologies.parse(topologyText, startedAt.plusSeconds(60));
         // Runs after the queued analysis, which must not combine the later time with the earlier probes.
         mailbox.execute(() -> {
@@ -413,10 +413,10 @@ class SupervisorTest {
         return Instant.parse(evidence.substring(0, evidence.indexOf(' ')));
     }
 
-    private void reviewAll(Supervisor supervisor, String topologyText) {
+    private void observeAllAndAwaitPublication(Supervisor supervisor, String topologyText) {
         Topologies.parse(topologyText, clock.instant())
                 .members()
-                .forEach(member -> review(supervisor, member.observation()));
+                .forEach(member -> observeAndAwaitPublication(supervisor, member.observation()));
     }
 
     private void awaitSuccessfulSecondRecovery() {

@@ -137,7 +137,7 @@ class SupervisorsTest {
 
         for (InstanceKey key : List.of(DB1, DB1, PAY1, DB1)) {
             log.propose(new MetadataChange.PutTag(key, "number", Integer.toString(++number)));
-            applyState();
+            notifyStateChanged();
         }
 
         assertThat(cluster(DB1).metadataChanges).hasValue(3);
@@ -203,17 +203,17 @@ class SupervisorsTest {
 
     private void ignore(String pattern) {
         filters = RelatedServersTest.settings(pattern, "", "");
-        applyState();
+        notifyStateChanged();
     }
 
     private void addKnownServers(InstanceKey... keys) {
         log.propose(new FleetChange.Discover(new TreeSet<>(Set.of(keys))));
-        applyState();
+        notifyStateChanged();
     }
 
     private void forget(InstanceKey... keys) {
         log.propose(new FleetChange.Forget(List.of(keys), Topologies.NOW.plusSeconds(60)));
-        applyState();
+        notifyStateChanged();
     }
 
     private void observe(InstanceKey... keys) {
@@ -226,13 +226,13 @@ class SupervisorsTest {
         awaitEmptyMailbox();
     }
 
-    private void applyState() {
+    private void notifyStateChanged() {
         supervisors.stateChanged();
         awaitEmptyMailbox();
     }
 
     private void awaitEmptyMailbox() {
-        CompletableFuture.runAsync(() -> {}, supervisors::afterBacklog).join();
+        CompletableFuture.runAsync(() -> {}, supervisors::runAfterBacklog).join();
     }
 
     private static Observation observation(InstanceKey key) {

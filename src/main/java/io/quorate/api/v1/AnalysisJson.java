@@ -169,7 +169,7 @@ final class AnalysisJson implements Json.Body {
         writeReplicas(json);
         writeDiagnosis(json);
         writeReplicaTraits(json);
-        writeProcessing(json);
+        writeRemainingFields(json);
         json.writeEndObject();
     }
 
@@ -239,7 +239,7 @@ final class AnalysisJson implements Json.Body {
         json.writeNumberField("CountLaggingReplicas", loggingReplicas.lagging());
     }
 
-    private void writeProcessing(JsonGenerator json) throws IOException {
+    private void writeRemainingFields(JsonGenerator json) throws IOException {
         json.writeBooleanField("IsActionableRecovery", false);
         json.writeStringField("ProcessingNodeHostname", node);
         json.writeStringField("ProcessingNodeToken", nodeToken);

@@ -5,7 +5,7 @@ import io.quorate.api.Json;
 import io.quorate.api.Timestamps;
 import io.quorate.model.BinaryLog;
 import io.quorate.model.BinlogCoordinates;
-import io.quorate.model.Condition;
+import io.quorate.model.ServerCondition;
 import io.quorate.model.Downtime;
 import io.quorate.model.GroupMembership;
 import io.quorate.model.GtidState;
@@ -62,7 +62,7 @@ public final class InstanceJson {
     public void write(JsonGenerator json, Member member) throws IOException {
         Optional<Instance> instance = member.instance();
         Optional<ReplicationChannel> channel = instance.flatMap(Instance::channel);
-        Condition condition = Condition.of(member, thresholds, now);
+        ServerCondition condition = ServerCondition.of(member, thresholds, now);
         json.writeStartObject();
         writeIdentity(json, member, instance);
         writeBinaryLog(json, instance.map(Instance::binaryLog).orElse(BinaryLog.DISABLED));
@@ -193,7 +193,7 @@ public final class InstanceJson {
                 "ExecutedGtidSet",
                 formatGtidSet(member.observation()
                         .fullInstance()
-                        .flatMap(allChannels -> allChannels.gtid().executed())));
+                        .flatMap(fullInstance -> fullInstance.gtid().executed())));
         json.writeStringField("GtidPurged", formatGtidSet(gtid.purged()));
         json.writeStringField("GtidErrant", formatGtidSet(gtid.errant()));
         KeyJson.writeNullableLong(json, "SlaveLagSeconds", member.lag().seconds());
@@ -250,7 +250,7 @@ public final class InstanceJson {
         json.writeBooleanField("SemiSyncReplicaStatus", semiSync.replicaActive());
     }
 
-    private void writeProbeTimes(JsonGenerator json, Observation observation, Condition condition) throws IOException {
+    private void writeProbeTimes(JsonGenerator json, Observation observation, ServerCondition condition) throws IOException {
         json.writeStringField("LastSeenTimestamp", Timestamps.format(observation.lastSeen()));
         json.writeBooleanField("IsLastCheckValid", observation.isLastCheckValid());
         json.writeBooleanField("IsUpToDate", condition.isUpToDate());

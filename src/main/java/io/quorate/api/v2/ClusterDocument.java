@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.analysis.Diagnosis;
 import io.quorate.api.ClusterHealth;
 import io.quorate.api.v2.ServerMetadataDocument.ClusterDowntimeDocument;
-import io.quorate.model.Condition;
+import io.quorate.model.ServerCondition;
 import io.quorate.model.Member;
 import io.quorate.model.Thresholds;
 import io.quorate.readmodel.ClusterView;
@@ -99,6 +99,6 @@ public record ClusterDocument(
     /** Whether the server has a problem and is not downtimed. */
     public static boolean hasProblem(Member member, Thresholds thresholds, Instant now) {
         return !member.isDowntimedAt(now)
-                && !Condition.of(member, thresholds, now).problems().isEmpty();
+                && !ServerCondition.of(member, thresholds, now).problems().isEmpty();
     }
 }

@@ -45,7 +45,7 @@ public record FleetDocument(
             boolean recoversPrimary,
 
             @ApiDoc("Null unless a recovery separated these servers from their cluster.")
-            Optional<FleetSeparatedServer> leftBehind,
+            Optional<FleetLeftBehindServer> leftBehind,
 
             @ApiDoc("The most urgent first.") List<FleetDiagnosis> diagnoses,
             List<FleetMember> members) {}
@@ -95,8 +95,8 @@ public record FleetDocument(
             Optional<FleetChannel> channel,
             String status,
             List<String> problems,
-            Optional<FleetDowntime> downtime,
-            Optional<FleetDowntime> maintenance) {}
+            Optional<FleetPeriod> downtime,
+            Optional<FleetPeriod> maintenance) {}
 
     @ApiDoc("How a server replicates.")
     public record FleetChannel(
@@ -111,7 +111,7 @@ public record FleetDocument(
 
     @ApiDoc("A downtime or a maintenance period.")
     @JsonTypeName("FleetNote")
-    public record FleetDowntime(
+    public record FleetPeriod(
             String owner,
             String reason,
 
@@ -120,7 +120,7 @@ public record FleetDocument(
 
     @ApiDoc("The status of a former primary or lost replica.")
     @JsonTypeName("FleetLeftBehind")
-    public record FleetSeparatedServer(
+    public record FleetLeftBehindServer(
             @ApiDoc("The current primary of the server's cluster.")
             String primary,
 

@@ -8,11 +8,11 @@ import io.quorate.api.ClusterHealth;
 import io.quorate.api.v2.FleetDocument.FleetChannel;
 import io.quorate.api.v2.FleetDocument.FleetCluster;
 import io.quorate.api.v2.FleetDocument.FleetDiagnosis;
-import io.quorate.api.v2.FleetDocument.FleetDowntime;
+import io.quorate.api.v2.FleetDocument.FleetPeriod;
 import io.quorate.api.v2.FleetDocument.FleetMember;
 import io.quorate.api.v2.FleetDocument.FleetNode;
-import io.quorate.api.v2.FleetDocument.FleetSeparatedServer;
-import io.quorate.model.Condition;
+import io.quorate.api.v2.FleetDocument.FleetLeftBehindServer;
+import io.quorate.model.ServerCondition;
 import io.quorate.model.GroupMembership;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -87,7 +87,7 @@ public final class FleetDocuments {
                 cluster.domain(),
                 cluster.topology().primary().map(primary -> primary.key().toString()),
                 recoversPrimary.test(cluster),
-                cluster.leftBehindStatus().map(FleetDocuments::toLeftBehindStatus),
+                cluster.leftBehindStatus().map(FleetDocuments::leftBehindServer),
                 cluster.diagnoses().stream()
                         .filter(diagnosis -> !diagnosis.isIgnored())
                         .sorted(Comparator.comparing(ClusterHealth::severity))
@@ -96,8 +96,8 @@ public final class FleetDocuments {
                 cluster.topology().members().stream().map(this::member).toList());
     }
 
-    private static FleetSeparatedServer toLeftBehindStatus(ServerStatus status) {
-        return new FleetSeparatedServer(
+    private static FleetLeftBehindServer leftBehindServer(ServerStatus status) {
+        return new FleetLeftBehindServer(
                 status.primary().toString(),
                 DocumentCodec.enumName(status.state()),
                 status.key().equals(status.failed()),
@@ -119,7 +119,7 @@ public final class FleetDocuments {
     }
 
     private FleetMember member(Member member) {
-        Condition condition = Condition.of(member, thresholds, now);
+        ServerCondition condition = ServerCondition.of(member, thresholds, now);
         Optional<Instance> instance = member.instance();
         return new FleetMember(
                 member.key().toString(),
@@ -145,11 +145,11 @@ public final class FleetDocuments {
                 instance.flatMap(Instance::channel).map(FleetDocuments::channel),
                 condition.status(),
                 condition.problems().stream().map(Problem::apiName).toList(),
-                member.downtimeAt(now).map(d -> new FleetDowntime(d.owner(), d.reason(), Optional.of(d.ends()))),
+                member.downtimeAt(now).map(d -> new FleetPeriod(d.owner(), d.reason(), Optional.of(d.ends()))),
                 member.annotations()
                         .maintenance()
                         .filter(m -> m.isActiveAt(now))
-                        .map(m -> new FleetDowntime(m.owner(), m.reason(), m.ends())));
+                        .map(m -> new FleetPeriod(m.owner(), m.reason(), m.ends())));
     }
 
     private static FleetChannel channel(ReplicationChannel channel) {

@@ -2,7 +2,7 @@ package io.quorate.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
-import io.quorate.model.Condition;
+import io.quorate.model.ServerCondition;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -91,7 +91,7 @@ public record InstanceDocument(
     }
 
     public static InstanceDocument of(ClusterView cluster, Member member, Thresholds thresholds, Instant now) {
-        Condition condition = Condition.of(member, thresholds, now);
+        ServerCondition condition = ServerCondition.of(member, thresholds, now);
         Optional<Instance> instance = member.instance();
         return new InstanceDocument(
                 member.key().toString(),

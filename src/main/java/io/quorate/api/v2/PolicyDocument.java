@@ -42,10 +42,10 @@ public record PolicyDocument(
             @ApiDoc("Values by name, as strings; null removes an override.") @JsonSetter(contentNulls = Nulls.SET)
             Map<String, Optional<String>> settings) {}
 
-    /** @param settings the cluster's overrides */
+    /** @param overrides the cluster's overrides */
     public static PolicyDocument of(
-            ClusterView cluster, ConfiguredPolicy configuredPolicy, Map<String, String> settings) {
-        ClusterPolicy policy = configuredPolicy.forCluster(settings);
+            ClusterView cluster, ConfiguredPolicy configuredPolicy, Map<String, String> overrides) {
+        ClusterPolicy policy = configuredPolicy.forCluster(overrides);
         Setting.Cluster clusterIdentity = new Setting.Cluster(cluster.name(), cluster.alias());
         return new PolicyDocument(
                 cluster.name(),
@@ -54,7 +54,7 @@ public record PolicyDocument(
                         .map(setting -> new SettingDocument(
                                 setting.label(),
                                 setting.valueIn(policy, clusterIdentity),
-                                configuredPolicy.source(setting, settings),
+                                configuredPolicy.source(setting, overrides),
                                 configuredPolicy.keys(setting),
                                 setting.expectation(),
                                 setting.description()))

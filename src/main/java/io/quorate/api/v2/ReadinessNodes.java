@@ -2,6 +2,7 @@ package io.quorate.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.model.nodes.MemberHealth;
 import io.quorate.model.nodes.ServiceHealth;
 import java.util.List;
@@ -21,11 +22,11 @@ public record ReadinessNodes(
         int survivableFailures,
 
         @JsonProperty("unable") @ApiDoc("The voting nodes that could not run a failover.")
-        List<UnableNode> incapableNodes) {
+        List<IncapableNode> incapableNodes) {
 
     @ApiDoc("A node that could not run a failover.")
     @JsonTypeName("UnableNode")
-    public record UnableNode(
+    public record IncapableNode(
             String id,
 
             @ApiDoc("Whether the leader has had recent contact with the node.")
@@ -36,14 +37,14 @@ public record ReadinessNodes(
     public static ReadinessNodes of(ServiceHealth health) {
         return new ReadinessNodes(
                 health.voterCount(),
-                health.failoverCapableNodes(),
+                health.failoverCapableNodeCount(),
                 health.canFailOver(),
                 health.survivableFailures(),
                 health.members().stream()
                         .filter(MemberHealth::isVoter)
                         .filter(member -> !member.canFailOver())
                         .map(member ->
-                                new UnableNode(member.id(), member.isActive(), NodeProblem.of(member.knownProblems())))
+                                new IncapableNode(member.id(), member.isActive(), NodeProblem.of(member.knownProblems())))
                         .toList());
     }
 }

@@ -119,10 +119,10 @@ public record ServerDocument(
     }
 
     /**
-     * @param allChannels the server with all its channels and GTIDs; differs from {@code instance} only for a
+     * @param fullInstance the server with all its channels and GTIDs; differs from {@code instance} only for a
      *     multi-source replica
      */
-    static ServerDocument of(Instance instance, Instance allChannels) {
+    static ServerDocument of(Instance instance, Instance fullInstance) {
         return new ServerDocument(
                 instance.version().flavor().displayName(),
                 instance.version().text(),
@@ -136,9 +136,9 @@ public record ServerDocument(
                         : Optional.empty(),
                 GtidDocument.of(instance.gtid()
                         .errant()
-                        .map(allChannels.gtid()::withErrant)
-                        .orElse(allChannels.gtid())),
-                allChannels.channels().stream().map(ChannelDocument::of).toList(),
+                        .map(fullInstance.gtid()::withErrant)
+                        .orElse(fullInstance.gtid())),
+                fullInstance.channels().stream().map(ChannelDocument::of).toList(),
                 instance.semiSync().isAvailable()
                         ? Optional.of(SemiSyncDocument.of(instance.semiSync()))
                         : Optional.empty(),

@@ -80,7 +80,7 @@ public final class ImportCommand implements Callable<Integer> {
     private Optional<ImportRequest> readSource() {
         if (source.matches("(?i)https?://.*")) {
             return Optional.of(ApiReader.read(
-                    new SourceApi(node.client(), source, NodeClient.credentialsFromEnvironment("ORCHESTRATOR")),
+                    new SourceApi(node.newHttpClient(), source, NodeClient.credentialsFromEnvironment("ORCHESTRATOR")),
                     Instant.now()));
         }
         if (source.contains("://") || source.contains("@tcp(") || source.endsWith(".json")) {

@@ -60,7 +60,7 @@ public final class KvCommand implements Callable<Integer> {
             deleteIfTemporary(dataFolder);
             throw e;
         }
-        Node node = Node.start(configuration, NodeMode.KEYS_ONLY);
+        Node node = Node.start(configuration, NodeMode.KEY_VALUE_ONLY);
         NodeProcess process = NodeProcess.install(node, () -> deleteIfTemporary(dataFolder));
         PeersFileUpdater.start(node, options.folder());
         return process.awaitExit(spec.commandLine().getErr());

@@ -70,15 +70,15 @@ public final class LocalCommand {
     }
 
     /** The address at which the configured node is reached from its own machine. */
-    private static String nodeAddress(Configuration c, HttpSettings http) {
-        Optional<String> socket = c.optionalText(ProcessKeys.LISTEN_SOCKET);
+    private static String nodeAddress(Configuration configuration, HttpSettings http) {
+        Optional<String> socket = configuration.optionalText(ProcessKeys.LISTEN_SOCKET);
         if (socket.isPresent()) {
             return "unix:" + Path.of(socket.get()).toAbsolutePath()
                     + (http.urlPrefix().isEmpty() ? "" : ":" + http.urlPrefix());
         }
         String host = http.listenHost();
         boolean isWildcard = host.isEmpty() || host.equals("0.0.0.0") || host.equals("::") || host.equals("[::]");
-        String scheme = c.get(HttpSecurityKeys.USE_SSL) ? "https://" : "http://";
+        String scheme = configuration.get(HttpSecurityKeys.USE_SSL) ? "https://" : "http://";
         return scheme + (isWildcard ? "127.0.0.1" : host) + ":" + http.listenPort() + http.urlPrefix();
     }
 
@@ -86,14 +86,14 @@ public final class LocalCommand {
      * Returns the environment variables for the client: those of this process, with the credentials and the CA file
      * taken from the node's configuration if they are set there.
      */
-    private static Map<String, String> clientEnvironment(Configuration c, HttpSettings http) {
+    private static Map<String, String> clientEnvironment(Configuration configuration, HttpSettings http) {
         Map<String, String> clientEnvironment = new TreeMap<>(System.getenv());
         if (!http.authentication().user().isEmpty()) {
             clientEnvironment.put("QUORATE_AUTH_USER", http.authentication().user());
             clientEnvironment.put("QUORATE_AUTH_PASSWORD", http.authentication().password());
         }
-        c.optionalText(HttpSecurityKeys.SSL_CA_FILE)
-                .filter(file -> c.get(HttpSecurityKeys.USE_SSL))
+        configuration.optionalText(HttpSecurityKeys.SSL_CA_FILE)
+                .filter(file -> configuration.get(HttpSecurityKeys.USE_SSL))
                 .ifPresent(file -> clientEnvironment.put("QUORATE_CA", file));
         return clientEnvironment;
     }

@@ -61,12 +61,12 @@ final class NodeClient {
     private Optional<String> key = Optional.empty();
 
     /** Sends a GET to a path below {@code /api/v2/raft}. */
-    JsonNode get(String path) throws IOException, InterruptedException {
+    JsonNode getRaftResource(String path) throws IOException, InterruptedException {
         return send(HttpRequest.newBuilder(raftUri(path)).GET());
     }
 
     /** Sends a modifying request to a path below {@code /api/v2/raft}, and returns the response's message. */
-    String sendChange(String method, String path, Optional<Object> body) throws IOException, InterruptedException {
+    String sendRaftChange(String method, String path, Optional<Object> body) throws IOException, InterruptedException {
         HttpRequest.BodyPublisher content = body.isEmpty()
                 ? HttpRequest.BodyPublishers.noBody()
                 : HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body.get()));
@@ -121,7 +121,7 @@ final class NodeClient {
             throws IOException, InterruptedException {
         credentials().ifPresent(auth -> request.header(auth.header(), auth.value()));
         try {
-            return client().send(request.build(), handler);
+            return newHttpClient().send(request.build(), handler);
         } catch (IOException e) {
             throw new IOException(
                     baseUrl() + " does not answer: " + TransportFailure.sentence(e)
@@ -144,7 +144,7 @@ final class NodeClient {
                 + Printable.escapeLine(parseJson(response).path("detail").asText(response.body())));
     }
 
-    HttpClient client() {
+    HttpClient newHttpClient() {
         HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT);
         Optional<Path> trustedCertificates = pathFromOptionOrEnvironment(caFile, "QUORATE_CA");
         Optional<Path> clientCertificate = pathFromOptionOrEnvironment(certificate, "QUORATE_CERT");

@@ -36,7 +36,7 @@ public final class RaftCommand implements Runnable {
             @Mixin NodeClient node,
             @Option(names = "--json", description = "Print the API's JSON response.") boolean isJson)
             throws IOException, InterruptedException {
-        JsonNode status = node.get("");
+        JsonNode status = node.getRaftResource("");
         return print(isJson ? status.toPrettyString() : StatusTable.of(status));
     }
 
@@ -56,20 +56,20 @@ public final class RaftCommand implements Runnable {
         id.ifPresent(text -> body.put("id", text));
         dataCenter.ifPresent(text -> body.put("dataCenter", text));
         http.ifPresent(text -> body.put("httpUri", text));
-        return print(node.sendChange("POST", "/members", Optional.of(body)));
+        return print(node.sendRaftChange("POST", "/members", Optional.of(body)));
     }
 
     @Command(mixinStandardHelpOptions = true, description = "Removes a node.")
     int remove(@Mixin NodeClient node, @Parameters(paramLabel = "NODE", description = NODE_DESCRIPTION) String id)
             throws IOException, InterruptedException {
-        return print(node.sendChange("DELETE", "/members/" + NodeClient.encodeSegment(id), Optional.empty()));
+        return print(node.sendRaftChange("DELETE", "/members/" + NodeClient.encodeSegment(id), Optional.empty()));
     }
 
     @Command(mixinStandardHelpOptions = true, description = "Makes a learner a voter.")
     int promote(@Mixin NodeClient node, @Parameters(paramLabel = "NODE", description = NODE_DESCRIPTION) String id)
             throws IOException, InterruptedException {
         return print(
-                node.sendChange("POST", "/members/" + NodeClient.encodeSegment(id) + "/promote", Optional.empty()));
+                node.sendRaftChange("POST", "/members/" + NodeClient.encodeSegment(id) + "/promote", Optional.empty()));
     }
 
     @Command(
@@ -80,7 +80,7 @@ public final class RaftCommand implements Runnable {
             @Parameters(paramLabel = "NODE", description = NODE_DESCRIPTION) String id,
             @Parameters(paramLabel = "0-100") int priority)
             throws IOException, InterruptedException {
-        return print(node.sendChange(
+        return print(node.sendRaftChange(
                 "POST", "/members/" + NodeClient.encodeSegment(id) + "/priority/" + priority, Optional.empty()));
     }
 
@@ -95,12 +95,12 @@ public final class RaftCommand implements Runnable {
             throws IOException, InterruptedException {
         String path = id.map(targetId -> "/transfer/" + NodeClient.encodeSegment(targetId))
                 .orElse("/transfer");
-        return print(node.sendChange("POST", path, Optional.empty()));
+        return print(node.sendRaftChange("POST", path, Optional.empty()));
     }
 
     @Command(mixinStandardHelpOptions = true, description = "Takes a snapshot on the node at --url.")
     int snapshot(@Mixin NodeClient node) throws IOException, InterruptedException {
-        return print(node.sendChange("POST", "/snapshot", Optional.empty()));
+        return print(node.sendRaftChange("POST", "/snapshot", Optional.empty()));
     }
 
     private int print(String text) {

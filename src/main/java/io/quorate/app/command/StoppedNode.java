@@ -102,9 +102,9 @@ final class StoppedNode implements AutoCloseable {
                     meta.index(),
                     messageAdapter(context, SnapshotLoader.Answer.class, snapshotLoaded::complete)));
             SnapshotLoader.Answer loadResult = await(snapshotLoaded);
-            if (loadResult instanceof SnapshotLoader.LoadFailed notLoaded) {
+            if (loadResult instanceof SnapshotLoader.LoadFailed loadFailure) {
                 throw new IllegalStateException("the snapshot of entry " + meta.index() + " cannot be read: "
-                        + notLoaded.reason() + ". Rebuild this node from the others");
+                        + loadFailure.reason() + ". Rebuild this node from the others");
             }
             return ((SnapshotLoader.Loaded) loadResult).snapshot();
         });

@@ -102,7 +102,7 @@ public final class ControlPlane {
                         configuration.get(RecoveryKeys.OBSERVE_ONLY)),
                 dependencies.readModel(),
                 operations::run,
-                dependencies.probers()::awaitReturn,
+                dependencies.probers()::setAwaitedServers,
                 dependencies.probers()::probeNow);
     }
 

@@ -133,7 +133,7 @@ public final class DataFileLogProvider implements LogProvider {
             if (!mayOverwriteBackup && catchUp.isDone() && !catchUp.isCompletedExceptionally()) {
                 restoreIfNeeded();
             }
-            if (isBackupOutdated() && System.nanoTime() - nextBackupNanos >= 0 && !tryDeferForRecovery()) {
+            if (shouldWriteBackup() && System.nanoTime() - nextBackupNanos >= 0 && !tryDeferForRecovery()) {
                 writeBackup();
             }
         } catch (SQLException | IOException | RuntimeException e) {
@@ -146,7 +146,7 @@ public final class DataFileLogProvider implements LogProvider {
      * example while orchestrator is active on the same file or the journal is failing.
      */
     @SuppressWarnings("ReferenceEquality") // The state is immutable, so identity shows a change.
-    private boolean isBackupOutdated() {
+    private boolean shouldWriteBackup() {
         return mayOverwriteBackup
                 && log().state() != lastBackedUpState.get()
                 && problem().isEmpty();
@@ -180,7 +180,7 @@ public final class DataFileLogProvider implements LogProvider {
     private Done stop() {
         executor.shutdown();
         try (backup) {
-            if (isBackupOutdated()) {
+            if (shouldWriteBackup()) {
                 writeBackup();
             }
         } catch (SQLException | IOException e) {

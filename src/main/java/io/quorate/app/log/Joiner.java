@@ -116,7 +116,7 @@ public final class Joiner implements Runnable {
     }
 
     private boolean requestJoin(String member) throws InterruptedException {
-        boolean usesHraftdApi = mode == NodeMode.KEYS_ONLY;
+        boolean usesHraftdApi = mode == NodeMode.KEY_VALUE_ONLY;
         String path = usesHraftdApi ? "/hraftd/raft/join" : "/api/v2/raft/members";
         try {
             HttpResponse<String> response =

@@ -64,7 +64,7 @@ record DeferredDiscoveryLog(ReplicatedLog log, Supplier<CompletionStage<Void>> p
     }
 
     @Override
-    public Subscription followLeadership(Consumer<Leadership> listener) {
-        return log.followLeadership(listener);
+    public Subscription onCurrentAndFutureLeadership(Consumer<Leadership> listener) {
+        return log.onCurrentAndFutureLeadership(listener);
     }
 }

@@ -40,23 +40,23 @@ public final class StartupImport {
 
     private final Configuration configuration;
     private final ReplicatedLog log;
-    private final Supplier<CompletionStage<Void>> caughtUp;
+    private final Supplier<CompletionStage<Void>> awaitCatchUp;
     private final Executor blockingExecutor;
     private final InstantSource clock;
     private volatile boolean sourceMayExist;
     private volatile boolean hasWarned;
     private CompletableFuture<Void> currentAttempt = CompletableFuture.completedFuture(null);
 
-    /** @param caughtUp completes when this node has applied everything that is committed */
+    /** @param awaitCatchUp completes when this node has applied everything that is committed */
     public StartupImport(
             Configuration configuration,
             ReplicatedLog log,
-            Supplier<CompletionStage<Void>> caughtUp,
+            Supplier<CompletionStage<Void>> awaitCatchUp,
             Executor blockingExecutor,
             InstantSource clock) {
         this.configuration = configuration;
         this.log = log;
-        this.caughtUp = caughtUp;
+        this.awaitCatchUp = awaitCatchUp;
         this.blockingExecutor = blockingExecutor;
         this.clock = clock;
         this.sourceMayExist =
@@ -75,7 +75,7 @@ public final class StartupImport {
     public synchronized CompletionStage<Void> run() {
         if (currentAttempt.isDone()) {
             currentAttempt = isImportNeeded()
-                    ? caughtUp.get()
+                    ? awaitCatchUp.get()
                             .thenComposeAsync(done -> importIfNeeded(), blockingExecutor)
                             .toCompletableFuture()
                     : CompletableFuture.completedFuture(null);

@@ -53,7 +53,7 @@ import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.service.local.FleetDiscovery;
 import io.quorate.service.local.IdempotentRequests;
 import io.quorate.service.local.LimitedDiscovery;
-import io.quorate.service.local.OperatorOperations;
+import io.quorate.service.local.LocalOperationCommands;
 import io.quorate.service.local.OperatorRecovery;
 import io.quorate.service.local.OperatorTakeovers;
 import io.quorate.service.port.LocalMember;
@@ -138,7 +138,7 @@ public final class MonitoringComponents {
                 clock);
         Supplier<MySqlSettings> mysql = liveConfiguration.derive(ToMysql::settings);
         liveConfiguration.onChange(() -> gateways.configure(mysql.get()));
-        this.hostNames = new ResolvedNames(gateways.resolver(), executor("quorate.probe-io"));
+        this.hostNames = new ResolverHostNames(gateways.resolver(), executor("quorate.probe-io"));
         this.audit = NodeAudit.of(configuration, log, readModel, clock, executor("quorate.hook-io"));
         this.peerWiring = new PeerWiring(context, liveConfiguration, logProvider, audit, clock);
         this.publisher = PrimaryPublisher.start(configuration, log, readModel, hostNames, clock);
@@ -150,7 +150,7 @@ public final class MonitoringComponents {
         RecoveryServices recoveryServices = recoveryServices(new CurrentHooks(hooks));
         ControlPlane newControlPlane = startControlPlane(recoveryServices);
         Supervisors supervisors = newControlPlane.supervisors();
-        peerWiring.startMeasuringDelay(supervisors::afterBacklog);
+        peerWiring.startMeasuringDelay(supervisors::runAfterBacklog);
         WriteProbeSchedule.start(
                 liveConfiguration,
                 context.getSystem(),
@@ -163,7 +163,7 @@ public final class MonitoringComponents {
         PseudoGtidSchedule.start(configuration, context.getSystem(), newControlPlane.operationServices(), readModel);
         Executor pingExecutor = executor("quorate.ping-io");
         healthChecks.addAll(MonitoringHealthChecks.ofProbes(
-                task -> pingExecutor.execute(() -> supervisors.afterBacklog(task)), peerWiring));
+                task -> pingExecutor.execute(() -> supervisors.runAfterBacklog(task)), peerWiring));
         healthChecks.add(MonitoringHealthChecks.ofClocks(peerWiring.peers()::report));
         LiveReadiness readiness = startReadiness(recoveryServices, hooks);
         if (isObserveOnly()) {
@@ -198,11 +198,11 @@ public final class MonitoringComponents {
                         new IdempotentRequests(
                                 new RequestRegistry(log, clock, logProvider.node()), recoveryServices.tasks()),
                         Optional.empty()),
-                new OperatorOperations(
+                new LocalOperationCommands(
                         newControlPlane.operations(),
                         newControlPlane.operationServices().policySupplier(),
                         new LiveServerQueries(newControlPlane.operationServices(), executor("quorate.http-io"))),
-                new ResolvedNames(gateways.resolver(), executor("quorate.http-io")),
+                new ResolverHostNames(gateways.resolver(), executor("quorate.http-io")),
                 clock,
                 logProvider.localMember(),
                 audit,

@@ -209,7 +209,7 @@ final class NodeGuardian {
             // A single node is the leader at once, so it can finish the import of orchestrator's state before it
             // answers requests.
             context.pipeToSelf(
-                    startupImport.run(), (done, failure) -> failIfImportErrorIsFatal(failure, new StartHttp(ports)));
+                    startupImport.run(), (done, failure) -> commandAfterImport(failure, new StartHttp(ports)));
         } else {
             startHttp(ports);
         }
@@ -258,7 +258,7 @@ final class NodeGuardian {
                     monitoringComponents.publisher().close();
                     return CompletableFuture.completedFuture(Done.getInstance());
                 });
-        log.followLeadership(
+        log.onCurrentAndFutureLeadership(
                 leadership -> onLeadership(monitoringComponents.controlPlane().supervisors(), leadership));
         return ports;
     }
@@ -292,11 +292,11 @@ final class NodeGuardian {
     private Behavior<Command> onBecameLeader(BecameLeader becameLeader) {
         context.pipeToSelf(
                 logProvider.caughtUp().thenCompose(done -> startupImport.run()),
-                (done, failure) -> failIfImportErrorIsFatal(failure, new CaughtUp(becameLeader, failure == null)));
+                (done, failure) -> commandAfterImport(failure, new CaughtUp(becameLeader, failure == null)));
         return Behaviors.same();
     }
 
-    private static Command failIfImportErrorIsFatal(@Nullable Throwable failure, Command next) {
+    private static Command commandAfterImport(@Nullable Throwable failure, Command next) {
         return Optional.ofNullable(failure)
                 .flatMap(StartupImport::fatalErrorMessage)
                 .<Command>map(Failed::new)

@@ -57,7 +57,7 @@ final class NodeHealth implements HealthMonitor.Host {
         NodeCluster nodeCluster = logProvider.nodeCluster();
         List<HealthCheck> checks = new ArrayList<>(monitoringChecks);
         checks.add(new LogProgressCheck(logProvider::progress));
-        checks.add(NodeHealth::checkLogOutput);
+        checks.add(NodeHealth::checkConsoleOutput);
         if (logProvider.localMember().isEmpty()) {
             checks.add(journalCheck(system));
         }
@@ -95,7 +95,7 @@ final class NodeHealth implements HealthMonitor.Host {
                 () -> JournalCheck.run(Adapter.toClassic(system), "quorate.journal"));
     }
 
-    private static Optional<HealthProblem> checkLogOutput() {
+    private static Optional<HealthProblem> checkConsoleOutput() {
         return ConsoleOutput.isBlocked()
                 ? Optional.of(new HealthProblem(
                         Code.LOG_OUTPUT_BLOCKED,
@@ -124,7 +124,7 @@ final class NodeHealth implements HealthMonitor.Host {
     public Optional<HealthProblem> failure() {
         return Optional.ofNullable(stopReason.getNow(null))
                 .map(reason -> new HealthProblem(Code.STOPPING, reason))
-                .or(() -> logProvider.problem().map(this::logProblem))
+                .or(() -> logProvider.problem().map(this::toHealthProblem))
                 .or(this::catchUpProblem);
     }
 
@@ -139,7 +139,7 @@ final class NodeHealth implements HealthMonitor.Host {
                 .map(reason -> new HealthProblem(Code.CATCHING_UP, reason));
     }
 
-    private HealthProblem logProblem(String problem) {
+    private HealthProblem toHealthProblem(String problem) {
         NodeClusterStatus status = logProvider.nodeCluster().status();
         return new HealthProblem(
                 status.removalMessage().equals(Optional.of(problem)) ? Code.REMOVED : Code.JOURNAL_UNWRITABLE, problem);

@@ -5,5 +5,5 @@ public enum NodeMode {
     /** Monitors servers, runs recoveries and serves the API. */
     ALL,
     /** Serves the key-value store and monitors no servers. */
-    KEYS_ONLY
+    KEY_VALUE_ONLY
 }

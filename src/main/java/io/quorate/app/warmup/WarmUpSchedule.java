@@ -28,7 +28,7 @@ public final class WarmUpSchedule implements Runnable {
      */
     private static final int FAILOVERS = 8;
 
-    private static final Duration BUDGET = Duration.ofSeconds(3);
+    private static final Duration TIME_BUDGET = Duration.ofSeconds(3);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
     private final Supplier<ReplicatedState> state;
@@ -65,7 +65,7 @@ public final class WarmUpSchedule implements Runnable {
         }
         long startNanos = System.nanoTime();
         try {
-            FailoverWarmUp.run(FAILOVERS, BUDGET, this::isRecovering);
+            FailoverWarmUp.run(FAILOVERS, TIME_BUDGET, this::isRecovering);
             LOG.info(
                     "Recovery code warmed up in {} ms",
                     Duration.ofNanos(System.nanoTime() - startNanos).toMillis());

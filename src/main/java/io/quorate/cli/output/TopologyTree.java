@@ -107,8 +107,8 @@ public final class TopologyTree {
             }
         }
         String name = member.alias().isEmpty() ? member.key() : member.key() + " (" + member.alias() + ")";
-        String errorMargin = replicas.isEmpty() ? margin + "  " : margin + (isUnicode ? "│ " : "| ");
-        rows.add(new Row(branch + name, member, errorMargin));
+        String errorIndent = replicas.isEmpty() ? margin + "  " : margin + (isUnicode ? "│ " : "| ");
+        rows.add(new Row(branch + name, member, errorIndent));
         for (int i = 0; i < replicas.size(); i++) {
             boolean isLast = i == replicas.size() - 1;
             String branchSymbol = isUnicode ? (isLast ? "└─ " : "├─ ") : (isLast ? "`- " : "|- ");

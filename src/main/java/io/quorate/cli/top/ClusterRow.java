@@ -56,7 +56,7 @@ record ClusterRow(
         return (id.isEmpty() || other.id.isEmpty()) ? tree.alias().equals(other.tree.alias()) : id.equals(other.id);
     }
 
-    boolean isNamed(String name) {
+    boolean hasAliasIdOrMember(String name) {
         return name.equals(tree.alias())
                 || name.equals(id)
                 || tree.members().stream().anyMatch(member -> member.key().equals(name));

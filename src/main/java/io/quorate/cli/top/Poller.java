@@ -13,7 +13,7 @@ final class Poller {
      * How long a poll may be overdue before the data is marked as stale. Without this limit, a hung request would leave
      * old data on the screen with no warning until the request times out.
      */
-    private static final Duration STALE_AFTER_DELAY = Duration.ofSeconds(3);
+    private static final Duration MAX_POLL_DELAY = Duration.ofSeconds(3);
 
     private final Supplier<Snapshot> source;
     private final Duration interval;
@@ -41,7 +41,7 @@ final class Poller {
 
     Optional<String> stalenessWarning(Instant now) {
         Duration age = Duration.between(latestSnapshot.receivedAt(), now);
-        boolean isLate = age.compareTo(interval.plus(STALE_AFTER_DELAY)) > 0;
+        boolean isLate = age.compareTo(interval.plus(MAX_POLL_DELAY)) > 0;
         return failure.or(() -> isLate ? Optional.of("waiting for " + latestSnapshot.address()) : Optional.empty())
                 .map(reason -> "STALE: data is " + age.toSeconds() + " s old; " + reason);
     }

@@ -43,7 +43,7 @@ public final class Top {
     /** Opens the view of the cluster with this alias, ID or member. Returns false if there is no such cluster. */
     public boolean open(String name) {
         Optional<ClusterRow> matchingCluster = firstSnapshot.clusters().stream()
-                .filter(row -> row.isNamed(TerminalText.escapeSingleLine(name)))
+                .filter(row -> row.hasAliasIdOrMember(TerminalText.escapeSingleLine(name)))
                 .findFirst();
         matchingCluster.ifPresent(navigation::open);
         return matchingCluster.isPresent();
@@ -58,9 +58,9 @@ public final class Top {
         FleetText fleet = new FleetText(plainStyle);
         List<String> lines = new ArrayList<>(fleet.header(firstSnapshot));
         lines.add("");
-        Optional<ClusterRow> openCluster = navigation.findSelected(firstSnapshot.clusters());
-        if (openCluster.isPresent()) {
-            lines.addAll(new ClusterText(plainStyle, isUnicode).lines(openCluster.get(), PLAIN_WIDTH));
+        Optional<ClusterRow> selectedCluster = navigation.findSelected(firstSnapshot.clusters());
+        if (selectedCluster.isPresent()) {
+            lines.addAll(new ClusterText(plainStyle, isUnicode).lines(selectedCluster.get(), PLAIN_WIDTH));
         } else {
             lines.addAll(
                     firstSnapshot.clusters().isEmpty()

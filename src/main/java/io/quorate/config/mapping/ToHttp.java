@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 public final class ToHttp {
 
     private static final int DEFAULT_PORT = 3000;
-    private static final int FORGET_POLL_PERIODS = 3;
+    private static final int REDISCOVERY_DELAY_IN_POLLS = 3;
 
     private ToHttp() {}
 
@@ -40,7 +40,7 @@ public final class ToHttp {
                 authentication(config),
                 OperationPolicy.thresholds(config),
                 config.get(TopologyKeys.DEFAULT_INSTANCE_PORT),
-                config.duration(DiscoveryKeys.INSTANCE_POLL_SECONDS).multipliedBy(FORGET_POLL_PERIODS),
+                config.duration(DiscoveryKeys.INSTANCE_POLL_SECONDS).multipliedBy(REDISCOVERY_DELAY_IN_POLLS),
                 filters(config),
                 new ConfiguredPolicy(config, config.explicitKeyNames(), ""),
                 registration(config),

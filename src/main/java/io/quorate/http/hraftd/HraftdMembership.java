@@ -247,11 +247,11 @@ final class HraftdMembership {
      */
     private static String withRemoteHost(String remoteHost, String address) {
         String host = hostOf(address);
-        boolean isUnspecified = host.isEmpty()
+        boolean needsRemoteHost = host.isEmpty()
                 || host.equals("0.0.0.0")
                 || host.equals("[::]")
                 || ((host.equals("localhost") || host.startsWith("127.")) && !remoteHost.startsWith("127."));
-        return !isUnspecified || remoteHost.isEmpty() ? address : remoteHost + address.substring(host.length());
+        return !needsRemoteHost || remoteHost.isEmpty() ? address : remoteHost + address.substring(host.length());
     }
 
     private static String hostOf(String address) {

@@ -79,6 +79,6 @@ final class KeyListing {
                 entry.getValue().version(),
                 entry.getKey(),
                 Optional.of(entry.getValue().value()));
-        return ByteString.fromArrayUnsafe(Json.bytes(HraftdJson.writeEvent(write)));
+        return ByteString.fromArrayUnsafe(Json.bytes(HraftdJson.keyChangeEvent(write)));
     }
 }

@@ -144,7 +144,7 @@ final class KeyWatch {
         private static ByteString event(KeyWrite write, boolean hasId) {
             return ByteString.fromString("event: " + (write.value().isPresent() ? "put" : "delete")
                             + (hasId ? "\nid: " + write.revision() : "") + "\ndata: ")
-                    .concat(ByteString.fromArray(Json.bytes(HraftdJson.writeEvent(write))))
+                    .concat(ByteString.fromArray(Json.bytes(HraftdJson.keyChangeEvent(write))))
                     .concat(ByteString.fromString("\n\n"));
         }
     }

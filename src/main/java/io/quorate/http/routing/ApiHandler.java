@@ -59,7 +59,7 @@ public final class ApiHandler {
     private final ActorSystem<?> system;
     private final ReplicatedLog log;
     private final Optional<LeaderProxy> leaderProxy;
-    private final StartupGrace startupGrace;
+    private final StartupPeriod startupPeriod;
     private final Audit audit;
     private final CallerNames callerNames;
     private final CrossSiteCheck crossSiteCheck;
@@ -77,7 +77,7 @@ public final class ApiHandler {
         this.system = system;
         this.log = ports.log();
         this.leaderProxy = leaderProxy;
-        this.startupGrace = new StartupGrace(ports.readModel(), ports.clock());
+        this.startupPeriod = new StartupPeriod(ports.readModel(), ports.clock());
         this.audit = ports.audit();
         this.callerNames = new CallerNames(ports.localMember(), HttpThreads.blockingExecutor(system));
         this.crossSiteCheck = new CrossSiteCheck(settings.transport().allowedOrigins());
@@ -100,7 +100,7 @@ public final class ApiHandler {
     private CompletionStage<ApiResponse> dispatch(HttpRequest request, List<String> path, Caller caller) {
         Optional<EndpointTable.Match> match = endpoints.find(path, request.method());
         if (match.isEmpty()) {
-            return discardBodyAndRespond(request, ErrorFormat.notFound(request, path, endpoints.methods(path)));
+            return discardBodyAndRespond(request, ErrorFormat.notFound(request, path, endpoints.allowedMethods(path)));
         }
         EndpointTable.Endpoint endpoint = match.get().endpoint();
         if (endpoint.isChange() && crossSiteCheck.forbidsChange(request)) {
@@ -188,7 +188,7 @@ public final class ApiHandler {
         return endpoint.routing() == EndpointTable.Routing.LOCAL_AFTER_STARTUP
                 && leaderProxy.isPresent()
                 && !log.leadership().isLeader()
-                && !startupGrace.isOver();
+                && !startupPeriod.isOver();
     }
 
     /**

@@ -39,7 +39,7 @@ public final class EndpointTable {
         LOCAL,
         /**
          * The node that received the request, once it has probed all servers after start-up. Before that, the leader
-         * serves the request ({@link StartupGrace}).
+         * serves the request ({@link StartupPeriod}).
          */
         LOCAL_AFTER_STARTUP,
         /** The leader. Other nodes forward the request. */
@@ -255,7 +255,7 @@ public final class EndpointTable {
     }
 
     /** The methods that an API v2 path accepts; empty for an unknown path. */
-    List<String> methods(List<String> path) {
+    List<String> allowedMethods(List<String> path) {
         return candidates(path)
                 .filter(endpoint -> endpoint.match(path).isPresent())
                 .flatMap(endpoint -> endpoint.requiredMethod().map(HttpMethod::value).stream())

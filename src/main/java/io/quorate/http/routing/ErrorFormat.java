@@ -40,9 +40,9 @@ public interface ErrorFormat {
     ApiResponse of(EndpointTable.Endpoint endpoint, String requestId, Throwable failure);
 
     /** The response if no endpoint matches the path and method. */
-    static ApiResponse notFound(HttpRequest request, List<String> path, List<String> methods) {
+    static ApiResponse notFound(HttpRequest request, List<String> path, List<String> allowedMethods) {
         boolean isV2 = !path.isEmpty() && path.get(0).equals("v2");
-        return isV2 ? ProblemFormat.notFound(request, path, methods) : ApiHandler.notFound();
+        return isV2 ? ProblemFormat.notFound(request, path, allowedMethods) : ApiHandler.notFound();
     }
 
     /**

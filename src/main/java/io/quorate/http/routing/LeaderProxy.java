@@ -86,14 +86,14 @@ public final class LeaderProxy {
     private final ActorSystem<?> system;
     private final LocalMember localMember;
     private final LeaderWatch leaderWatch;
-    private final ConnectionPoolSettings pool;
+    private final ConnectionPoolSettings poolSettings;
     private final HttpsConnectionContext tls;
 
     public LeaderProxy(ActorSystem<?> system, LocalMember localMember) {
         this.system = system;
         this.localMember = localMember;
         this.leaderWatch = new LeaderWatch(system, localMember.nodeCluster());
-        this.pool = poolSettings(system);
+        this.poolSettings = poolSettings(system);
         this.tls = localMember
                 .tls()
                 .map(ConnectionContext::httpsClient)
@@ -180,7 +180,7 @@ public final class LeaderProxy {
     private CompletionStage<HttpResponse> send(
             HttpRequest outgoingRequest, String leaderUri, LoggingAdapter poolLog, boolean isChange) {
         return Http.get(system)
-                .singleRequest(outgoingRequest, tls, pool, poolLog)
+                .singleRequest(outgoingRequest, tls, poolSettings, poolLog)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(translateFailure(failure, leaderUri)))
                 .thenCompose(response -> isChange && response.status().isSuccess()
                         ? awaitCatchUp().thenApply(done -> response)

@@ -21,11 +21,11 @@ final class DebugPages {
     static ApiResponse serve(HttpRequest request, String path) {
         boolean isRead =
                 request.method().equals(HttpMethods.GET) || request.method().equals(HttpMethods.HEAD);
-        return (isRead && path.equals("/debug/vars")) ? variables() : ApiHandler.notFound();
+        return (isRead && path.equals("/debug/vars")) ? debugVarsResponse() : ApiHandler.notFound();
     }
 
     /** Reports only the program name as the command line, because arguments may contain secrets. */
-    private static ApiResponse variables() {
+    private static ApiResponse debugVarsResponse() {
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
         List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
         return ApiResponse.withoutEnvelope(json -> {

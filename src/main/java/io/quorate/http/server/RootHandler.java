@@ -148,17 +148,17 @@ public final class RootHandler {
 
     private CompletionStage<ApiResponse> route(HttpRequest request, String path, Caller caller) {
         if (!isCustomStatusPath(path) && path.startsWith(settings.urlPrefix() + "/")) {
-            List<String> elements = elements(path);
-            if (!elements.isEmpty() && elements.get(0).equals("api")) {
+            List<String> pathElements = pathElements(path);
+            if (!pathElements.isEmpty() && pathElements.get(0).equals("api")) {
                 CompletionStage<ApiResponse> apiResponse = apiHandler.handle(
-                        request, Ham4dbDialect.withoutDatabaseType(elements.subList(1, elements.size())), caller);
-                return settings.transport().isHam4db() && elements.indexOf("v2") != 1
+                        request, Ham4dbDialect.withoutDatabaseType(pathElements.subList(1, pathElements.size())), caller);
+                return settings.transport().isHam4db() && pathElements.indexOf("v2") != 1
                         ? apiResponse.thenApply(Ham4dbDialect::forHam4dbAndQuorateClients)
                         : apiResponse;
             }
-            if (Ham4dbDialect.matches(elements)) {
+            if (Ham4dbDialect.matches(pathElements)) {
                 return apiHandler
-                        .handle(request, Ham4dbDialect.apiPath(elements), caller)
+                        .handle(request, Ham4dbDialect.apiPath(pathElements), caller)
                         .thenApply(Ham4dbDialect::forHam4dbClient);
             }
         }
@@ -188,7 +188,7 @@ public final class RootHandler {
             return DebugPages.serve(request, path.substring(settings.urlPrefix().length()));
         }
         return path.startsWith(settings.urlPrefix() + "/")
-                ? staticFiles.serve(request, elements(path))
+                ? staticFiles.serve(request, pathElements(path))
                 : ApiHandler.notFound();
     }
 
@@ -198,7 +198,7 @@ public final class RootHandler {
     }
 
     /** The decoded path elements after the URL prefix. */
-    private List<String> elements(String path) {
+    private List<String> pathElements(String path) {
         return PathElements.of(path.substring(settings.urlPrefix().length()));
     }
 }

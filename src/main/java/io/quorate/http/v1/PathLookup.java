@@ -71,7 +71,7 @@ public record PathLookup(FleetLookup fleet) {
     public InstanceKey literalKey(ApiRequest request, String hostParameter, String portParameter) {
         String host = withoutBrackets(request.path(hostParameter).strip());
         String port = request.path(portParameter).strip();
-        Optional<Long> portNumber = request.asInteger(port).filter(n -> n >= 0 && n <= 65_535);
+        Optional<Long> portNumber = request.parseInteger(port).filter(n -> n >= 0 && n <= 65_535);
         if (portNumber.isEmpty()) {
             throw new BadRequest("Invalid port: " + port + " is not a number between 0 and 65535");
         }
@@ -142,7 +142,7 @@ public record PathLookup(FleetLookup fleet) {
         }
     }
 
-    public CompletionStage<InstanceAndTarget> keys(ApiRequest request) {
+    public CompletionStage<InstanceAndTarget> instanceAndTarget(ApiRequest request) {
         String role = request.hasPathParameter("siblingHost") ? "sibling" : "below";
         return key(request).thenCombine(optionalKey(request, role), InstanceAndTarget::new);
     }

@@ -81,21 +81,21 @@ public final class Call implements Requester {
             }
             return;
         }
-        Query declaration = endpoint.queries().stream()
+        QueryParameter declaration = endpoint.queryParameters().stream()
                 .filter(query -> query.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new Rejected(
                         ProblemCode.INVALID_PARAMETER,
                         "unknown parameter '" + name + "'; this endpoint accepts "
-                                + endpoint.queries().stream().map(Query::name).toList()));
+                                + endpoint.queryParameters().stream().map(QueryParameter::name).toList()));
         if (!declaration.allowedValues().isEmpty()
                 && !declaration.allowedValues().contains(value)) {
             throw Rejected.invalidParameter(name, value, "one of " + declaration.allowedValues());
         }
-        if (declaration.kind() == Query.Kind.NUMBER && !NUMBER.matcher(value).matches()) {
+        if (declaration.kind() == QueryParameter.Kind.NUMBER && !NUMBER.matcher(value).matches()) {
             throw Rejected.invalidParameter(name, value, "a whole number");
         }
-        if (declaration.kind() == Query.Kind.NUMBER && !declaration.isInRange(Long.parseLong(value))) {
+        if (declaration.kind() == QueryParameter.Kind.NUMBER && !declaration.isInRange(Long.parseLong(value))) {
             throw Rejected.invalidParameter(
                     name,
                     value,
@@ -130,7 +130,7 @@ public final class Call implements Requester {
 
     @Override
     public boolean isDryRun() {
-        return query.contains(Pair.create(Query.DRY_RUN.name(), "true"));
+        return query.contains(Pair.create(QueryParameter.DRY_RUN.name(), "true"));
     }
 
     /** Parses the body as the given record. */
@@ -147,7 +147,7 @@ public final class Call implements Requester {
     }
 
     /** Returns the request's path and query with the given parameter replaced. Used to build links. */
-    String withQuery(String name, String value) {
+    String linkWithParameter(String name, String value) {
         akka.http.javadsl.model.Query otherParameters = akka.http.javadsl.model.Query.create(
                 query.stream().filter(pair -> !pair.first().equals(name)).toList());
         return http.getUri().getPathString() + "?"

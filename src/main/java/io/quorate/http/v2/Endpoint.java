@@ -15,7 +15,7 @@ import java.util.function.Function;
  *
  * @param path below {@code /api/v2}, such as {@code clusters/:cluster}; empty for the root
  * @param summary a short description for the OpenAPI document
- * @param queries the allowed query parameters; any other is rejected
+ * @param queryParameters the allowed query parameters; any other is rejected
  * @param requestType the type of the request body, if any
  * @param responses the successful responses
  * @param problems the possible errors, besides those that every endpoint has
@@ -25,7 +25,7 @@ public record Endpoint(
         Method method,
         String path,
         String summary,
-        List<Query> queries,
+        List<QueryParameter> queryParameters,
         Optional<Class<?>> requestType,
         List<Success> responses,
         List<ProblemCode> problems,
@@ -74,7 +74,7 @@ public record Endpoint(
     }
 
     public Endpoint {
-        queries = List.copyOf(queries);
+        queryParameters = List.copyOf(queryParameters);
         responses = List.copyOf(responses);
         problems = List.copyOf(problems);
     }
@@ -124,14 +124,14 @@ public record Endpoint(
                 .toList();
     }
 
-    public Endpoint takes(Query... additionalQueries) {
-        List<Query> combined = new ArrayList<>(queries);
-        combined.addAll(Arrays.asList(additionalQueries));
+    public Endpoint takes(QueryParameter... additionalParameters) {
+        List<QueryParameter> combined = new ArrayList<>(queryParameters);
+        combined.addAll(Arrays.asList(additionalParameters));
         return new Endpoint(method, path, summary, combined, requestType, responses, problems, traits, handler);
     }
 
     public Endpoint takes(Class<?> body) {
-        return new Endpoint(method, path, summary, queries, Optional.of(body), responses, problems, traits, handler);
+        return new Endpoint(method, path, summary, queryParameters, Optional.of(body), responses, problems, traits, handler);
     }
 
     public Endpoint returns(Class<?> document) {
@@ -153,13 +153,13 @@ public record Endpoint(
     public Endpoint returns(Success success) {
         List<Success> combined = new ArrayList<>(responses);
         combined.add(success);
-        return new Endpoint(method, path, summary, queries, requestType, combined, problems, traits, handler);
+        return new Endpoint(method, path, summary, queryParameters, requestType, combined, problems, traits, handler);
     }
 
     public Endpoint mayFailWith(ProblemCode... codes) {
         List<ProblemCode> combined = new ArrayList<>(problems);
         combined.addAll(Arrays.asList(codes));
-        return new Endpoint(method, path, summary, queries, requestType, responses, combined, traits, handler);
+        return new Endpoint(method, path, summary, queryParameters, requestType, responses, combined, traits, handler);
     }
 
     /** The receiving node handles the request instead of forwarding it to the leader. */
@@ -171,7 +171,7 @@ public record Endpoint(
     /** Accepts {@code dryRun}. */
     public Endpoint supportsDryRun() {
         return withTraits(new Traits(traits.isLocal(), true, traits.isConditional(), traits.readRequiresWriteAccess()))
-                .takes(Query.DRY_RUN);
+                .takes(QueryParameter.DRY_RUN);
     }
 
     /** Accepts {@code If-Match} and {@code If-None-Match: *}. */
@@ -191,7 +191,7 @@ public record Endpoint(
     }
 
     private Endpoint withTraits(Traits newTraits) {
-        return new Endpoint(method, path, summary, queries, requestType, responses, problems, newTraits, handler);
+        return new Endpoint(method, path, summary, queryParameters, requestType, responses, problems, newTraits, handler);
     }
 
     /** Sets a handler that responds immediately, from memory. */
@@ -201,6 +201,6 @@ public record Endpoint(
 
     public Endpoint handledAsyncBy(Handler asyncHandler) {
         return new Endpoint(
-                method, path, summary, queries, requestType, responses, problems, traits, Optional.of(asyncHandler));
+                method, path, summary, queryParameters, requestType, responses, problems, traits, Optional.of(asyncHandler));
     }
 }

@@ -3,7 +3,7 @@ package io.quorate.http.v2;
 import io.quorate.api.v2.ClusterDocument;
 import io.quorate.api.v2.InstanceDocument;
 import io.quorate.http.HttpSettings;
-import io.quorate.model.Condition;
+import io.quorate.model.ServerCondition;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.Problem;
@@ -21,15 +21,15 @@ import java.util.function.Predicate;
 /** Filters a list of servers by tag, state and search text. */
 public final class InstanceFilter {
 
-    public static final Query TAG = Query.text(
+    public static final QueryParameter TAG = QueryParameter.text(
             "tag",
             "Filters by tag: name, name=value, ~name (the tag is absent) or ~name=value (the tag has another value)."
                     + " Separate several selectors with commas; a server must match all of them.");
-    public static final Query STATE = Query.oneOf(
+    public static final QueryParameter STATE = QueryParameter.oneOf(
             "state",
             "Only servers in this state.",
             Arrays.stream(State.values()).map(State::apiName).toArray(String[]::new));
-    public static final Query TEXT = Query.text("q", "Searches the host:port, alias, cluster, version and server ID.");
+    public static final QueryParameter TEXT = QueryParameter.text("q", "Searches the host:port, alias, cluster, version and server ID.");
 
     /** The values of the {@code state} parameter. */
     enum State {
@@ -103,7 +103,7 @@ public final class InstanceFilter {
             case REPLICA -> member.isReplica();
             case REPLICATING -> member.isReplicating();
             case NOT_REPLICATING -> member.isReplica() && !member.isReplicating();
-            case WRITABLE -> member.instance().filter(i -> !i.isReadOnly()).isPresent();
+            case WRITABLE -> member.instance().filter(probedInstance -> !probedInstance.isReadOnly()).isPresent();
             case READ_ONLY -> member.instance().filter(Instance::isReadOnly).isPresent();
             case DOWNTIMED -> member.isDowntimedAt(now);
             case IN_MAINTENANCE -> member.annotations().isInMaintenanceAt(now);
@@ -116,7 +116,7 @@ public final class InstanceFilter {
     }
 
     private boolean hasProblem(Member member, Problem problem) {
-        return Condition.of(member, settings.thresholds(), now).problems().contains(problem);
+        return ServerCondition.of(member, settings.thresholds(), now).problems().contains(problem);
     }
 
     private static boolean matchesText(FleetLookup.KnownServer knownServer, String text) {
@@ -126,8 +126,8 @@ public final class InstanceFilter {
         return contains.test(knownServer.member().key().toString())
                 || contains.test(knownServer.cluster().name())
                 || contains.test(knownServer.cluster().alias())
-                || instance.map(i -> contains.test(i.alias())
-                                || Long.toString(i.serverId()).equals(text))
+                || instance.map(probedInstance -> contains.test(probedInstance.alias())
+                                || Long.toString(probedInstance.serverId()).equals(text))
                         .orElse(false)
                 || version.map(v -> contains.test(v.text()) || contains.test(v.comment()))
                         .orElse(false);

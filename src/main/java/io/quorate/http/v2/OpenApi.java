@@ -120,8 +120,8 @@ final class OpenApi {
         endpoint.pathParameters()
                 .forEach(name -> parameters.add(parameter(
                         name, "path", PathParameters.description(name), Map.of("type", "string", "minLength", 1))));
-        endpoint.queries()
-                .forEach(query -> parameters.add(parameter(query.name(), "query", query.description(), schema(query))));
+        endpoint.queryParameters()
+                .forEach(queryParameter -> parameters.add(parameter(queryParameter.name(), "query", queryParameter.description(), schema(queryParameter))));
         if (endpoint.isMutating()) {
             parameters.add(
                     header("X-Request-Id", "Retries with the same ID take effect once. Idempotency-Key is a synonym."));
@@ -158,18 +158,18 @@ final class OpenApi {
                 schema);
     }
 
-    private static Map<String, Object> schema(Query query) {
-        return switch (query.kind()) {
+    private static Map<String, Object> schema(QueryParameter queryParameter) {
+        return switch (queryParameter.kind()) {
             case NUMBER ->
-                query.max()
+                queryParameter.max()
                         .<Map<String, Object>>map(
-                                max -> Map.of("type", "integer", "minimum", query.min(), "maximum", max))
-                        .orElseGet(() -> Map.of("type", "integer", "minimum", query.min()));
+                                max -> Map.of("type", "integer", "minimum", queryParameter.min(), "maximum", max))
+                        .orElseGet(() -> Map.of("type", "integer", "minimum", queryParameter.min()));
             case FLAG -> Map.of("type", "boolean");
             case TEXT ->
-                query.allowedValues().isEmpty()
+                queryParameter.allowedValues().isEmpty()
                         ? Map.of("type", "string")
-                        : Map.of("type", "string", "enum", query.allowedValues());
+                        : Map.of("type", "string", "enum", queryParameter.allowedValues());
         };
     }
 
@@ -182,7 +182,7 @@ final class OpenApi {
         if (!endpoint.isMutating()) {
             responses.put("304", Map.of("description", "Not modified."));
         }
-        Problems.of(endpoint)
+        PossibleProblems.of(endpoint)
                 .forEach((status, codes) -> responses.putIfAbsent(Integer.toString(status), problemResponse(codes)));
         return responses;
     }

@@ -18,9 +18,9 @@ public final class Paging {
     static final int DEFAULT_LIMIT = 100;
     static final int MAX_LIMIT = 1_000;
 
-    static final Query LIMIT =
-            Query.number("limit", "The maximum number of items; " + DEFAULT_LIMIT + " by default.", 1, MAX_LIMIT);
-    static final Query CURSOR = Query.text("cursor", "The cursor from the 'next' link of the previous page.");
+    static final QueryParameter LIMIT =
+            QueryParameter.number("limit", "The maximum number of items; " + DEFAULT_LIMIT + " by default.", 1, MAX_LIMIT);
+    static final QueryParameter CURSOR = QueryParameter.text("cursor", "The cursor from the 'next' link of the previous page.");
 
     private Paging() {}
 
@@ -44,7 +44,7 @@ public final class Paging {
         List<T> pageItems = remaining.subList(0, Math.min(limit, remaining.size()));
         Optional<String> nextLink = pageItems.size() == remaining.size()
                 ? Optional.empty()
-                : Optional.of(call.withQuery(
+                : Optional.of(call.linkWithParameter(
                         CURSOR.name(),
                         encodeCursor(
                                 key.apply(pageItems.get(pageItems.size() - 1)).toString())));
@@ -64,7 +64,7 @@ public final class Paging {
      *     page
      */
     public static <T> Reply pageOf(Call call, List<T> items, long total, Optional<String> nextCursor) {
-        return pageOf(items, total, nextCursor.map(position -> call.withQuery(CURSOR.name(), encodeCursor(position))));
+        return pageOf(items, total, nextCursor.map(position -> call.linkWithParameter(CURSOR.name(), encodeCursor(position))));
     }
 
     /** The position at which the previous page ended; empty for the first page. */

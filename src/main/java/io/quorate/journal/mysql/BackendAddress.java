@@ -56,7 +56,7 @@ final class BackendAddress {
      * Remembers the addresses of a successful login. Throws if the login used cached addresses and reached a different
      * server than before.
      */
-    void confirm(Route route, Optional<ServerThread> thread) throws SQLException {
+    void verifyAndRemember(Route route, Optional<ServerThread> thread) throws SQLException {
         Optional<String> server = thread.map(ServerThread::server);
         if (route.requiredServer().isPresent() && !route.requiredServer().equals(server)) {
             throw new SQLException(

@@ -23,7 +23,7 @@ import javax.net.ssl.SSLException;
 final class BackendHandshake {
 
     /** The backoff is keyed by server, so the single backend uses a placeholder key. */
-    private static final InstanceKey BACKEND = new InstanceKey("backend", 1);
+    private static final InstanceKey BACKOFF_KEY = new InstanceKey("backend", 1);
 
     private final StoreSettings.Mysql settings;
     private final BackendAddress address;
@@ -42,7 +42,7 @@ final class BackendHandshake {
         try {
             SessionSetup.setUpBackendConnection(jdbc, settings.lockWaitTimeout());
             Optional<ServerThread> thread = ServerThread.of(jdbc);
-            address.confirm(route, thread);
+            address.verifyAndRemember(route, thread);
             newConnection.socket().stopFrequentKeepalives();
             jdbc.setNetworkTimeout(
                     Runnable::run, Math.toIntExact(settings.socketTimeout().toMillis()));
@@ -63,14 +63,14 @@ final class BackendHandshake {
             tlsBackoff.reset();
         }
         try {
-            tlsBackoff.check(BACKEND);
+            tlsBackoff.check(BACKOFF_KEY);
             BackendConnection connection = BackendSocketFactory.connect(settings, properties, route.addresses());
-            tlsBackoff.recordSuccess(BACKEND);
+            tlsBackoff.recordSuccess(BACKOFF_KEY);
             return connection;
         } catch (SSLException backoffError) {
             throw new SQLException(backoffError);
         } catch (SQLException e) {
-            tlsRejection(e).ifPresent(reason -> tlsBackoff.recordFailure(BACKEND, reason));
+            tlsRejection(e).ifPresent(reason -> tlsBackoff.recordFailure(BACKOFF_KEY, reason));
             throw e;
         }
     }

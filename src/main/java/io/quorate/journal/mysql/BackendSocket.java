@@ -27,7 +27,7 @@ final class BackendSocket extends Socket {
             ExtendedSocketOptions.TCP_KEEPINTERVAL, 1,
             ExtendedSocketOptions.TCP_KEEPCOUNT, 10);
 
-    private final Map<SocketOption<Integer>, Integer> defaults = new HashMap<>();
+    private final Map<SocketOption<Integer>, Integer> originalKeepaliveOptions = new HashMap<>();
     private volatile OptionalLong waitingSince = OptionalLong.empty();
 
     /** The {@link System#nanoTime} at which the current read or write began. */
@@ -42,14 +42,14 @@ final class BackendSocket extends Socket {
     void startFrequentKeepalives() throws IOException {
         for (Map.Entry<SocketOption<Integer>, Integer> option : FREQUENT_KEEPALIVES.entrySet()) {
             if (supportedOptions().contains(option.getKey())) {
-                defaults.put(option.getKey(), getOption(option.getKey()));
+                originalKeepaliveOptions.put(option.getKey(), getOption(option.getKey()));
                 setOption(option.getKey(), option.getValue());
             }
         }
     }
 
     void stopFrequentKeepalives() throws IOException {
-        for (Map.Entry<SocketOption<Integer>, Integer> option : defaults.entrySet()) {
+        for (Map.Entry<SocketOption<Integer>, Integer> option : originalKeepaliveOptions.entrySet()) {
             setOption(option.getKey(), option.getValue());
         }
     }

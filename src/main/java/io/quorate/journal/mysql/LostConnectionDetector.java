@@ -40,17 +40,17 @@ final class LostConnectionDetector {
 
     private static final ScheduledExecutorService TIMER = PeriodicTask.newDaemonScheduler("backend-watch");
 
-    private static final class Entry {
+    private static final class TrackedConnection {
         final BackendConnection connection;
         final AtomicBoolean isBeingChecked = new AtomicBoolean();
         final long openedAt = System.nanoTime();
-        volatile boolean isWatched;
+        volatile boolean isDetectionEnabled;
 
         // For the timer's thread only.
         long checkedAt = openedAt;
         OptionalLong lastWaitStartedAt = OptionalLong.empty();
 
-        Entry(BackendConnection connection) {
+        TrackedConnection(BackendConnection connection) {
             this.connection = connection;
         }
     }
@@ -60,7 +60,7 @@ final class LostConnectionDetector {
     private final Duration timeout;
 
     /** A closed connection is kept until the next login, because its server thread may still need to be killed. */
-    private final Map<Connection, Entry> entries = new ConcurrentHashMap<>();
+    private final Map<Connection, TrackedConnection> trackedConnections = new ConcurrentHashMap<>();
 
     private volatile OptionalLong lastLossAt = OptionalLong.empty();
 
@@ -79,7 +79,7 @@ final class LostConnectionDetector {
     }
 
     synchronized void add(BackendConnection connection) {
-        entries.put(connection.jdbc(), new Entry(connection));
+        trackedConnections.put(connection.jdbc(), new TrackedConnection(connection));
         if (tickTask == null) {
             tickTask = TIMER.scheduleWithFixedDelay(this::tick, 1, 1, TimeUnit.SECONDS);
         }
@@ -89,19 +89,19 @@ final class LostConnectionDetector {
      * Turns the detection on or off for a connection. Turn it on only during periods in which it is cheaper to
      * reconnect than to wait for TCP to recover.
      */
-    void setWatched(Connection connection, boolean isWatched) {
-        Entry entry = entries.get(connection);
-        if (entry != null) {
-            entry.isWatched = isWatched;
+    void setDetectionEnabled(Connection connection, boolean isDetectionEnabled) {
+        TrackedConnection trackedConnection = trackedConnections.get(connection);
+        if (trackedConnection != null) {
+            trackedConnection.isDetectionEnabled = isDetectionEnabled;
         }
     }
 
     /** Uses a new connection to kill the server threads of closed connections. */
     void killThreadsOfClosedConnections(Connection newConnection) {
-        for (Entry entry : List.copyOf(entries.values())) {
-            BackendConnection oldConnection = entry.connection;
+        for (TrackedConnection trackedConnection : List.copyOf(trackedConnections.values())) {
+            BackendConnection oldConnection = trackedConnection.connection;
             if (oldConnection.socket().isClosed() && tryKillThread(oldConnection, newConnection)) {
-                entries.remove(oldConnection.jdbc(), entry);
+                trackedConnections.remove(oldConnection.jdbc(), trackedConnection);
             }
         }
     }
@@ -120,10 +120,10 @@ final class LostConnectionDetector {
     private synchronized void tick() {
         long now = System.nanoTime();
         boolean isAnyOpen = false;
-        for (Entry entry : entries.values()) {
-            BackendSocket socket = entry.connection.socket();
+        for (TrackedConnection trackedConnection : trackedConnections.values()) {
+            BackendSocket socket = trackedConnection.connection.socket();
             isAnyOpen |= !socket.isClosed();
-            socket.waitingSince().ifPresent(waitStartedAt -> onWaiting(entry, waitStartedAt, now));
+            socket.waitingSince().ifPresent(waitStartedAt -> onWaiting(trackedConnection, waitStartedAt, now));
         }
         if (!isAnyOpen && tickTask != null) {
             tickTask.cancel(false);
@@ -131,20 +131,20 @@ final class LostConnectionDetector {
         }
     }
 
-    private void onWaiting(Entry entry, long waitStartedAt, long now) {
+    private void onWaiting(TrackedConnection trackedConnection, long waitStartedAt, long now) {
         // Abort only if the previous tick saw the same wait. After this process was paused, the first tick may run
         // before the waiting thread has read its reply.
-        boolean wasSeenBefore = entry.lastWaitStartedAt.equals(OptionalLong.of(waitStartedAt));
-        entry.lastWaitStartedAt = OptionalLong.of(waitStartedAt);
+        boolean wasSeenBefore = trackedConnection.lastWaitStartedAt.equals(OptionalLong.of(waitStartedAt));
+        trackedConnection.lastWaitStartedAt = OptionalLong.of(waitStartedAt);
         if (wasSeenBefore && now - waitStartedAt > timeout.plus(CHECK_DELAY).toNanos()) {
-            entry.connection.socket().abort();
-        } else if (entry.isWatched
-                && entry.connection.thread().isPresent()
-                && now - entry.checkedAt >= CHECK_DELAY.toNanos()
-                && (now - waitStartedAt >= CHECK_DELAY.toNanos() || wasOpenAtRecentLoss(entry, now))
-                && entry.isBeingChecked.compareAndSet(false, true)) {
-            entry.checkedAt = now;
-            executor.execute(() -> check(entry, waitStartedAt));
+            trackedConnection.connection.socket().abort();
+        } else if (trackedConnection.isDetectionEnabled
+                && trackedConnection.connection.thread().isPresent()
+                && now - trackedConnection.checkedAt >= CHECK_DELAY.toNanos()
+                && (now - waitStartedAt >= CHECK_DELAY.toNanos() || wasOpenAtRecentLoss(trackedConnection, now))
+                && trackedConnection.isBeingChecked.compareAndSet(false, true)) {
+            trackedConnection.checkedAt = now;
+            executor.execute(() -> check(trackedConnection, waitStartedAt));
         }
     }
 
@@ -152,18 +152,18 @@ final class LostConnectionDetector {
      * Whether this connection was open when another one was recently lost. If so, it is checked without the usual
      * delay: connections are usually lost together, and one thread may use several of them in turn.
      */
-    private boolean wasOpenAtRecentLoss(Entry entry, long now) {
+    private boolean wasOpenAtRecentLoss(TrackedConnection trackedConnection, long now) {
         return lastLossAt.stream()
-                .anyMatch(lossTime -> lossTime - entry.openedAt > 0 && now - lossTime < RECENT_LOSS_WINDOW.toNanos());
+                .anyMatch(lossTime -> lossTime - trackedConnection.openedAt > 0 && now - lossTime < RECENT_LOSS_WINDOW.toNanos());
     }
 
-    private void check(Entry entry, long waitStartedAt) {
-        BackendSocket socket = entry.connection.socket();
+    private void check(TrackedConnection trackedConnection, long waitStartedAt) {
+        BackendSocket socket = trackedConnection.connection.socket();
         try {
             BackendConnection checkConnection = opener.open();
             try (Connection jdbc = checkConnection.jdbc()) {
                 jdbc.setNetworkTimeout(Runnable::run, Math.toIntExact(CHECK_DELAY.toMillis()));
-                if (entry.connection.thread().orElseThrow().state(jdbc) == ServerThread.State.WORKING) {
+                if (trackedConnection.connection.thread().orElseThrow().state(jdbc) == ServerThread.State.WORKING) {
                     return;
                 }
                 Thread.sleep(REPLY_GRACE_PERIOD.toMillis());
@@ -179,7 +179,7 @@ final class LostConnectionDetector {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            entry.isBeingChecked.set(false);
+            trackedConnection.isBeingChecked.set(false);
         }
     }
 }

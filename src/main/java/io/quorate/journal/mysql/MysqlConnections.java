@@ -119,7 +119,7 @@ public final class MysqlConnections {
     }
 
     void setLossDetection(Connection connection, boolean isEnabled) {
-        lostConnectionDetector.setWatched(connection, isEnabled);
+        lostConnectionDetector.setDetectionEnabled(connection, isEnabled);
     }
 
     /**
@@ -173,7 +173,7 @@ public final class MysqlConnections {
 
     public JournalException toJournalException(String action, SQLException e) {
         return new JournalException(
-                "The journal in " + name() + " failed while " + action + ": " + firstLine(e) + " (SQL state "
+                "The journal in " + name() + " failed while " + action + ": " + errorSummary(e) + " (SQL state "
                         + e.getSQLState() + ", error " + e.getErrorCode()
                         + "). "
                         + Remedies.of(e)
@@ -187,7 +187,7 @@ public final class MysqlConnections {
      * Summarizes the error as the TLS failure, if there was one, or else as the first line of the message. For a lost
      * connection the driver adds a second paragraph about packets, which is omitted.
      */
-    private static String firstLine(SQLException e) {
+    private static String errorSummary(SQLException e) {
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
             if (cause instanceof SSLException) {
                 return "TLS failed (see the MySQLOrchestratorSSL keys): " + cause.getMessage();

@@ -98,7 +98,7 @@ final class MysqlOwnership {
     }
 
     /** Call at the start of a write transaction. Its row lock blocks a takeover until the transaction ends. */
-    void verify(Session session) throws SQLException {
+    void verifyEpoch(Session session) throws SQLException {
         ResultSet rows = session.prepare("SELECT epoch, holder FROM journal_owner WHERE id = 1 LOCK IN SHARE MODE")
                 .executeQuery();
         try (rows) {
@@ -121,7 +121,7 @@ final class MysqlOwnership {
             return;
         }
         close();
-        verify(lock());
+        verifyEpoch(lock());
         lockSession().connection().commit();
         LOG.info("Reacquired the journal lock after its connection was lost [{}]", storeName);
     }

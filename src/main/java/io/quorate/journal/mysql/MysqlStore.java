@@ -125,7 +125,7 @@ public final class MysqlStore implements JournalStore {
             Session session = writer();
             connections.setLossDetection(session.connection(), true);
             MysqlServerCheck.rejectReadOnly(session, settings.mysql());
-            ownership.verify(session);
+            ownership.verifyEpoch(session);
             // Turn off loss detection: from this point on, closing the connection would fail the write.
             connections.setLossDetection(session.connection(), false);
             return session;
@@ -193,7 +193,7 @@ public final class MysqlStore implements JournalStore {
     }
 
     @Override
-    public Optional<Duration> renewInterval() {
+    public Optional<Duration> keepAliveInterval() {
         return Optional.of(settings.mysql().renewInterval());
     }
 

@@ -23,7 +23,7 @@ record ServerThread(String server, long id, String client) {
         ABSENT
     }
 
-    private static final int UNKNOWN_THREAD = 1094;
+    private static final int ER_NO_SUCH_THREAD = 1094;
 
     private static final String SELECT_BY_ID =
             "SELECT CONCAT(@@hostname, ':', @@port, '/', @@server_id), ID, HOST, COMMAND"
@@ -73,7 +73,7 @@ record ServerThread(String server, long id, String client) {
             }
             return state;
         } catch (SQLException e) {
-            if (e.getErrorCode() != UNKNOWN_THREAD) {
+            if (e.getErrorCode() != ER_NO_SUCH_THREAD) {
                 throw e;
             }
             return State.ABSENT;

@@ -126,7 +126,7 @@ public final class SharedJournal {
         }
         for (EventRow row : rows) {
             long previousNr = row.sequenceNr() - 1;
-            if (store.logsStatements()) {
+            if (store.usesStatementBasedBinlog()) {
                 // The driver cannot merge conditional inserts, so each costs a round trip.
                 session.update(
                         "INSERT INTO journal_event (stream_id, sequence_nr, previous_nr, written_at, writer, manifest, ser_id,"

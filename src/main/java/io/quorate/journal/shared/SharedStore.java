@@ -40,24 +40,24 @@ public final class SharedStore implements JournalStore {
 
     private final StoreSettings.Mysql settings;
     private final MysqlConnections connections;
-    private final long idleSeconds;
+    private final long idleTimeoutSeconds;
     private @Nullable Session session;
     private long lastUsedAt;
     private String server = "";
-    private boolean logsStatements;
+    private boolean usesStatementBasedBinlog;
     private boolean mayHaveCommitted;
     private volatile int maxPayloadBytes = Integer.MAX_VALUE;
 
     /**
      * Creates the store without connecting.
      *
-     * @param lease the server closes a connection that is idle for about this long, which frees the
+     * @param leaseDuration the server closes a connection that is idle for about this long, which frees the
      *     row locks of a paused node
      */
-    public SharedStore(StoreSettings.Mysql settings, Duration lease) {
+    public SharedStore(StoreSettings.Mysql settings, Duration leaseDuration) {
         this.settings = settings;
         this.connections = new MysqlConnections(settings);
-        this.idleSeconds = Math.max(2, lease.plusMillis(999).toSeconds());
+        this.idleTimeoutSeconds = Math.max(2, leaseDuration.plusMillis(999).toSeconds());
     }
 
     @Override
@@ -110,7 +110,7 @@ public final class SharedStore implements JournalStore {
                         row -> Map.entry(row.getString(1), Objects.toString(row.getString(2), "")))
                 .forEach(variable -> variables.put(variable.getKey(), variable.getValue()));
         server = variables.get("hostname") + ":" + variables.get("port") + "/" + variables.get("server_id");
-        logsStatements = "ON".equals(variables.get("log_bin")) && !"ROW".equals(variables.get("binlog_format"));
+        usesStatementBasedBinlog = "ON".equals(variables.get("log_bin")) && !"ROW".equals(variables.get("binlog_format"));
         // On Galera and Group Replication, make reads include the transactions that were committed on other members.
         if ("ON".equals(variables.get("wsrep_on"))) {
             newSession.execute("SET SESSION wsrep_sync_wait = 7");
@@ -126,7 +126,7 @@ public final class SharedStore implements JournalStore {
      * all statements between two calls of this method go to the same server.
      */
     public boolean connect() {
-        if (session != null && System.nanoTime() - lastUsedAt < TimeUnit.SECONDS.toNanos(idleSeconds) * 3 / 4) {
+        if (session != null && System.nanoTime() - lastUsedAt < TimeUnit.SECONDS.toNanos(idleTimeoutSeconds) * 3 / 4) {
             return false;
         }
         close();
@@ -134,7 +134,7 @@ public final class SharedStore implements JournalStore {
             Session newSession = new Session(connections.openWithLossDetection());
             session = newSession;
             configure(newSession);
-            newSession.execute("SET SESSION wait_timeout = %1$s, net_read_timeout = %1$s".formatted(idleSeconds));
+            newSession.execute("SET SESSION wait_timeout = %1$s, net_read_timeout = %1$s".formatted(idleTimeoutSeconds));
             return true;
         } catch (SQLException e) {
             close();
@@ -148,8 +148,8 @@ public final class SharedStore implements JournalStore {
     }
 
     /** Whether replicas execute this connection's statements again, instead of copying its rows. */
-    public boolean logsStatements() {
-        return logsStatements;
+    public boolean usesStatementBasedBinlog() {
+        return usesStatementBasedBinlog;
     }
 
     /** Runs statements in autocommit mode. */

@@ -25,7 +25,7 @@ public final class BackupTable implements AutoCloseable {
     public record Version(String journal, long takenAtMillis) {}
 
     /** Writes a backup and closes the stream. {@link BackupTable#write} passes the return value on to its caller. */
-    public interface Content {
+    public interface ContentWriter {
         int writeTo(OutputStream out) throws IOException;
     }
 
@@ -69,7 +69,7 @@ public final class BackupTable implements AutoCloseable {
     }
 
     /** Replaces the backup in one transaction, and returns the value that {@code content} returned. */
-    public int write(Version version, Content content) throws SQLException, IOException {
+    public int write(Version version, ContentWriter content) throws SQLException, IOException {
         boolean isWritten = false;
         try {
             Session session = writer();

@@ -34,12 +34,12 @@ final class FileOwnership implements AutoCloseable {
 
     private final Path file;
     private final FileChannel channel;
-    private boolean created;
+    private boolean isJournalCreated;
 
-    private FileOwnership(Path file, FileChannel channel, boolean created) {
+    private FileOwnership(Path file, FileChannel channel, boolean isJournalCreated) {
         this.file = file;
         this.channel = channel;
-        this.created = created;
+        this.isJournalCreated = isJournalCreated;
     }
 
     /**
@@ -104,20 +104,20 @@ final class FileOwnership implements AutoCloseable {
     }
 
     private void writeLockFile() throws IOException {
-        String text = OwnerIdentity.describe() + "\n" + (created ? JOURNAL_CREATED_LINE + "\n" : "");
+        String text = OwnerIdentity.describe() + "\n" + (isJournalCreated ? JOURNAL_CREATED_LINE + "\n" : "");
         channel.truncate(0);
         channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
         channel.force(true);
     }
 
     /** Whether a journal has been created at this path before. */
-    boolean wasCreated() {
-        return created;
+    boolean wasJournalCreated() {
+        return isJournalCreated;
     }
 
-    void markCreated() throws IOException {
-        if (!created) {
-            created = true;
+    void markJournalCreated() throws IOException {
+        if (!isJournalCreated) {
+            isJournalCreated = true;
             writeLockFile();
         }
     }

@@ -28,7 +28,7 @@ public final class MemoryStore implements JournalStore {
         try {
             SqliteLibrary.load(Path.of(System.getProperty("java.io.tmpdir")));
             Session newSession = new Session(DriverManager.getConnection("jdbc:sqlite::memory:"));
-            Schema.ensureCreated(name(), newSession, SqliteStore.TABLES, OwnerIdentity.nowMillis());
+            Schema.ensureCreated(name(), newSession, SqliteStore.CREATE_STATEMENTS, OwnerIdentity.nowMillis());
             newSession.connection().setAutoCommit(false);
             session = newSession;
         } catch (SQLException e) {

@@ -56,9 +56,9 @@ public final class SqliteFile {
      * Rejects a file that is not an SQLite database, or that held a journal and is now empty. A missing file causes
      * only a warning, because it may have been removed on purpose.
      */
-    static void requireIntact(String storeName, Path file, boolean wasCreated) throws IOException {
+    static void requireIntact(String storeName, Path file, boolean wasJournalCreated) throws IOException {
         if (!Files.exists(file)) {
-            if (wasCreated) {
+            if (wasJournalCreated) {
                 LOG.warn(
                         "The journal in {} is missing: this node starts empty. A Raft cluster member is"
                                 + " rebuilt by the other nodes; a single node restores the backup in SQLite3DataFile,"
@@ -72,7 +72,7 @@ public final class SqliteFile {
             header = in.readNBytes(MAGIC.length);
         }
         if (header.length == 0) {
-            if (wasCreated) {
+            if (wasJournalCreated) {
                 throw JournalDamagedException.inDatabase(
                         storeName, "the file is empty, although it held a journal before", null);
             }

@@ -43,7 +43,7 @@ public final class SqliteStore implements JournalStore {
      */
     private static final long MAX_WAL_BYTES_PER_PAGE = 2 * 4120L;
 
-    static final List<String> TABLES = List.of("""
+    static final List<String> CREATE_STATEMENTS = List.of("""
             CREATE TABLE IF NOT EXISTS journal_stream (
             id INTEGER NOT NULL PRIMARY KEY, persistence_id TEXT NOT NULL UNIQUE,
             highest_nr INTEGER NOT NULL, deleted_to INTEGER NOT NULL)""", """
@@ -111,11 +111,11 @@ public final class SqliteStore implements JournalStore {
         Session writer = null;
         boolean succeeded = false;
         try {
-            SqliteFile.requireIntact(name, sqlite.file(), ownership.wasCreated());
+            SqliteFile.requireIntact(name, sqlite.file(), ownership.wasJournalCreated());
             SqliteFile.create(sqlite.file());
             writer = new Session(connect());
             initializeDatabase(writer);
-            ownership.markCreated();
+            ownership.markJournalCreated();
             openResources = Optional.of(new OpenResources(ownership, writer, createReaderPool()));
             succeeded = true;
             LOG.info("Journal open [{}]", name);
@@ -163,7 +163,7 @@ public final class SqliteStore implements JournalStore {
             }
         }
         inTransaction(writer, session -> {
-            Schema.ensureCreated(name, session, TABLES, OwnerIdentity.nowMillis());
+            Schema.ensureCreated(name, session, CREATE_STATEMENTS, OwnerIdentity.nowMillis());
             SnapshotTable.dropUnfinished(session);
             return true;
         });

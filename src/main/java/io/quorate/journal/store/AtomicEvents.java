@@ -23,7 +23,7 @@ public record AtomicEvents(
         return new AtomicEvents(persistenceId, firstNr, lastNr, List.of(), Optional.of(reason));
     }
 
-    public long size() {
+    public long sizeInBytes() {
         return events.stream().mapToLong(EventRow::size).sum();
     }
 }

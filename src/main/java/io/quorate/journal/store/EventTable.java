@@ -66,7 +66,7 @@ public final class EventTable {
     }
 
     /** Whether the last written event is still present, or was deleted on purpose. */
-    public boolean hasLastEvent(Session session, StreamState stream) throws SQLException {
+    public boolean isLastEventPresentOrDeleted(Session session, StreamState stream) throws SQLException {
         if (stream.highestNr() == stream.deletedTo()) {
             return true;
         }

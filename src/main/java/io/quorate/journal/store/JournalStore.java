@@ -45,7 +45,7 @@ public interface JournalStore {
     int maxPayloadBytes();
 
     /** How often to call {@link #keepAlive}; empty if it is not needed. */
-    default Optional<Duration> renewInterval() {
+    default Optional<Duration> keepAliveInterval() {
         return Optional.empty();
     }
 

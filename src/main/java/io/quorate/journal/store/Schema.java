@@ -16,7 +16,7 @@ public final class Schema {
 
     static final int VERSION = 1;
 
-    private static final String VERSION_TABLE = "CREATE TABLE IF NOT EXISTS journal_schema_version ("
+    private static final String CREATE_VERSION_TABLE = "CREATE TABLE IF NOT EXISTS journal_schema_version ("
             + "version INTEGER NOT NULL PRIMARY KEY, created_at BIGINT NOT NULL)";
 
     private Schema() {}
@@ -28,7 +28,7 @@ public final class Schema {
      */
     public static void ensureCreated(String storeName, Session session, List<String> createStatements, long nowMillis)
             throws SQLException {
-        session.execute(VERSION_TABLE);
+        session.execute(CREATE_VERSION_TABLE);
         if (!isCurrent(storeName, session)) {
             create(session, createStatements, nowMillis);
         }

@@ -62,12 +62,12 @@ final class ConsulDataCenter {
 
     private StoredKeys read(Publication publication) throws StoreException {
         Response response = http.send(
-                "GET", uri("/v1/kv/" + path(publication.base()), "recurse=true"), headers(settings), Optional.empty());
+                "GET", uri("/v1/kv/" + path(publication.baseKey()), "recurse=true"), headers(settings), Optional.empty());
         if (response.status() == NOT_FOUND) {
             return new StoredKeys(Map.of(), 0);
         }
         if (!response.isOk() || !response.body().isArray()) {
-            throw new StoreException(publication.base() + " cannot be read: " + response.excerpt());
+            throw new StoreException(publication.baseKey() + " cannot be read: " + response.excerpt());
         }
         Map<String, String> values = new HashMap<>();
         long stampIndex = 0;
@@ -104,7 +104,7 @@ final class ConsulDataCenter {
             return Optional.empty();
         }
         if (!response.isOk()) {
-            throw new StoreException(publication.base() + " cannot be written: " + response.excerpt());
+            throw new StoreException(publication.baseKey() + " cannot be written: " + response.excerpt());
         }
         return Optional.of(new WriteOutcome.Done());
     }

@@ -68,7 +68,7 @@ public final class ZooKeeperStore implements KeyValueStore {
             throw new StoreException("interrupted while waiting for ZooKeeper", e);
         } catch (Exception e) { // Curator declares only Exception.
             throw new StoreException(
-                    publication.base() + " cannot be written: "
+                    publication.baseKey() + " cannot be written: "
                             + (e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage()),
                     e);
         }
@@ -113,7 +113,7 @@ public final class ZooKeeperStore implements KeyValueStore {
 
     private static Optional<WriteOutcome> writeInTransaction(
             CuratorFramework client, Publication publication, StoredKeys stored) throws Exception {
-        String base = path(publication.base());
+        String base = path(publication.baseKey());
         String parent = base.substring(0, base.lastIndexOf('/'));
         if (!parent.isEmpty() && client.checkExists().forPath(parent) == null) {
             client.create().creatingParentsIfNeeded().forPath(parent, new byte[0]);

@@ -43,7 +43,7 @@ final class Forwarder {
             BinaryOut out = new BinaryOut(256).putInt(sentProposals.size());
             sentProposals.forEach(
                     proposal -> out.putBytes(proposal.validatedChange().encoded())
-                            .putOptional(proposal.request().map(RequestId::text), BinaryOut::putText));
+                            .putOptional(proposal.requestId().map(RequestId::text), BinaryOut::putText));
             send(leaderEpoch, CHANGES, out);
         }
     }

@@ -48,7 +48,7 @@ final class LeaderWriter {
             }
             // With statement-based replication, start the epoch with a snapshot, which overwrites any diverged history
             // on the backend's co-primary.
-            compactor.beginEpoch(journal.beginEpoch(session, nextLease), store.logsStatements());
+            compactor.beginEpoch(journal.beginEpoch(session, nextLease), store.usesStatementBasedBinlog());
             return true;
         });
         if (isAcquired) {
@@ -109,7 +109,7 @@ final class LeaderWriter {
         long nowMillis = clock.millis();
         ChangeBatch batch = new ChangeBatch(appliedLog.journalState(), nowMillis);
         List<Bytes> results = localProposals.stream()
-                .map(proposal -> batch.add(proposal.validatedChange().change(), proposal.request()))
+                .map(proposal -> batch.add(proposal.validatedChange().change(), proposal.requestId()))
                 .toList();
         List<byte[]> replies = requests.stream()
                 .map(request -> Forwarder.apply(request, batch))

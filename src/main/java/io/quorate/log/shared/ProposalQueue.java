@@ -35,16 +35,16 @@ final class ProposalQueue {
      */
     record Proposal(
             ValidatedChange validatedChange,
-            Optional<RequestId> request,
+            Optional<RequestId> requestId,
             OptionalLong epoch,
             AtomicBoolean isClaimed,
             CompletableFuture<Bytes> result) {}
 
     private final Deque<Proposal> proposals = new ConcurrentLinkedDeque<>();
 
-    CompletionStage<Bytes> add(ValidatedChange validatedChange, Optional<RequestId> request, OptionalLong epoch) {
+    CompletionStage<Bytes> add(ValidatedChange validatedChange, Optional<RequestId> requestId, OptionalLong epoch) {
         Proposal proposal =
-                new Proposal(validatedChange, request, epoch, new AtomicBoolean(), new CompletableFuture<>());
+                new Proposal(validatedChange, requestId, epoch, new AtomicBoolean(), new CompletableFuture<>());
         proposals.add(proposal);
         return proposal.result()
                 .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)

@@ -56,11 +56,11 @@ public final class SharedLog implements ReplicatedLog {
     public SharedLog(
             StoreSettings.Mysql backend,
             NodeTable.Identity self,
-            Duration lease,
+            Duration leaseDuration,
             StoreQuota quota,
             InstantSource clock) {
-        this.store = new SharedStore(backend, lease);
-        this.loop = new BackendLoop(store, self, lease, clock, new Notifier());
+        this.store = new SharedStore(backend, leaseDuration);
+        this.loop = new BackendLoop(store, self, leaseDuration, clock, new Notifier());
         this.pipeline = new ProposalPipeline(this, this::commit, () -> quota, clock);
     }
 
@@ -123,7 +123,7 @@ public final class SharedLog implements ReplicatedLog {
         return pipeline.proposeForClient(change, requestId);
     }
 
-    private CompletionStage<Bytes> commit(ValidatedChange validatedChange, Optional<RequestId> request) {
+    private CompletionStage<Bytes> commit(ValidatedChange validatedChange, Optional<RequestId> requestId) {
         if (validatedChange.encoded().size() > store.maxPayloadBytes()) {
             throw new ChangeRejected(
                     ChangeRejected.Reason.TOO_LARGE,
@@ -140,7 +140,7 @@ public final class SharedLog implements ReplicatedLog {
         if (epoch.isEmpty() && problem.isPresent()) {
             return CompletableFuture.failedFuture(new LogUnavailable(problem.get()));
         }
-        CompletionStage<Bytes> result = loop.queue.add(validatedChange, request, epoch);
+        CompletionStage<Bytes> result = loop.queue.add(validatedChange, requestId, epoch);
         if (loop.isStopping()) {
             loop.queue.rejectAll(STOPPED_MESSAGE);
         }
@@ -178,7 +178,7 @@ public final class SharedLog implements ReplicatedLog {
     }
 
     @Override
-    public Subscription followLeadership(Consumer<Leadership> listener) {
+    public Subscription onCurrentAndFutureLeadership(Consumer<Leadership> listener) {
         Subscription subscription = onLeadership(listener);
         listener.accept(electionResult());
         return subscription;

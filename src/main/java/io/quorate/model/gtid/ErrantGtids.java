@@ -20,20 +20,20 @@ public final class ErrantGtids {
      *
      * @param replicaExecuted the replica's executed set; on MariaDB preferably the union of its position and
      *     {@code gtid_binlog_state}
-     * @param source the source's executed set
+     * @param sourceExecuted the source's executed set
      * @param lineage the ancestors; must not include the replica itself unless it is a co-primary
      * @return empty if the result is unknown: the flavors differ, or the source has no GTIDs because it does not use
      *     them or was just reset
      */
-    public static Optional<GtidSet> of(GtidSet replicaExecuted, GtidSet source, Lineage lineage) {
+    public static Optional<GtidSet> of(GtidSet replicaExecuted, GtidSet sourceExecuted, Lineage lineage) {
         if (replicaExecuted.isEmpty()) {
             return Optional.of(replicaExecuted);
         }
-        if (source.isEmpty()) {
+        if (sourceExecuted.isEmpty()) {
             return Optional.empty();
         }
         return replicaExecuted.fold(
-                oracle -> ofOracle(oracle, source, lineage), mariaDb -> ofMariaDb(mariaDb, source, lineage));
+                oracle -> ofOracle(oracle, sourceExecuted, lineage), mariaDb -> ofMariaDb(mariaDb, sourceExecuted, lineage));
     }
 
     /**
@@ -48,32 +48,32 @@ public final class ErrantGtids {
      */
     public static Optional<GtidSet> confirmed(
             GtidSet replicaExecuted,
-            GtidSet source,
+            GtidSet sourceExecuted,
             Lineage lineage,
             Lineage localWriters,
             Optional<GtidSet> executedBeforeSourceProbe) {
-        Lineage upstreamWriters = source.fold(
+        Lineage upstreamWriters = sourceExecuted.fold(
                 oracle -> lineage.withUuids(oracle.without(localWriters.uuids()).sourceUuids()),
                 mariaDb -> lineage.withServerIds(mariaDb.lastGtids().stream()
                         .map(MariaDbGtid::server)
                         .filter(id -> !localWriters.serverIds().contains(id))
                         .toList()));
         Optional<GtidSet> confirmedErrant =
-                executedBeforeSourceProbe.filter(replicaExecuted::contains).flatMap(set -> of(set, source, lineage));
-        return of(replicaExecuted, source, upstreamWriters)
+                executedBeforeSourceProbe.filter(replicaExecuted::contains).flatMap(set -> of(set, sourceExecuted, lineage));
+        return of(replicaExecuted, sourceExecuted, upstreamWriters)
                 .map(definitelyErrant ->
                         confirmedErrant.map(definitelyErrant::union).orElse(definitelyErrant));
     }
 
-    private static Optional<GtidSet> ofOracle(OracleGtidSet replicaExecuted, GtidSet source, Lineage lineage) {
-        return source instanceof OracleGtidSet
-                ? Optional.of(replicaExecuted.without(lineage.uuids()).subtract(source))
+    private static Optional<GtidSet> ofOracle(OracleGtidSet replicaExecuted, GtidSet sourceExecuted, Lineage lineage) {
+        return sourceExecuted instanceof OracleGtidSet
+                ? Optional.of(replicaExecuted.without(lineage.uuids()).subtract(sourceExecuted))
                 : Optional.empty();
     }
 
-    private static Optional<GtidSet> ofMariaDb(MariaDbGtidSet replicaExecuted, GtidSet source, Lineage lineage) {
-        return source instanceof MariaDbGtidSet
-                ? Optional.of(replicaExecuted.subtract(source).withoutServers(lineage.serverIds()))
+    private static Optional<GtidSet> ofMariaDb(MariaDbGtidSet replicaExecuted, GtidSet sourceExecuted, Lineage lineage) {
+        return sourceExecuted instanceof MariaDbGtidSet
+                ? Optional.of(replicaExecuted.subtract(sourceExecuted).withoutServers(lineage.serverIds()))
                 : Optional.empty();
     }
 }

@@ -80,7 +80,7 @@ final class GtidScanner {
     }
 
     /** Reads a tag and converts it to lower case. */
-    String tag() {
+    String readTag() {
         int start = position;
         while (!isAtEnd() && (isTagStart(text.charAt(position)) || isDigit(text.charAt(position)))) {
             position++;

@@ -45,7 +45,7 @@ final class OracleGtidParser {
         scanner.require(':');
         do {
             if (scanner.isAtTag()) {
-                source = new GtidSource(uuid, scanner.tag());
+                source = new GtidSource(uuid, scanner.readTag());
                 scanner.require(':');
             }
             readInterval(source);

@@ -109,12 +109,12 @@ public final class OracleGtidSet implements GtidSet {
      * Returns the gaps in this set: the missing transactions for which the set has a later transaction with the same
      * UUID and tag.
      */
-    public OracleGtidSet holes() {
-        TreeMap<GtidSource, Intervals> holes = new TreeMap<>();
-        intervals.forEach((source, ownIntervals) -> holes.put(
+    public OracleGtidSet gaps() {
+        TreeMap<GtidSource, Intervals> gaps = new TreeMap<>();
+        intervals.forEach((source, ownIntervals) -> gaps.put(
                 source,
                 Intervals.of(1, ownIntervals.last(ownIntervals.size() - 1)).subtract(ownIntervals)));
-        return of(holes);
+        return of(gaps);
     }
 
     /** Removes the GTIDs with any of these UUIDs, whatever their tag. */

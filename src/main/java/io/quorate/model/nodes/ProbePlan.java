@@ -25,7 +25,7 @@ public record ProbePlan(
         @JsonProperty("fallback") Map<String, List<String>> fallbackDataCenters) {
 
     /** Every node probes every server. */
-    public static final ProbePlan UNDIVIDED = new ProbePlan(Map.of(), 1, 1, Map.of());
+    public static final ProbePlan ALL_NODES_PROBE_ALL = new ProbePlan(Map.of(), 1, 1, Map.of());
 
     public ProbePlan {
         dataCenters = Map.copyOf(dataCenters);

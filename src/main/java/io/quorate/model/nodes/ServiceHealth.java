@@ -41,23 +41,23 @@ public record ServiceHealth(List<MemberHealth> members, boolean needsMajority) {
     }
 
     /** The number of nodes that could run a failover as the leader. */
-    public int failoverCapableNodes() {
+    public int failoverCapableNodeCount() {
         return (int) members.stream().filter(MemberHealth::canFailOver).count();
     }
 
     public boolean canFailOver() {
-        return spareNodes() >= 0;
+        return spareNodeCount() >= 0;
     }
 
     /** How many more nodes may fail, whichever they are, before no failover is possible. */
     public int survivableFailures() {
-        return Math.max(0, spareNodes());
+        return Math.max(0, spareNodeCount());
     }
 
-    private int spareNodes() {
+    private int spareNodeCount() {
         int healthyVoters =
                 (int) members.stream().filter(MemberHealth::countsForQuorum).count();
         int quorum = needsMajority ? voterCount() / 2 + 1 : 1;
-        return Math.min(healthyVoters - quorum, failoverCapableNodes() - 1);
+        return Math.min(healthyVoters - quorum, failoverCapableNodeCount() - 1);
     }
 }

@@ -85,7 +85,7 @@ final class Logins {
             SocketTransport transport,
             CompletableFuture<ServerConnection> result,
             long startedAt,
-            AtomicBoolean wasReleased) {}
+            AtomicBoolean wasLeftUnclaimed) {}
 
     /**
      * @param transport unconnected; {@code handshake} uses it if a new login is needed
@@ -163,7 +163,7 @@ final class Logins {
                 return login.result().get();
             }
         } catch (SocketTimeoutException | SQLException timeoutError) {
-            release(target, login);
+            leaveUnclaimed(target, login);
             throw timeoutError;
         } catch (ExecutionException e) {
             throw e.getCause() instanceof SQLException sqlError ? sqlError : new SQLException(e.getCause());
@@ -172,7 +172,7 @@ final class Logins {
         } finally {
             interrupt.complete(true);
         }
-        release(target, login);
+        leaveUnclaimed(target, login);
         throw new SocketTimeoutException("the login was cancelled before it finished");
     }
 
@@ -200,7 +200,7 @@ final class Logins {
                     throw new SocketTimeoutException(
                             "the server replies too slowly to finish a login in " + totalServerWait.toMillis() + " ms");
                 }
-            } else if (localDeadline.isOver()) {
+            } else if (localDeadline.isExpired()) {
                 throw new SQLException("this Quorate node did not finish its part of the login in "
                         + localDeadline.limit().toSeconds() + " s; check the node's CPU and memory");
             }
@@ -234,7 +234,7 @@ final class Logins {
         return chosenLogin;
     }
 
-    private synchronized void release(Target target, Login login) {
+    private synchronized void leaveUnclaimed(Target target, Login login) {
         if (!login.transport().isConnected()) {
             // The TCP connection is not established yet, so abandoning it does not count towards max_connect_errors.
             login.transport().abort();
@@ -243,7 +243,7 @@ final class Logins {
         List<Login> logins = unclaimedLogins.computeIfAbsent(target, t -> new ArrayList<>());
         logins.add(login);
         logins.sort(Comparator.comparingLong(Login::startedAt));
-        if (!login.wasReleased().getAndSet(true)) {
+        if (!login.wasLeftUnclaimed().getAndSet(true)) {
             login.transport().enableFastKeepAlive();
             var unused = login.result()
                     .whenCompleteAsync(

@@ -149,9 +149,9 @@ final class JdbcCloning implements Cloning {
                 session.query(cloneStatement(donor, account));
                 return;
             } catch (SQLException e) {
-                boolean isRefused = e.getErrorCode() == DONOR_ERROR
+                boolean isAccessDenied = e.getErrorCode() == DONOR_ERROR
                         && String.valueOf(e.getMessage()).contains(ACCESS_DENIED);
-                if (!isRefused) {
+                if (!isAccessDenied) {
                     throw e;
                 }
             }

@@ -117,7 +117,7 @@ public final class JdbcServerGateways implements ServerGateways {
     }
 
     @Override
-    public boolean isUnresolved(InstanceKey key) {
+    public boolean isHostNameUnresolved(InstanceKey key) {
         return factory.lastKnownAddresses().isUnresolved(key);
     }
 

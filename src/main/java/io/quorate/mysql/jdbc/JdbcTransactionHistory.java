@@ -170,7 +170,7 @@ public final class JdbcTransactionHistory implements TransactionHistory {
     @Override
     public void mergeBinlogPosition() throws ServerException {
         calls.call(session -> {
-            position(session).mergeBinaryLog();
+            mariaDbPosition(session).mergeBinaryLog();
             return true;
         });
     }
@@ -187,7 +187,7 @@ public final class JdbcTransactionHistory implements TransactionHistory {
     @Override
     public void setReplicaPosition(MariaDbGtidSet position) throws ServerException {
         calls.call(session -> {
-            position(session).setReplicaPosition(position);
+            mariaDbPosition(session).setReplicaPosition(position);
             return true;
         });
     }
@@ -196,13 +196,13 @@ public final class JdbcTransactionHistory implements TransactionHistory {
     public void continueSequenceNumbers() throws ServerException {
         calls.call(session -> {
             if (commands.isMariaDb(session)) {
-                position(session).continueSequenceNumbers();
+                mariaDbPosition(session).continueSequenceNumbers();
             }
             return true;
         });
     }
 
-    private MariaDbPosition position(Session session) throws SQLException {
+    private MariaDbPosition mariaDbPosition(Session session) throws SQLException {
         return new MariaDbPosition(session, commands.dialect(session), statusSource);
     }
 }

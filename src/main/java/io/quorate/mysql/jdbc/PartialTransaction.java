@@ -51,7 +51,7 @@ final class PartialTransaction {
         }
         Deadline deadline = Deadline.in(TIMEOUT);
         while (drainingChannel.isPresent() && hasCompleteTransaction(session, drainingChannel.get())) {
-            if (deadline.isOver()) {
+            if (deadline.isExpired()) {
                 return;
             }
             session.query("DO SLEEP(0.1)");
@@ -62,7 +62,7 @@ final class PartialTransaction {
             // Wait for the channel to stop. A STOP that arrives before the coordinator has noticed the KILL would still
             // wait for a minute.
             Deadline stopDeadline = Deadline.in(TIMEOUT);
-            while (findDrainingChannel(session).isPresent() && !stopDeadline.isOver()) {
+            while (findDrainingChannel(session).isPresent() && !stopDeadline.isExpired()) {
                 session.query("DO SLEEP(0.02)");
             }
         }

@@ -108,7 +108,7 @@ final class Reconnection {
             throws SQLException {
         Deadline deadline = Deadline.in(timeout);
         while (NetTimeoutOverride.isLoweredByQuorate(connection, seconds)) {
-            if (deadline.isOver()) {
+            if (deadline.isExpired()) {
                 NetTimeoutOverride.reset(connection);
                 return true;
             }
@@ -124,7 +124,7 @@ final class Reconnection {
             if (channelState.isEmpty() || channelState.get().ioThread().isRunning()) {
                 return channelState.isPresent();
             }
-            if (channelState.get().ioError().isPresent() || deadline.isOver()) {
+            if (channelState.get().ioError().isPresent() || deadline.isExpired()) {
                 return false;
             }
             connection.query(polls < INITIAL_POLL_COUNT ? INITIAL_POLL_SLEEP_SQL : POLL_SLEEP_SQL);

@@ -124,10 +124,10 @@ final class RelayLogBacklog {
 
     private static Optional<BinlogCoordinates> nextFile(String file, Row lastEvent) {
         String nextFileName = lastEvent.textOrEmpty("info").replaceFirst(";pos=.*$", "");
-        boolean isRelayLog = lastEvent.textOrEmpty("event_type").equalsIgnoreCase("rotate")
+        boolean rotatesToNextRelayLog = lastEvent.textOrEmpty("event_type").equalsIgnoreCase("rotate")
                 && baseName(nextFileName).equals(baseName(file))
                 && !nextFileName.equals(file);
-        return isRelayLog ? Optional.of(BinlogCoordinates.relay(nextFileName, 4)) : Optional.empty();
+        return rotatesToNextRelayLog ? Optional.of(BinlogCoordinates.relay(nextFileName, 4)) : Optional.empty();
     }
 
     private static String baseName(String file) {

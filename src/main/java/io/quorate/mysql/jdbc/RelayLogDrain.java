@@ -47,7 +47,7 @@ public final class RelayLogDrain {
                     || hasOnlyPartialTransaction(session, channelState.get())) {
                 return true;
             }
-            if (!channelState.get().sqlThread().isRunning() || deadline.isOver()) {
+            if (!channelState.get().sqlThread().isRunning() || deadline.isExpired()) {
                 return false;
             }
             awaitProgress(session, channelState.get(), Deadline.shorter(deadline.remaining(), MAX_SINGLE_WAIT));

@@ -247,7 +247,7 @@ public final class ReplicationCommands {
             if (result.get().equals("0")) {
                 return true;
             }
-        } while (!deadline.isOver());
+        } while (!deadline.isExpired());
         return false;
     }
 

@@ -62,7 +62,7 @@ record TrialChannel(ServerGateway server, Calls calls, ReplicationCommands comma
         try {
             commands.run(session, dialect -> dialect.start(CHANNEL_NAME, ReplicationThreads.IO));
             Deadline deadline = Deadline.in(TIMEOUT);
-            while (!deadline.isOver()) {
+            while (!deadline.isExpired()) {
                 Optional<ReplicationError> error = status(session)
                         .map(row -> new ReplicationError(
                                 (int) row.numberOrZero("last_io_errno"), row.textOrEmpty("last_io_error")))

@@ -58,8 +58,8 @@ public final class ProbeScript {
     private final ServerUptime uptime;
     private @Nullable ServerProfile profile;
     private Map<ProbeQuery, List<String>> variants = Map.of();
-    private long infrequentReadAt;
-    private long persistedReadAt;
+    private long infrequentQueriesReadAt;
+    private long persistedVariablesReadAt;
     private int channelAccountsHash;
     private boolean hasResponded;
     private boolean hasBacklog;
@@ -156,14 +156,14 @@ public final class ProbeScript {
         hasResponded = false;
         List<String> blockedStatements = blockedStatements(session);
         ServerProfile currentProfile = loadProfile(session);
-        boolean isInfrequentDue = infrequentResults.isEmpty() || isInfrequentExpired(infrequentReadAt);
+        boolean areInfrequentQueriesDue = infrequentResults.isEmpty() || hasInfrequentIntervalElapsed(infrequentQueriesReadAt);
         List<ProbeQuery> queries = new ArrayList<>();
         for (ProbeQuery query : ProbeQuery.values()) {
             boolean isDue =
-                    query == ProbeQuery.WAITING_APPLIERS ? hasBacklog : isInfrequentDue || !query.isInfrequent();
+                    query == ProbeQuery.WAITING_APPLIERS ? hasBacklog : areInfrequentQueriesDue || !query.isInfrequent();
             isDue |= query == ProbeQuery.GRANTS && isReplica;
             isDue |= query == ProbeQuery.PERSISTED
-                    && System.nanoTime() - persistedReadAt > PERSISTED_VARIABLES_INTERVAL.toNanos();
+                    && System.nanoTime() - persistedVariablesReadAt > PERSISTED_VARIABLES_INTERVAL.toNanos();
             isDue |= query.isInfrequent() && failedQueries.contains(query);
             if (!variants.containsKey(query) || !isDue || (query == ProbeQuery.HELD_LOCKS && !isReplica)) {
                 failedQueries.remove(query);
@@ -189,10 +189,10 @@ public final class ProbeScript {
         if (haveAccountsChanged(results) && !queries.contains(ProbeQuery.CREDENTIALS)) {
             results.putAll(executeNow(session, ProbeQuery.CREDENTIALS, blockedStatements));
         }
-        if (isInfrequentDue) {
-            infrequentReadAt = System.nanoTime();
+        if (areInfrequentQueriesDue) {
+            infrequentQueriesReadAt = System.nanoTime();
         }
-        cacheInfrequent(currentProfile, results);
+        cacheInfrequentResults(currentProfile, results);
         infrequentResults.forEach(results::putIfAbsent);
         hasRoles = results.getOrDefault(ProbeQuery.GRANTS, List.of()).stream()
                 .flatMap(row -> row.first().stream())
@@ -213,10 +213,10 @@ public final class ProbeScript {
                 uptime.current(),
                 refusesClients || session.usesAdminInterface(),
                 binlogStartReader.read(session, currentProfile.version(), results, blockedStatements),
-                errors(isBinlogBlocked));
+                queryErrors(isBinlogBlocked));
     }
 
-    private Map<String, String> errors(boolean isBinlogBlocked) {
+    private Map<String, String> queryErrors(boolean isBinlogBlocked) {
         Map<String, String> errors = new TreeMap<>();
         failedQueries.addErrorsTo(errors);
         userQueries
@@ -361,19 +361,19 @@ public final class ProbeScript {
         return variants.getOrDefault(query, List.of()).get(chosenVariants.getOrDefault(query, 0));
     }
 
-    private static boolean isInfrequentExpired(long readAtNanos) {
+    private static boolean hasInfrequentIntervalElapsed(long readAtNanos) {
         return System.nanoTime() - readAtNanos
                 > ServerProfile.infrequentInterval().toNanos();
     }
 
-    private void cacheInfrequent(ServerProfile currentProfile, Map<ProbeQuery, List<Row>> results) {
+    private void cacheInfrequentResults(ServerProfile currentProfile, Map<ProbeQuery, List<Row>> results) {
         results.forEach((query, rows) -> {
             if (query.isInfrequent()) {
                 infrequentResults.put(query, query == ProbeQuery.VARIABLE_NAMES ? List.of() : rows);
             }
         });
         if (results.containsKey(ProbeQuery.PERSISTED)) {
-            persistedReadAt = System.nanoTime();
+            persistedVariablesReadAt = System.nanoTime();
         }
         results.getOrDefault(ProbeQuery.UPTIME, List.of())
                 .forEach(row -> uptime.recordReportedUptime(row.numberOrZero("value")));

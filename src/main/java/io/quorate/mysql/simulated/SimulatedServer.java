@@ -101,7 +101,7 @@ final class SimulatedServer {
         Map<String, String> row = new LinkedHashMap<>();
         VARIABLE.matcher(sql)
                 .results()
-                .forEach(name -> row.put(name.group(1), variables.getOrDefault(name.group(1), "")));
+                .forEach(match -> row.put(match.group(1), variables.getOrDefault(match.group(1), "")));
         return row.isEmpty() || sql.contains(" FROM ") ? List.of() : List.of(row);
     }
 

@@ -22,7 +22,7 @@ public final class Deadline {
         return Duration.ofNanos(Math.max(0, expiryNanos - System.nanoTime()));
     }
 
-    public boolean isOver() {
+    public boolean isExpired() {
         return remaining().isZero();
     }
 

@@ -69,8 +69,8 @@ final class CallWatchdog implements AutoCloseable {
             return;
         }
         boolean hasTimeLeft = !deadline.isExpired();
-        boolean isBusy = hasTimeLeft && answersPing();
-        if (!hasCallEnded && !isBusy) {
+        boolean mayContinue = hasTimeLeft && answersPing();
+        if (!hasCallEnded && !mayContinue) {
             connection.close();
         }
         if (!hasCallEnded && hasTimeLeft) {

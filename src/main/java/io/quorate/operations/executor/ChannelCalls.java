@@ -31,7 +31,7 @@ final class ChannelCalls {
             connection.history().injectEmpty(transaction.gtid().get());
             return Optional.empty();
         }
-        if (step.byGtid()) {
+        if (step.requiresGtid()) {
             return Optional.of("the server does not report the GTID of the failing transaction, which is needed to"
                     + " skip it with GTID_MODE = ON; check that performance_schema is on");
         }

@@ -69,10 +69,10 @@ final class HistoryReset {
         return runWithRetries(() -> history.reset())
                 .map(reason -> "its binary logs could not be reset: " + reason + "; if they were reset anyway, "
                         + manualRemedy(retainedGtids))
-                .or(() -> restoreOrExplain(retainedGtids));
+                .or(() -> restoreOrDescribeFailure(retainedGtids));
     }
 
-    private Optional<String> restoreOrExplain(GtidSet retainedGtids) {
+    private Optional<String> restoreOrDescribeFailure(GtidSet retainedGtids) {
         try {
             return restore(retainedGtids).map(reason -> reason + "; " + manualRemedy(retainedGtids));
         } catch (ServerException e) {

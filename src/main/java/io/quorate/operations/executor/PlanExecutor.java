@@ -54,9 +54,9 @@ public final class PlanExecutor {
                 connections, tasks, timeouts, guard, listener, results.forNextPlan(), stateStore);
         PlanReport report = runStages(plan, context);
         List<ServerSteps> remainingSteps = plan.finallySteps().stream()
-                .filter(steps -> !isDone(steps, report))
+                .filter(steps -> !haveAllStepsSucceeded(steps, report))
                 .toList();
-        if (remainingSteps.isEmpty() || report.interruption().isPresent()) {
+        if (remainingSteps.isEmpty() || report.guardRejection().isPresent()) {
             return report;
         }
         List<ServerStepsReport> finallyReports =
@@ -78,17 +78,17 @@ public final class PlanExecutor {
             List<ServerStepsReport> stageReports = tasks.inParallel(
                     stage.stepsPerServer(), stage.maxConcurrency(), steps -> new ServerStepsRun(steps, context).run());
             report = report.then(new PlanReport(stageReports, context.results().statuses()));
-            if (!report.isDone()) {
+            if (!report.ranToCompletion()) {
                 break;
             }
         }
         return report;
     }
 
-    private static boolean isDone(ServerSteps serverSteps, PlanReport report) {
+    private static boolean haveAllStepsSucceeded(ServerSteps serverSteps, PlanReport report) {
         List<Step> completedSteps = report.servers().stream()
                 .flatMap(s -> s.steps().stream())
-                .filter(s -> s.outcome().isDone())
+                .filter(s -> s.outcome().isSuccessful())
                 .map(StepReport::step)
                 .toList();
         return completedSteps.containsAll(serverSteps.steps());

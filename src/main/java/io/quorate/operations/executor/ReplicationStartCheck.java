@@ -104,15 +104,15 @@ final class ReplicationStartCheck {
             return Optional.empty();
         }
         Deadline deadline = tasks.deadline(step.settleTime());
-        Optional<Predicate<ReplicationStatus>> progressTest = progressTest(initialStatus, channel);
-        while (progressTest.isPresent() && !deadline.isExpired()) {
+        Optional<Predicate<ReplicationStatus>> progressCondition = progressCondition(initialStatus, channel);
+        while (progressCondition.isPresent() && !deadline.isExpired()) {
             tasks.sleep(StepCalls.POLL_INTERVAL);
             ReplicationStatus currentStatus = connection.readStatus();
             Optional<String> threadError = currentStatus.channel(step.channel()).flatMap(StepCalls::threadError);
             if (threadError.isPresent()) {
                 return threadError;
             }
-            progressTest = progressTest.filter(hasProgressed -> !hasProgressed.test(currentStatus));
+            progressCondition = progressCondition.filter(hasProgressed -> !hasProgressed.test(currentStatus));
         }
         return Optional.empty();
     }
@@ -121,20 +121,20 @@ final class ReplicationStartCheck {
      * Returns a predicate that becomes true once the replica has applied a transaction that it lacks now. Empty if the
      * replica lacks nothing, or if the source's position is unknown.
      */
-    private Optional<Predicate<ReplicationStatus>> progressTest(
+    private Optional<Predicate<ReplicationStatus>> progressCondition(
             ReplicationStatus initialStatus, ReplicationChannel channel) {
         ServerGateway source = connections.to(channel.source());
         try {
-            Optional<Predicate<ReplicationStatus>> gtidProgressTest = gtidProgressTest(initialStatus, source);
-            return gtidProgressTest.isPresent() || channel.usesGtid()
-                    ? gtidProgressTest
-                    : positionProgressTest(channel, source);
+            Optional<Predicate<ReplicationStatus>> gtidProgressCondition = gtidProgressCondition(initialStatus, source);
+            return gtidProgressCondition.isPresent() || channel.usesGtid()
+                    ? gtidProgressCondition
+                    : positionProgressCondition(channel, source);
         } catch (ServerException e) {
             return Optional.empty();
         }
     }
 
-    private static Optional<Predicate<ReplicationStatus>> gtidProgressTest(
+    private static Optional<Predicate<ReplicationStatus>> gtidProgressCondition(
             ReplicationStatus initialStatus, ServerGateway source) throws ServerException {
         Optional<GtidSet> sourceExecuted = source.readStatus().executed();
         return initialStatus
@@ -145,7 +145,7 @@ final class ReplicationStartCheck {
                         .map(missingGtids -> currentStatus -> currentStatus
                                 .executed()
                                 .filter(executedAfter ->
-                                        hasAppliedSample(missingGtids, executedAfter.subtract(executedBefore)))
+                                        hasAppliedSomeMissingGtids(missingGtids, executedAfter.subtract(executedBefore)))
                                 .isPresent()));
     }
 
@@ -154,14 +154,14 @@ final class ReplicationStartCheck {
      * transaction). Waiting for all missing transactions would take too long on a lagging replica. Each UUID is tested
      * so that the source's errant transactions, which have a separate UUID and may fail to apply, are covered too.
      */
-    private static boolean hasAppliedSample(GtidSet missingGtids, GtidSet executed) {
+    private static boolean hasAppliedSomeMissingGtids(GtidSet missingGtids, GtidSet newGtids) {
         return missingGtids.fold(
-                missingSet -> executed.fold(
+                missingSet -> newGtids.fold(
                         newlyExecuted -> newlyExecuted.sources().containsAll(missingSet.sources()), mariaDb -> false),
-                mariaDb -> !executed.isEmpty());
+                mariaDb -> !newGtids.isEmpty());
     }
 
-    private static Optional<Predicate<ReplicationStatus>> positionProgressTest(
+    private static Optional<Predicate<ReplicationStatus>> positionProgressCondition(
             ReplicationChannel channel, ServerGateway source) throws ServerException {
         BinlogCoordinates executedBefore = channel.executedCoordinates();
         return source.readBinlogEnd()

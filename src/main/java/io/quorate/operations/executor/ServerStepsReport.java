@@ -26,10 +26,10 @@ public record ServerStepsReport(ServerSteps serverSteps, List<StepReport> steps,
 
     /** The step that failed; empty if none did. */
     public Optional<StepReport> failure() {
-        return steps.stream().filter(s -> !s.outcome().isDone()).findFirst();
+        return steps.stream().filter(s -> !s.outcome().isSuccessful()).findFirst();
     }
 
-    public boolean isDone() {
+    public boolean isSuccessful() {
         return failure().isEmpty() && steps.size() == serverSteps.steps().size();
     }
 
@@ -37,19 +37,19 @@ public record ServerStepsReport(ServerSteps serverSteps, List<StepReport> steps,
     public boolean isRolledBack() {
         return !rollback.isEmpty()
                 && rollback.size() == serverSteps.rollback().size()
-                && rollback.stream().allMatch(s -> s.outcome().isDone());
+                && rollback.stream().allMatch(s -> s.outcome().isSuccessful());
     }
 
     /** Whether a step of the given type succeeded. */
     public boolean hasCompleted(Class<? extends Step> stepType) {
         return steps.stream()
-                .anyMatch(s -> stepType.isInstance(s.step()) && s.outcome().isDone());
+                .anyMatch(s -> stepType.isInstance(s.step()) && s.outcome().isSuccessful());
     }
 
     /** Describes the server's state for an operator: the steps that succeeded, failed and did not start. */
     public String describeState() {
         List<StepReport> completedSteps =
-                steps.stream().filter(s -> s.outcome().isDone()).toList();
+                steps.stream().filter(s -> s.outcome().isSuccessful()).toList();
         List<Step> notStarted =
                 serverSteps.steps().subList(steps.size(), serverSteps.steps().size());
         StringBuilder text = new StringBuilder(failure()
@@ -63,14 +63,14 @@ public record ServerStepsReport(ServerSteps serverSteps, List<StepReport> steps,
             text.append("; not done: ").append(join(notStarted));
         }
         List<Step> rolledBack = rollback.stream()
-                .filter(s -> s.outcome().isDone())
+                .filter(s -> s.outcome().isSuccessful())
                 .map(StepReport::step)
                 .toList();
         if (!rolledBack.isEmpty()) {
             text.append("; rollback: ").append(join(rolledBack));
         }
         rollback.stream()
-                .filter(s -> !s.outcome().isDone())
+                .filter(s -> !s.outcome().isSuccessful())
                 .findFirst()
                 .ifPresent(s -> text.append("; also failed: ").append(s.describe()));
         return text.toString();

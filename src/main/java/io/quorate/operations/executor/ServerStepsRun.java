@@ -88,14 +88,14 @@ final class ServerStepsRun {
             return false;
         }
         context.listener().accept(report);
-        return report.outcome().isDone();
+        return report.outcome().isSuccessful();
     }
 
     /** There is nothing to roll back unless a step that changes the server was attempted. */
     private synchronized boolean mayRollBack() {
         return !isAbandoned
                 && reports.stream().anyMatch(report -> report.step().changesServer())
-                && !reports.get(reports.size() - 1).outcome().isFenced();
+                && !reports.get(reports.size() - 1).outcome().isRejectedByGuard();
     }
 
     private synchronized boolean addUnlessAbandoned(StepReport report, List<StepReport> target) {
@@ -109,7 +109,7 @@ final class ServerStepsRun {
     private synchronized ServerStepsReport abandon(String reason) {
         isAbandoned = true;
         boolean hasFailed =
-                reports.stream().anyMatch(report -> !report.outcome().isDone());
+                reports.stream().anyMatch(report -> !report.outcome().isSuccessful());
         if (!hasFailed && reports.size() < serverSteps.steps().size()) {
             Step current = serverSteps.steps().get(reports.size());
             reports.add(new StepReport(
@@ -126,7 +126,7 @@ final class ServerStepsRun {
         Instant startedAt = tasks.instant();
         Optional<String> rejectionReason = step.changesServer() ? rejectionReason() : Optional.empty();
         StepOutcome outcome = rejectionReason.isPresent()
-                ? new StepOutcome.Fenced(rejectionReason.get())
+                ? new StepOutcome.RejectedByGuard(rejectionReason.get())
                 : call(step, context.connections().to(step.key()));
         return new StepReport(step, startedAt, Duration.between(startedAt, tasks.instant()), outcome);
     }
@@ -154,8 +154,8 @@ final class ServerStepsRun {
             return step.accept(calls)
                     .run()
                     .<StepOutcome>map(reason ->
-                            calls.wasFenced() ? new StepOutcome.Fenced(reason) : new StepOutcome.Failed(reason, false))
-                    .orElseGet(StepOutcome::done);
+                            calls.wasRejectedByGuard() ? new StepOutcome.RejectedByGuard(reason) : new StepOutcome.Failed(reason, false))
+                    .orElseGet(StepOutcome::succeeded);
         } catch (ServerException e) {
             return new StepOutcome.Failed(
                     String.valueOf(e.getMessage()), step.changesServer() && mayHaveTakenEffect(e));

@@ -42,7 +42,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     private final StepStateStore stateStore;
     private final Supplier<Optional<String>> guard;
     private final Supplier<Optional<String>> reasonToStopWaiting;
-    private boolean wasFenced;
+    private boolean wasRejectedByGuard;
 
     /**
      * @param connection the connection to the server of the step
@@ -64,8 +64,8 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     }
 
     /** Whether the guard stopped the call. */
-    boolean wasFenced() {
-        return wasFenced;
+    boolean wasRejectedByGuard() {
+        return wasRejectedByGuard;
     }
 
     /**
@@ -109,7 +109,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
                 && stateStore.storeNetTimeout(step.key(), originalTimeout);
         Optional<String> rejectionReason = guard.get();
         if (rejectionReason.isPresent()) {
-            wasFenced = true;
+            wasRejectedByGuard = true;
             return rejectionReason;
         }
         if (mayLowerTimeout) {
@@ -137,7 +137,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     }
 
     @Override
-    public Call awaitSource(Step.AwaitSource step) {
+    public Call awaitSourceCatchUp(Step.AwaitSourceCatchUp step) {
         return () -> {
             Optional<GtidSet> replicaExecuted = results.executed(step.key());
             if (replicaExecuted.isEmpty()) {
@@ -227,7 +227,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
             binlogCoordinates.ifPresent(coordinates -> results.recordStartCoordinates(step.key(), coordinates));
             connection.changeSource(step.channel(), new SourceChange(step.source(), positioning, binlogCoordinates));
             binlogCoordinates
-                    .filter(coordinates -> isVerified(step))
+                    .filter(coordinates -> hasVerifiedCoordinates(step))
                     .ifPresent(coordinates -> recordEquivalence(step, coordinates));
             return Optional.empty();
         };
@@ -239,7 +239,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     }
 
     /** Whether the coordinates were read or matched by Quorate, not supplied by an operator. */
-    private static boolean isVerified(Step.ChangeSource step) {
+    private static boolean hasVerifiedCoordinates(Step.ChangeSource step) {
         return step.position()
                 .filter(p -> p instanceof Position.CorrelatedWith || p instanceof Position.EndOfLog)
                 .isPresent();
@@ -263,7 +263,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     static Positioning positioning(Step.ChangeSource step, Set<String> channelsKeepingGtidMode) {
         boolean keepsMode = step.positioning() == ReplicationChannel.Positioning.MARIADB_GTID
                 && channelsKeepingGtidMode.contains(step.channel());
-        if (step.isReceiverOnly() || keepsMode) {
+        if (step.isHostAndPortOnly() || keepsMode) {
             return Positioning.UNCHANGED;
         }
         return switch (step.positioning()) {
@@ -404,7 +404,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     }
 
     @Override
-    public Call switchEvents(SettingStep.SwitchEvents step) {
+    public Call setEventsEnabled(SettingStep.SetEventsEnabled step) {
         return statement(
                 step.isEnabled()
                         ? () -> connection.enableEvents(step.events())
@@ -427,7 +427,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
 
     @Override
     public Call setPurged(BinlogStep.SetPurged step) {
-        return () -> historyReset().restore(step.set());
+        return () -> historyReset().restore(step.gtids());
     }
 
     @Override

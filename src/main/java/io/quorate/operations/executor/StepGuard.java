@@ -41,7 +41,7 @@ public interface StepGuard {
 
             @Override
             public boolean isRejectionTemporary() {
-                return mayAllow(first) && mayAllow(other);
+                return allowsNowOrMayAllowLater(first) && allowsNowOrMayAllowLater(other);
             }
 
             @Override
@@ -49,7 +49,7 @@ public interface StepGuard {
                 return first.reasonToStopWaiting().or(other::reasonToStopWaiting);
             }
 
-            private static boolean mayAllow(StepGuard guard) {
+            private static boolean allowsNowOrMayAllowLater(StepGuard guard) {
                 return guard.isRejectionTemporary() || guard.rejectionReason().isEmpty();
             }
         };

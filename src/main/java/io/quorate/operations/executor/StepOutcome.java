@@ -4,7 +4,7 @@ package io.quorate.operations.executor;
 public sealed interface StepOutcome {
 
     /** The step succeeded. */
-    record Done() implements StepOutcome {}
+    record Succeeded() implements StepOutcome {}
 
     /**
      * The step failed, or its result is unknown.
@@ -14,18 +14,18 @@ public sealed interface StepOutcome {
     record Failed(String reason, boolean isEffectUnknown) implements StepOutcome {}
 
     /** The step did not run, because the {@link StepGuard} rejected it. */
-    record Fenced(String reason) implements StepOutcome {}
+    record RejectedByGuard(String reason) implements StepOutcome {}
 
-    static StepOutcome done() {
-        return new Done();
+    static StepOutcome succeeded() {
+        return new Succeeded();
     }
 
-    default boolean isDone() {
-        return this instanceof Done;
+    default boolean isSuccessful() {
+        return this instanceof Succeeded;
     }
 
-    default boolean isFenced() {
-        return this instanceof Fenced;
+    default boolean isRejectedByGuard() {
+        return this instanceof RejectedByGuard;
     }
 
     /** Whether the step may have taken effect although it failed. */
@@ -38,6 +38,6 @@ public sealed interface StepOutcome {
         if (this instanceof Failed failed) {
             return failed.reason();
         }
-        return this instanceof Fenced fenced ? fenced.reason() : "";
+        return this instanceof RejectedByGuard rejected ? rejected.reason() : "";
     }
 }

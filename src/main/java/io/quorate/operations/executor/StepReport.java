@@ -10,12 +10,12 @@ public record StepReport(Step step, Instant startedAt, Duration duration, StepOu
     /** Returns a line such as {@code db2:3306: stop replication: 3 ms} or {@code …: failed after 3 ms: reason}. */
     public String describe() {
         String prefix = step.key() + ": " + step.describe();
-        if (outcome.isDone()) {
+        if (outcome.isSuccessful()) {
             return prefix + ": " + duration.toMillis() + " ms";
         }
         String unknownEffectNote = outcome.isEffectUnknown() ? "; it may still have taken effect" : "";
         return prefix
-                + (outcome.isFenced() ? ": not started: " : ": failed after " + duration.toMillis() + " ms: ")
+                + (outcome.isRejectedByGuard() ? ": not started: " : ": failed after " + duration.toMillis() + " ms: ")
                 + outcome.reason()
                 + unknownEffectNote;
     }

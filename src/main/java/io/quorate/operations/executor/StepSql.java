@@ -71,7 +71,7 @@ final class StepSql implements Step.Visitor<List<String>> {
     }
 
     @Override
-    public List<String> awaitSource(Step.AwaitSource step) {
+    public List<String> awaitSourceCatchUp(Step.AwaitSourceCatchUp step) {
         return List.of();
     }
 
@@ -165,7 +165,7 @@ final class StepSql implements Step.Visitor<List<String>> {
     /** The GTID is read from the server at run time. */
     @Override
     public List<String> skip(ChannelStep.SkipTransaction step) {
-        return step.byGtid() ? emptyTransaction("<GTID of the failing transaction>") : sql.skipNext(step.channel());
+        return step.requiresGtid() ? emptyTransaction("<GTID of the failing transaction>") : sql.skipNext(step.channel());
     }
 
     @Override
@@ -174,7 +174,7 @@ final class StepSql implements Step.Visitor<List<String>> {
     }
 
     @Override
-    public List<String> switchEvents(SettingStep.SwitchEvents step) {
+    public List<String> setEventsEnabled(SettingStep.SetEventsEnabled step) {
         return sql.setEventsEnabled(step.events(), step.isEnabled());
     }
 
@@ -196,7 +196,7 @@ final class StepSql implements Step.Visitor<List<String>> {
 
     @Override
     public List<String> setPurged(BinlogStep.SetPurged step) {
-        return List.of(Statements.setGtidPurged(step.set().toLine()));
+        return List.of(Statements.setGtidPurged(step.gtids().toLine()));
     }
 
     @Override

@@ -78,10 +78,10 @@ public sealed interface BinlogStep extends Step {
     }
 
     /** Sets {@code gtid_purged}. Fails unless {@code gtid_executed} is empty. */
-    record SetPurged(InstanceKey key, GtidSet set) implements BinlogStep {
+    record SetPurged(InstanceKey key, GtidSet gtids) implements BinlogStep {
         @Override
         public String describe() {
-            return "set gtid_purged to " + set.toLine();
+            return "set gtid_purged to " + gtids.toLine();
         }
 
         @Override

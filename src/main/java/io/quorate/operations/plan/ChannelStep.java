@@ -28,9 +28,9 @@ public sealed interface ChannelStep extends Step {
      * is skipped by GTID if it has one, otherwise with the skip counter. Does nothing if the error has cleared.
      *
      * @param errorNumber the error seen at planning time; the step fails if the current error differs
-     * @param byGtid whether the server can skip only by GTID ({@code gtid_mode=ON})
+     * @param requiresGtid whether the server can skip only by GTID ({@code gtid_mode=ON})
      */
-    record SkipTransaction(InstanceKey key, String channel, int errorNumber, boolean byGtid) implements ChannelStep {
+    record SkipTransaction(InstanceKey key, String channel, int errorNumber, boolean requiresGtid) implements ChannelStep {
         @Override
         public String describe() {
             return "skip the transaction that fails with error " + errorNumber;

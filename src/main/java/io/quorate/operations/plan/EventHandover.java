@@ -100,37 +100,37 @@ public final class EventHandover {
 
     /** Disables the events on the old primary. */
     public Plan disablePlan() {
-        return shouldMove ? switchPlan(oldPrimary.key(), events, false) : Plan.EMPTY;
+        return shouldMove ? setEnabledPlan(oldPrimary.key(), events, false) : Plan.EMPTY;
     }
 
     /** Undoes {@link #disablePlan}. */
     public Plan restorePlan() {
-        return shouldMove ? switchPlan(oldPrimary.key(), events, true) : Plan.EMPTY;
+        return shouldMove ? setEnabledPlan(oldPrimary.key(), events, true) : Plan.EMPTY;
     }
 
     /** Enables the events on the new primary. Run this plan after the server has been made writable. */
     public Plan enablePlan() {
-        return shouldMove ? switchPlan(newPrimary.key(), events, true) : Plan.EMPTY;
+        return shouldMove ? setEnabledPlan(newPrimary.key(), events, true) : Plan.EMPTY;
     }
 
     /**
      * Returns the scheduled events to disable when a former primary is fenced. Only MariaDB needs this: it has no
      * {@code super_read_only}, so events with a privileged definer keep writing on a read-only server.
      */
-    public static List<Name> eventsToFence(Instance oldPrimary) {
+    public static List<Name> eventsToDisableWhenFenced(Instance oldPrimary) {
         return oldPrimary.version().isMariaDb() && oldPrimary.events().access() == Access.FULL
                 ? oldPrimary.events().running()
                 : List.of();
     }
 
-    public static Optional<Step> fenceStep(Instance oldPrimary) {
-        return Optional.of(eventsToFence(oldPrimary))
+    public static Optional<Step> disableEventsStep(Instance oldPrimary) {
+        return Optional.of(eventsToDisableWhenFenced(oldPrimary))
                 .filter(events -> !events.isEmpty())
-                .map(events -> new SettingStep.SwitchEvents(oldPrimary.key(), events, false));
+                .map(events -> new SettingStep.SetEventsEnabled(oldPrimary.key(), events, false));
     }
 
     /** Returns a plan that enables or disables the events. Its failure is reported but does not abort later stages. */
-    public static Plan switchPlan(InstanceKey server, List<Name> events, boolean isEnabled) {
+    public static Plan setEnabledPlan(InstanceKey server, List<Name> events, boolean isEnabled) {
         return events.isEmpty()
                 ? Plan.EMPTY
                 : Plan.of(Stage.of(
@@ -138,6 +138,6 @@ public final class EventHandover {
                         ServerSteps.of(
                                 server,
                                 FailurePolicy.REPORT_ONLY,
-                                new SettingStep.SwitchEvents(server, events, isEnabled))));
+                                new SettingStep.SetEventsEnabled(server, events, isEnabled))));
     }
 }

@@ -35,7 +35,7 @@ public final class MissingTransactions {
         GtidSet missing = replica.channel()
                 .map(channel -> of(replicaSet, source, channel))
                 .orElseGet(() -> source.subtract(replicaSet));
-        return behindPosition(
+        return beforeReplicaPosition(
                 replicaSet,
                 ReplicationGaps.ofOwnServerId(replica, source)
                         .map(gap -> missing.union(gap.missing()))
@@ -46,7 +46,7 @@ public final class MissingTransactions {
      * Returns the missing transactions that lie before a MariaDB replica's position, which the replica will never
      * request. Always empty on MySQL, where parallel appliers leave temporary gaps.
      */
-    public static GtidSet behindPosition(GtidSet replica, GtidSet missing) {
+    public static GtidSet beforeReplicaPosition(GtidSet replica, GtidSet missing) {
         if (replica instanceof MariaDbGtidSet replicaSet && missing instanceof MariaDbGtidSet missingSet) {
             return MariaDbGtidSet.of(missingSet.lastGtids().stream()
                     .filter(gtid -> replicaSet

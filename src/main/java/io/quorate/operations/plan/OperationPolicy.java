@@ -100,7 +100,7 @@ public record OperationPolicy(
         if (values.get(RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS)) {
             return SemiSyncRule.EXACT;
         }
-        return values.get(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER) ? SemiSyncRule.ENOUGH : SemiSyncRule.ALL;
+        return values.get(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER) ? SemiSyncRule.AT_LEAST : SemiSyncRule.ALL;
     }
 
     public static Thresholds thresholds(Values values) {

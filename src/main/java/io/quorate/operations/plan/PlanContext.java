@@ -19,7 +19,7 @@ import java.util.Set;
  * @param now the time of those probes
  * @param offlineModeServers the servers on which a recovery enabled {@code offline_mode} and that have not rejoined
  *     since
- * @param failedAt for an operation that rejoins a server, the start time of the failover that left the server out of
+ * @param failoverStartedAt for an operation that rejoins a server, the start time of the failover that left the server out of
  *     its cluster
  */
 public record PlanContext(
@@ -28,7 +28,7 @@ public record PlanContext(
         Instant now,
         EquivalentCoordinates equivalentCoordinates,
         Set<InstanceKey> offlineModeServers,
-        Optional<Instant> failedAt) {
+        Optional<Instant> failoverStartedAt) {
 
     public PlanContext {
         offlineModeServers = Set.copyOf(offlineModeServers);

@@ -50,15 +50,15 @@ public record Replica(Instance instance, ReplicationChannel channel) {
 
     /** The threads that were running or connecting at the last probe; empty if both were stopped. */
     public Optional<Step.Threads> runningThreads() {
-        boolean io = channel.ioThread() != ThreadState.STOPPED;
-        boolean sql = channel.sqlThread() != ThreadState.STOPPED;
-        if (io && sql) {
+        boolean isIoStarted = channel.ioThread() != ThreadState.STOPPED;
+        boolean isSqlStarted = channel.sqlThread() != ThreadState.STOPPED;
+        if (isIoStarted && isSqlStarted) {
             return Optional.of(Step.Threads.BOTH);
         }
-        if (!io && !sql) {
+        if (!isIoStarted && !isSqlStarted) {
             return Optional.empty();
         }
-        return Optional.of(io ? Step.Threads.IO : Step.Threads.SQL);
+        return Optional.of(isIoStarted ? Step.Threads.IO : Step.Threads.SQL);
     }
 
     /** Returns a step that stops both threads. */

@@ -7,5 +7,5 @@ public enum SemiSyncRule {
     /** Exactly as many replicas as the primary waits for ({@code EnforceExactSemiSyncReplicas}). */
     EXACT,
     /** At least as many replicas as the primary waits for ({@code RecoverLockedSemiSyncMaster}). */
-    ENOUGH
+    AT_LEAST
 }

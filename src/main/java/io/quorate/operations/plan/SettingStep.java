@@ -25,8 +25,8 @@ public sealed interface SettingStep extends Step {
     }
 
     /** Enables scheduled events on a primary, or disables them on a server that gives up that role. */
-    record SwitchEvents(InstanceKey key, List<ScheduledEvents.Name> events, boolean isEnabled) implements SettingStep {
-        public SwitchEvents {
+    record SetEventsEnabled(InstanceKey key, List<ScheduledEvents.Name> events, boolean isEnabled) implements SettingStep {
+        public SetEventsEnabled {
             events = List.copyOf(events);
         }
 
@@ -42,7 +42,7 @@ public sealed interface SettingStep extends Step {
 
         @Override
         public <T> T accept(Visitor<T> visitor) {
-            return visitor.switchEvents(this);
+            return visitor.setEventsEnabled(this);
         }
     }
 

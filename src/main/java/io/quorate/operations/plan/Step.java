@@ -16,7 +16,7 @@ public sealed interface Step
                 Step.AwaitRelayLogsApplied,
                 Step.AwaitExecuted,
                 Step.AwaitReplicating,
-                Step.AwaitSource,
+                Step.AwaitSourceCatchUp,
                 Step.ReadPositions,
                 Step.ReadLogEnd,
                 Step.RunUntil,
@@ -67,7 +67,7 @@ public sealed interface Step
 
         T awaitReplicating(AwaitReplicating step);
 
-        T awaitSource(AwaitSource step);
+        T awaitSourceCatchUp(AwaitSourceCatchUp step);
 
         T readPositions(ReadPositions step);
 
@@ -121,7 +121,7 @@ public sealed interface Step
 
         T configureSemiSync(SettingStep.ConfigureSemiSync step);
 
-        T switchEvents(SettingStep.SwitchEvents step);
+        T setEventsEnabled(SettingStep.SetEventsEnabled step);
 
         T setOfflineMode(SettingStep.SetOfflineMode step);
 
@@ -285,7 +285,7 @@ public sealed interface Step
      * Waits until the new source has executed all transactions that this server had at its last {@link ReadPositions}.
      * MariaDB refuses to replicate from a source that is behind the replica.
      */
-    record AwaitSource(InstanceKey key, InstanceKey source, Duration timeout) implements Step {
+    record AwaitSourceCatchUp(InstanceKey key, InstanceKey source, Duration timeout) implements Step {
         @Override
         public String describe() {
             return "wait until " + source + " has caught up with it" + timeoutSuffix(timeout);
@@ -298,7 +298,7 @@ public sealed interface Step
 
         @Override
         public <T> T accept(Visitor<T> visitor) {
-            return visitor.awaitSource(this);
+            return visitor.awaitSourceCatchUp(this);
         }
     }
 
@@ -358,7 +358,7 @@ public sealed interface Step
     /**
      * Changes the source of a stopped channel, keeping its credentials and TLS settings.
      *
-     * @param isReceiverOnly whether only the host and port change. MySQL allows that while the SQL thread runs, and
+     * @param isHostAndPortOnly whether only the host and port change. MySQL allows that while the SQL thread runs, and
      *     keeps the relay logs.
      */
     record ChangeSource(
@@ -367,14 +367,14 @@ public sealed interface Step
             InstanceKey source,
             Positioning positioning,
             Optional<Position> position,
-            boolean isReceiverOnly)
+            boolean isHostAndPortOnly)
             implements Step {
 
         /**
          * Creates a step that changes only the source's host and port. The channel must be a MySQL channel that already
          * uses auto-positioning, and its I/O thread must be stopped.
          */
-        public static ChangeSource ofReceiver(InstanceKey key, String channel, InstanceKey source) {
+        public static ChangeSource hostAndPortOnly(InstanceKey key, String channel, InstanceKey source) {
             return new ChangeSource(key, channel, source, Positioning.ORACLE_GTID, Optional.empty(), true);
         }
 

@@ -163,7 +163,7 @@ public final class Correlation {
                 case NEEDS_TARGET_EVENTS -> {
                     if (!readTargetLog(comparison, targetCursor) && !waitForTarget()) {
                         cacheLastMatch(kind, comparison);
-                        return targetBehindReason(comparison);
+                        return failureIfTargetBehind(comparison);
                     }
                 }
                 case DIFFERENT -> {
@@ -246,7 +246,7 @@ public final class Correlation {
         return targetServer.status().channels().stream().anyMatch(c -> c.sqlThread() != ThreadState.STOPPED);
     }
 
-    private Optional<String> targetBehindReason(LogComparison comparison) throws ServerException {
+    private Optional<String> failureIfTargetBehind(LogComparison comparison) throws ServerException {
         if (step.isPrecheck() && isTargetReplicating()) {
             return Optional.empty();
         }

@@ -16,7 +16,7 @@ final class EventCursor {
 
     private final EventLog log;
     private BinlogCoordinates position;
-    private boolean isFirstEventReturned;
+    private boolean wasEventAtPositionReturned;
     private Optional<String> nextFile = Optional.empty();
 
     /** The coordinates must be the start of an event or of a file. */
@@ -40,7 +40,7 @@ final class EventCursor {
             // file once more.
             if (nextFile.isPresent()) {
                 position = log.startOf(nextFile.get());
-                isFirstEventReturned = false;
+                wasEventAtPositionReturned = false;
                 nextFile = Optional.empty();
                 continue;
             }
@@ -54,10 +54,10 @@ final class EventCursor {
     /** Returns an empty list at the current end of the file. */
     List<LoggedEvent> nextPageOfFile() throws ServerException {
         List<LoggedEvent> page = log.page(position);
-        List<LoggedEvent> newEvents = isFirstEventReturned && !page.isEmpty() ? page.subList(1, page.size()) : page;
+        List<LoggedEvent> newEvents = wasEventAtPositionReturned && !page.isEmpty() ? page.subList(1, page.size()) : page;
         if (!newEvents.isEmpty()) {
             position = newEvents.get(newEvents.size() - 1).coordinates();
-            isFirstEventReturned = true;
+            wasEventAtPositionReturned = true;
         }
         return newEvents;
     }

@@ -125,7 +125,7 @@ final class LiveLogQueries implements LogQueries {
     }
 
     @Override
-    public CompletionStage<Checked<Entry>> find(InstanceKey key, String text) {
+    public CompletionStage<Checked<Entry>> findEventByText(InstanceKey key, String text) {
         return search(
                 key,
                 connections -> new PseudoGtidSearch(

@@ -111,10 +111,10 @@ public final class LiveServerQueries implements ServerQueries {
 
     private static Checked<Scripts> readTransactions(
             BinaryLogs logs, InstanceKey key, OracleGtidSet gtids, BinlogCoordinates from, int maxCount) {
-        TransactionScriptCollector scripts = new TransactionScriptCollector(gtids, from.file(), maxCount);
+        TransactionScriptCollector collector = new TransactionScriptCollector(gtids, from.file(), maxCount);
         try {
-            logs.replay(from, scripts::accept);
-            return Checked.of(new Scripts(scripts.scripts(), scripts.nextPageStart()));
+            logs.replay(from, collector::accept);
+            return Checked.of(new Scripts(collector.scripts(), collector.nextPageStart()));
         } catch (ServerException e) {
             return Checked.refused(
                     RefusalCode.UNREACHABLE,

@@ -25,7 +25,7 @@ public interface LogQueries {
     CompletionStage<Checked<Entry>> lastPseudoGtid(InstanceKey key);
 
     /** The newest event in a server's binary log with exactly this text. */
-    CompletionStage<Checked<Entry>> find(InstanceKey key, String text);
+    CompletionStage<Checked<Entry>> findEventByText(InstanceKey key, String text);
 
     /** Returns the last relay log event that the replica has applied. */
     CompletionStage<Checked<Entry>> lastExecutedEvent(InstanceKey key);

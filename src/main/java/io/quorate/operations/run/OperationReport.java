@@ -107,15 +107,15 @@ public sealed interface OperationReport {
             SortedMap<InstanceKey, String> failed = failed();
             return prediction.sources().keySet().stream()
                     .filter(key -> !failed.containsKey(key))
-                    .filter(this::wasReachedByPlan)
+                    .filter(this::wasUnaffectedByAbort)
                     .toList();
         }
 
         /** Whether the plan ran to its end, or completed this server's steps before it was aborted. */
-        private boolean wasReachedByPlan(InstanceKey key) {
+        private boolean wasUnaffectedByAbort(InstanceKey key) {
             return report.abortingFailure().isEmpty()
                     || report.servers().stream()
-                            .anyMatch(serverReport -> serverReport.key().equals(key) && serverReport.isDone());
+                            .anyMatch(serverReport -> serverReport.key().equals(key) && serverReport.isSuccessful());
         }
 
         @Override

@@ -53,7 +53,7 @@ final class OperationRun {
     private final OperationServices services;
     private final Tasks tasks;
     private final SharedState shared;
-    private final StepGuard lease;
+    private final StepGuard leaderAndShutdownGuard;
     private final ServerLocks locks;
     private final ServerConnections connections;
     private final RequestDeduplicator deduplicator;
@@ -75,7 +75,7 @@ final class OperationRun {
         this.services = services;
         this.tasks = services.tasks();
         this.shared = shared;
-        this.lease = shared.shutdownGuard().and(LeaderLease.acquire(services.log()));
+        this.leaderAndShutdownGuard = shared.shutdownGuard().and(LeaderLease.acquire(services.log()));
         this.locks = new ServerLocks(services.log(), tasks, shared.borrowedMaintenanceIds());
         this.connections = new ServerConnections(services.gateways());
         this.deduplicator =
@@ -103,7 +103,7 @@ final class OperationRun {
 
     private OperationReport attempt() {
         try {
-            Optional<String> notLeaderReason = lease.rejectionReason();
+            Optional<String> notLeaderReason = leaderAndShutdownGuard.rejectionReason();
             if (notLeaderReason.isPresent()) {
                 return refused(Refusal.of(RefusalCode.NOT_LEADER, notLeaderReason.get()));
             }
@@ -182,7 +182,7 @@ final class OperationRun {
                 services.policy(),
                 tasks.instant(),
                 services.equivalences(),
-                serversInOfflineMode(),
+                rejoiningServersInOfflineMode(),
                 failoverStartTime());
         return operation
                 .plan(context)
@@ -197,7 +197,7 @@ final class OperationRun {
     }
 
     /** Contains the rejoining server if a recovery enabled its {@code offline_mode}, and is empty otherwise. */
-    private Set<InstanceKey> serversInOfflineMode() {
+    private Set<InstanceKey> rejoiningServersInOfflineMode() {
         RecoveryHistory history = services.log().state().recoveries();
         return operation
                 .rejoiningServer()
@@ -230,7 +230,7 @@ final class OperationRun {
         Previews.PreviewWithStates previewWithStates = shared.previews()
                 .create(
                         operation,
-                        SingleServerPlans.withRisks(ready, blockingWarnings(probedTopology, scope)),
+                        SingleServerPlans.withRisks(ready, conflictWarnings(probedTopology, scope)),
                         probedTopology,
                         scope);
         shared.previews().store(previewWithStates);
@@ -241,7 +241,7 @@ final class OperationRun {
      * Returns a warning for each lock or running recovery that would block the real operation. A dry run reports these
      * as risks and is not refused.
      */
-    private List<String> blockingWarnings(Topology probedTopology, OperationScope scope) {
+    private List<String> conflictWarnings(Topology probedTopology, OperationScope scope) {
         return Stream.concat(
                         usableMaintenance(scope).isPresent()
                                 ? Stream.<String>empty()
@@ -263,7 +263,7 @@ final class OperationRun {
             }
         }
         LOG.info("operation begins [operation={}]", operation.describe());
-        StepGuard guard = lease.and(locks).and(new RunningRecoveryGuard(services.log(), probedTopology));
+        StepGuard guard = leaderAndShutdownGuard.and(locks).and(new RunningRecoveryGuard(services.log(), probedTopology));
         ReturnToService returnToService = new ReturnToService(services.log(), tasks);
         returnToService.releaseFences(ready.plan(), operation);
         PlanReport report = new PlanExecutor(connections, tasks, new TagStateStore(services, probedTopology))

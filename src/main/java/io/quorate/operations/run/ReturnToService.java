@@ -60,15 +60,15 @@ record ReturnToService(ReplicatedLog log, Tasks tasks) {
     }
 
     private CompletionStage<?> recordRejoin(InstanceKey key, FinishedRun report) {
-        Optional<ServerStatus> openStatus =
+        Optional<ServerStatus> unresolvedStatus =
                 log.state().recoveries().serverStatuses().of(key).filter(ServerStatus::isUnresolved);
-        if (openStatus.isPresent()) {
+        if (unresolvedStatus.isPresent()) {
             InstanceKey source = report.prediction()
                     .sources()
                     .getOrDefault(key, Optional.empty())
-                    .orElse(openStatus.get().primary());
+                    .orElse(unresolvedStatus.get().primary());
             return new StatusWriter(log, tasks)
-                    .commit(openStatus.get(), Event.REJOINED, key + " rejoined: it replicates from " + source);
+                    .commit(unresolvedStatus.get(), Event.REJOINED, key + " rejoined: it replicates from " + source);
         }
         Downtime downtime = log.state().metadata().downtimes().get(key);
         return downtime != null && downtime.isLostInRecovery()

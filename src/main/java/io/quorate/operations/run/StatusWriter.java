@@ -26,7 +26,7 @@ public record StatusWriter(ReplicatedLog log, Tasks tasks) {
     private static final int MAX_ATTEMPTS = 25;
 
     /** Builds the change to propose. The message appears in the recovery's timeline and may be empty. */
-    public Change change(String uid, InstanceKey key, ServerStatus.Event event, String message) {
+    public Change statusChange(String uid, InstanceKey key, ServerStatus.Event event, String message) {
         return inSupportedFormat(log, new SetServerStatus(uid, key, event, tasks.instant(), message));
     }
 
@@ -37,7 +37,7 @@ public record StatusWriter(ReplicatedLog log, Tasks tasks) {
 
     /** Proposes the change, with retries for a few seconds while this node is the leader. Fails if it is not committed. */
     public CompletionStage<Outcome> commit(String uid, InstanceKey key, ServerStatus.Event event, String message) {
-        return commit(() -> change(uid, key, event, message), LeaderLease.acquire(log), MAX_ATTEMPTS);
+        return commit(() -> statusChange(uid, key, event, message), LeaderLease.acquire(log), MAX_ATTEMPTS);
     }
 
     /**
@@ -64,7 +64,7 @@ public record StatusWriter(ReplicatedLog log, Tasks tasks) {
      * Builds the change with which an operator releases a fence; empty if the server is not fenced. The downtime that
      * the recovery set remains, so that a server released for inspection is not failed over.
      */
-    public static Optional<Change> release(ReplicatedLog log, InstanceKey key, Instant now) {
+    public static Optional<Change> fenceReleaseChange(ReplicatedLog log, InstanceKey key, Instant now) {
         return log.state()
                 .recoveries()
                 .serverStatuses()

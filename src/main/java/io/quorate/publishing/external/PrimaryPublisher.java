@@ -63,7 +63,7 @@ public final class PrimaryPublisher implements AutoCloseable {
      * Whether a check of all clusters is already queued. One check covers any number of changes, so no second check is
      * queued.
      */
-    private final AtomicBoolean isSubmitQueued = new AtomicBoolean();
+    private final AtomicBoolean isCheckQueued = new AtomicBoolean();
 
     /** Guarded by this. */
     private long lastSeenRevision;
@@ -106,11 +106,11 @@ public final class PrimaryPublisher implements AutoCloseable {
 
     private void subscribeAndSchedule() {
         subscriptions.add(log.onApplied(this::onApplied));
-        subscriptions.add(log.followLeadership(this::onLeadership));
+        subscriptions.add(log.onCurrentAndFutureLeadership(this::onLeadership));
         var unused = timer.scheduleWithFixedDelay(
                 this::republish, INITIAL_DELAY.toMillis(), REPUBLISH_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         var unusedChangeCheck = timer.scheduleWithFixedDelay(
-                this::submitChanged,
+                this::updateChangedClustersIfLeader,
                 CHANGE_CHECK_INTERVAL.toMillis(),
                 CHANGE_CHECK_INTERVAL.toMillis(),
                 TimeUnit.MILLISECONDS);
@@ -120,10 +120,10 @@ public final class PrimaryPublisher implements AutoCloseable {
     private void onApplied(ReplicatedState state) {
         if (hasNewPrimaries(state.clusters())
                 && log.leadership().isLeader()
-                && isSubmitQueued.compareAndSet(false, true)) {
+                && isCheckQueued.compareAndSet(false, true)) {
             runAsync(() -> {
-                isSubmitQueued.set(false);
-                submission.submit();
+                isCheckQueued.set(false);
+                submission.updateClusters();
             });
         }
         KeyValues store = state.keyValues();
@@ -155,7 +155,7 @@ public final class PrimaryPublisher implements AutoCloseable {
         if (!leadership.isLeader()) {
             publisher.discardPending();
         } else {
-            runAsync(() -> publishOnceConfirmed(leadership.epoch()));
+            runAsync(() -> publishWhenLeadershipConfirmed(leadership.epoch()));
         }
     }
 
@@ -183,12 +183,12 @@ public final class PrimaryPublisher implements AutoCloseable {
      * A new leader publishes everything, in case the previous leader did not. It first waits until the other nodes
      * confirm its leadership.
      */
-    private void publishOnceConfirmed(long epoch) {
+    private void publishWhenLeadershipConfirmed(long epoch) {
         Leadership leadership = log.leadership();
         if (leadership.isLeader()) {
             publishAll();
         } else if (leadership.epoch() == epoch && leadership.leader().isPresent()) {
-            schedule(LEADERSHIP_POLL_INTERVAL, () -> publishOnceConfirmed(epoch));
+            schedule(LEADERSHIP_POLL_INTERVAL, () -> publishWhenLeadershipConfirmed(epoch));
         }
     }
 
@@ -219,16 +219,16 @@ public final class PrimaryPublisher implements AutoCloseable {
                 });
     }
 
-    private void submitChanged() {
+    private void updateChangedClustersIfLeader() {
         if (log.leadership().isLeader()) {
-            runLoggingFailure(submission::submitChanged);
+            runLoggingFailure(submission::updateChangedClusters);
         }
     }
 
     private void republish() {
         runLoggingFailure(() -> {
             if (log.leadership().isLeader()) {
-                submission.submit();
+                submission.updateClusters();
                 publishAll();
             }
         });

@@ -58,18 +58,18 @@ final class PrimarySubmission {
     }
 
     /** Checks the published primary of every cluster, and updates it if necessary. */
-    void submit() {
-        submit(false);
+    void updateClusters() {
+        updateClusters(false);
     }
 
     /**
      * Updates only the clusters whose published server is not their primary. Cheap if there is no such cluster.
      */
-    void submitChanged() {
-        submit(true);
+    void updateChangedClusters() {
+        updateClusters(true);
     }
 
-    private void submit(boolean checksOnlyChangedClusters) {
+    private void updateClusters(boolean checksOnlyChangedClusters) {
         // Read the state before the view: a later write then makes the conditional write fail.
         ReplicatedState state = log.state();
         FleetView view = readModel.view();
@@ -131,10 +131,10 @@ final class PrimarySubmission {
         }
         KeyValues store = log.state().keyValues();
         for (Publication publication : publications) {
-            boolean isPrimaryEntry = publication.pairs().containsKey(publication.base() + "/port");
-            boolean lacksAddresses = !publication.pairs().containsKey(publication.base() + "/ipv4");
+            boolean isPrimaryEntry = publication.pairs().containsKey(publication.baseKey() + "/port");
+            boolean lacksAddresses = !publication.pairs().containsKey(publication.baseKey() + "/ipv4");
             if (isPrimaryEntry && lacksAddresses) {
-                InstanceKey.parse(publication.primary(), 0).ifPresent(key -> write(publication.base(), key, store));
+                InstanceKey.parse(publication.primary(), 0).ifPresent(key -> write(publication.baseKey(), key, store));
             }
         }
     }
@@ -145,7 +145,7 @@ final class PrimarySubmission {
      */
     private static Optional<InstanceKey> primaryToPublish(
             ClusterView cluster, Optional<String> publishedPrimary, ServerStatuses statuses) {
-        boolean isDemoted = publishedPrimary
+        boolean isPublishedPrimaryDemoted = publishedPrimary
                 .flatMap(text -> InstanceKey.parse(text, 0))
                 .flatMap(cluster::member)
                 .filter(publishedMember -> publishedMember.isReplicating()
@@ -154,7 +154,7 @@ final class PrimarySubmission {
                 .isPresent();
         return cluster.topology().roots().stream()
                 .filter(primary -> !statuses.isFenced(primary.key()))
-                .filter(primary -> isWritable(primary) || (isDemoted && primary.isLastCheckValid()))
+                .filter(primary -> isWritable(primary) || (isPublishedPrimaryDemoted && primary.isLastCheckValid()))
                 .findFirst()
                 .map(Member::key);
     }
@@ -169,7 +169,7 @@ final class PrimarySubmission {
                 .anyMatch(recovery -> recovery.failure().clusterName().equals(cluster.name())
                         || recovery.failure().clusterAlias().equals(cluster.alias()));
         Optional<String> publishedPrimary = state.keyValues().get(prefix + cluster.alias());
-        if (isBeingRecovered || isOutdated(primary, publishedPrimary, view, state)) {
+        if (isBeingRecovered || isViewOutdated(primary, publishedPrimary, view, state)) {
             return false;
         }
         if (publishedPrimary.isEmpty() || publishedPrimary.get().equals(primary.toString())) {
@@ -200,7 +200,7 @@ final class PrimarySubmission {
      * Whether the view may predate a failover that replaced {@code primary}. After such a failover, {@code primary} is
      * not published until both it and the currently published server have been probed again.
      */
-    private static boolean isOutdated(
+    private static boolean isViewOutdated(
             InstanceKey primary, Optional<String> publishedPrimary, FleetView view, ReplicatedState state) {
         Optional<InstanceKey> publishedKey = publishedPrimary.flatMap(text -> InstanceKey.parse(text, 0));
         return state.recoveries().involving(primary).stream()

@@ -52,7 +52,7 @@ final class PublicationRecorder implements Publisher.Listener {
 
     @Override
     public void onWritten(String store, Publication publication, WriteOutcome writeOutcome, Duration duration) {
-        String entry = publication.base() + " = " + publication.primary();
+        String entry = publication.baseKey() + " = " + publication.primary();
         if (writeOutcome instanceof WriteOutcome.Superseded superseded) {
             LOG.info("{} was not published in {}: the store already holds {}", entry, store, superseded.newerStamp());
         } else if (writeOutcome instanceof WriteOutcome.Done) {
@@ -89,7 +89,7 @@ final class PublicationRecorder implements Publisher.Listener {
 
     /** The UID of the last recovery that promoted the published primary; empty if there was none recently. */
     private Optional<String> findRecoveryUid(Publication publication) {
-        String alias = publication.base().substring(prefix.length());
+        String alias = publication.baseKey().substring(prefix.length());
         Instant cutoff = clock.instant().minus(MAX_RECOVERY_AGE);
         List<RecoveryRecord> recoveries = log.state().recoveries().recoveries();
         for (int i = recoveries.size() - 1; i >= 0; i--) {

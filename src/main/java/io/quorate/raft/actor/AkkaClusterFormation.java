@@ -41,7 +41,7 @@ final class AkkaClusterFormation {
      * @return the command that names the seed node, if the leader should propose one
      */
     Optional<LogCommand> onTick(RaftMetadata metadata, RaftState state, boolean isLeader) {
-        if (!settings.formCluster() || state.configurationIndex() == 0) {
+        if (!settings.formsAkkaCluster() || state.configurationIndex() == 0) {
             return Optional.empty();
         }
         Configuration configuration = state.configuration().orElseThrow();

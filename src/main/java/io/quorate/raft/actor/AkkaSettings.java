@@ -19,7 +19,7 @@ public final class AkkaSettings {
      * The prefix of the Akka role that names a node's data center. The prefix {@code dc-} cannot be used, because Akka
      * reserves it.
      */
-    public static final String ZONE_ROLE = "zone-";
+    public static final String DATA_CENTER_ROLE_PREFIX = "zone-";
 
     private static final String WRITER_DISPATCHER = "quorate.raft-writer";
 
@@ -34,7 +34,7 @@ public final class AkkaSettings {
 
     public static Config of(RaftNodeSettings settings) {
         Map<String, Object> values = new LinkedHashMap<>();
-        values.put("akka.actor.provider", settings.formCluster() ? "cluster" : "remote");
+        values.put("akka.actor.provider", settings.formsAkkaCluster() ? "cluster" : "remote");
         values.put("akka.remote.artery.enabled", "on");
         values.put("akka.remote.artery.transport", settings.tls().isPresent() ? "tls-tcp" : "tcp");
         values.put("akka.remote.artery.canonical.hostname", settings.advertisedHost());
@@ -54,9 +54,9 @@ public final class AkkaSettings {
                 > 0) {
             values.put(PING_TIMEOUT, settings.raft().electionTimeout().toMillis() + " ms");
         }
-        writeOnOneThread(settings, values);
+        useSingleWriterThread(settings, values);
         settings.dataCenter()
-                .ifPresent(dataCenter -> values.put("akka.cluster.roles", List.of(ZONE_ROLE + dataCenter)));
+                .ifPresent(dataCenter -> values.put("akka.cluster.roles", List.of(DATA_CENTER_ROLE_PREFIX + dataCenter)));
         settings.tls().ifPresent(tls -> {
             values.put("quorate.raft-tls.certificate", tls.certificate().toString());
             values.put("quorate.raft-tls.private-key", tls.privateKey().toString());
@@ -69,7 +69,7 @@ public final class AkkaSettings {
      * Runs the journal's actors and its writes on the log writer's thread, because passing a batch to another thread
      * takes longer than the work itself.
      */
-    private static void writeOnOneThread(RaftNodeSettings settings, Map<String, Object> values) {
+    private static void useSingleWriterThread(RaftNodeSettings settings, Map<String, Object> values) {
         String journal = settings.journalPlugin();
         values.put(journal + ".plugin-dispatcher", WRITER_DISPATCHER);
         values.put(journal + ".store.writer-dispatcher", WRITER_DISPATCHER);

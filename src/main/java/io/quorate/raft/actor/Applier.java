@@ -81,7 +81,7 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
 
     private final NavigableMap<Long, PendingProposal> proposalsByIndex = new TreeMap<>();
     private final Map<RequestId, CompletableFuture<Bytes>> proposalsByRequest = new HashMap<>();
-    private final NavigableMap<Long, List<CompletableFuture<Void>>> readers = new TreeMap<>();
+    private final NavigableMap<Long, List<CompletableFuture<Void>>> readBarriersByIndex = new TreeMap<>();
 
     private Applier(
             ActorContext<Command> context,
@@ -129,7 +129,7 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
         }
         publish();
         answers.forEach(answer -> answer.future().complete(answer.result()));
-        releaseReaders();
+        completeReadBarriers();
         notifyOwner();
         return this;
     }
@@ -181,9 +181,9 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
      * Completes the read barriers whose index has been applied. Call this after answering proposals: once a barrier
      * completes, its caller may assume that a proposal that is still unanswered was not in the log.
      */
-    private void releaseReaders() {
-        while (!readers.isEmpty() && readers.firstKey() <= index) {
-            readers.pollFirstEntry().getValue().forEach(reader -> reader.complete(null));
+    private void completeReadBarriers() {
+        while (!readBarriersByIndex.isEmpty() && readBarriersByIndex.firstKey() <= index) {
+            readBarriersByIndex.pollFirstEntry().getValue().forEach(barrier -> barrier.complete(null));
         }
     }
 
@@ -221,7 +221,7 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
         if (message.index() <= index) {
             message.answer().complete(null);
         } else {
-            readers.computeIfAbsent(message.index(), unused -> new ArrayList<>())
+            readBarriersByIndex.computeIfAbsent(message.index(), unused -> new ArrayList<>())
                     .add(message.answer());
         }
         return this;
@@ -245,7 +245,7 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
         configurationIndex = restore.meta().configurationIndex();
         answerFromSnapshot();
         publish();
-        releaseReaders();
+        completeReadBarriers();
         notifyOwner();
         return this;
     }
@@ -275,7 +275,7 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
 
     private Behavior<Command> onSweep() {
         proposalsByRequest.values().removeIf(CompletableFuture::isDone);
-        readers.values().forEach(futures -> futures.removeIf(CompletableFuture::isDone));
+        readBarriersByIndex.values().forEach(futures -> futures.removeIf(CompletableFuture::isDone));
         return this;
     }
 }

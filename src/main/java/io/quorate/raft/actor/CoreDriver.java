@@ -64,7 +64,7 @@ final class CoreDriver {
 
     private RaftState state;
     private long lastIndexSentToApplier;
-    private boolean isCapturingSnapshot;
+    private boolean isSnapshotInProgress;
 
     /** Size of the latest snapshot that this process has stored; 0 before the first one. */
     private long lastSnapshotBytes;
@@ -203,7 +203,7 @@ final class CoreDriver {
         output.transfers().forEach(requests::complete);
         output.chunk().ifPresent(this::receiveChunk);
         output.snapshotTransfersToStop().forEach(snapshots::stop);
-        output.snapshotTransfersToStart().forEach(this::beginSnapshot);
+        output.snapshotTransfersToStart().forEach(this::startSnapshotTransfer);
         if (output.wantsSnapshot() && isSnapshotWorthwhile()) {
             takeSnapshot(Optional.empty());
         }
@@ -289,19 +289,19 @@ final class CoreDriver {
     private boolean isSnapshotWorthwhile() {
         long minLogBytes = lastSnapshotBytes / STATE_TO_LOG_RATIO;
         return minLogBytes <= settings.raft().snapshotBytes()
-                || state.log().bytes(state.durableState().snapshotIndex() + 1, state.appliedIndex()) >= minLogBytes;
+                || state.log().totalBytes(state.durableState().snapshotIndex() + 1, state.appliedIndex()) >= minLogBytes;
     }
 
     /** Starts a snapshot of the applied state, unless one is in progress. */
     void takeSnapshot(Optional<CompletableFuture<Long>> waiter) {
         waiter.ifPresent(snapshotWaiters::add);
-        if (!isCapturingSnapshot) {
-            isCapturingSnapshot = true;
+        if (!isSnapshotInProgress) {
+            isSnapshotInProgress = true;
             children.applier().tell(new Applier.Capture(children.applierEvents()));
         }
     }
 
-    void onCaptured(Applier.Captured captured) {
+    void onSnapshotCaptured(Applier.Captured captured) {
         long newestIndex = state.snapshot().map(SnapshotMeta::index).orElse(0L);
         SnapshotMeta meta = captured.meta().orElse(null);
         if (meta == null || meta.index() <= newestIndex) {
@@ -330,7 +330,7 @@ final class CoreDriver {
     }
 
     private void completeSnapshotWaiters(long index) {
-        isCapturingSnapshot = false;
+        isSnapshotInProgress = false;
         snapshotWaiters.forEach(waiter -> waiter.complete(index));
         snapshotWaiters.clear();
     }
@@ -339,7 +339,7 @@ final class CoreDriver {
      * Handles a snapshot that is on disk. The previous snapshot is kept in case the node stops before the journal
      * refers to the new one.
      */
-    void onStored(SnapshotMeta meta, long bytes) {
+    void onSnapshotStored(SnapshotMeta meta, long bytes) {
         lastSnapshotBytes = bytes;
         state.snapshot()
                 .ifPresent(previousSnapshot ->
@@ -357,19 +357,19 @@ final class CoreDriver {
         // stored.
     }
 
-    void onNotStored(SnapshotWriter.StoreFailed notStored) {
+    void onSnapshotStoreFailed(SnapshotWriter.StoreFailed storeFailure) {
         LOG.error(
                 "The snapshot of entry {} could not be stored: {}",
-                notStored.meta().index(),
-                notStored.reason());
-        if (receivedSnapshotMeta.equals(Optional.of(notStored.meta()))) {
+                storeFailure.meta().index(),
+                storeFailure.reason());
+        if (receivedSnapshotMeta.equals(Optional.of(storeFailure.meta()))) {
             receivedSnapshotMeta = Optional.empty();
             receivedSnapshot = Optional.empty();
             snapshots.resetReceiver();
-        } else if (snapshotBeingStored.equals(Optional.of(notStored.meta()))) {
+        } else if (snapshotBeingStored.equals(Optional.of(storeFailure.meta()))) {
             snapshotBeingStored = Optional.empty();
-            isCapturingSnapshot = false;
-            snapshotWaiters.forEach(waiter -> waiter.completeExceptionally(new NotProposed(notStored.reason())));
+            isSnapshotInProgress = false;
+            snapshotWaiters.forEach(waiter -> waiter.completeExceptionally(new NotProposed(storeFailure.reason())));
             snapshotWaiters.clear();
         }
     }
@@ -399,20 +399,20 @@ final class CoreDriver {
         });
     }
 
-    private void beginSnapshot(NodeId to) {
+    private void startSnapshotTransfer(NodeId to) {
         SnapshotMeta newestSnapshot = state.snapshot()
                 .orElseThrow(() -> new IllegalStateException("cannot send a snapshot, because this node has none"));
         LOG.info("Node {} needs the snapshot of entry {}", to, newestSnapshot.index());
         snapshots.begin(to, newestSnapshot).ifPresent(children.loadSnapshot()::accept);
     }
 
-    void onLoaded(SnapshotLoader.Answer answer) {
+    void onSnapshotLoadResult(SnapshotLoader.Answer answer) {
         if (answer instanceof SnapshotLoader.Loaded loaded) {
             snapshots.onLoaded(loaded.snapshot());
             sendSnapshotChunks();
         } else {
-            SnapshotLoader.LoadFailed notLoaded = (SnapshotLoader.LoadFailed) answer;
-            LOG.warn("The snapshot of entry {} cannot be sent: {}", notLoaded.index(), notLoaded.reason());
+            SnapshotLoader.LoadFailed loadFailure = (SnapshotLoader.LoadFailed) answer;
+            LOG.warn("The snapshot of entry {} cannot be sent: {}", loadFailure.index(), loadFailure.reason());
             snapshots.onLoadFailed().forEach(to -> step(new Input.SnapshotSendFailed(to)));
         }
     }

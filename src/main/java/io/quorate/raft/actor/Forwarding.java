@@ -91,7 +91,7 @@ final class Forwarding {
     }
 
     /** Converts a proposal that a follower forwarded into an input for the local core. */
-    Input.Proposal toLocalProposal(NodeId from, Payload.ForwardedProposal forward) {
+    Input.Proposal toLocalProposal(NodeId from, Payload.ForwardedProposal forwardedProposal) {
         long requestNumber = driver.requests().add(new PendingRequests.ProposalCallback() {
             @Override
             public void appended(long index, long term) {
@@ -103,11 +103,11 @@ final class Forwarding {
                 driver.router()
                         .send(
                                 from,
-                                new Payload.ProposalRefused(forward.request().text(), reason),
+                                new Payload.ProposalRefused(forwardedProposal.request().text(), reason),
                                 System.nanoTime());
             }
         });
-        return new Input.Proposal(requestNumber, Optional.of(forward.request()), forward.data(), true);
+        return new Input.Proposal(requestNumber, Optional.of(forwardedProposal.request()), forwardedProposal.data(), true);
     }
 
     /**
@@ -212,9 +212,9 @@ final class Forwarding {
         } else if (payload instanceof Payload.ChangeRequest request) {
             long requestNumber = driver.requests().add(remoteCallback(from, request.number()));
             driver.submitChange(requestNumber, request.change());
-        } else if (payload instanceof Payload.TransferRequest ask) {
-            long requestNumber = driver.requests().add(remoteCallback(from, ask.number()));
-            driver.step(new Input.Transfer(requestNumber, ask.to()));
+        } else if (payload instanceof Payload.TransferRequest transferRequest) {
+            long requestNumber = driver.requests().add(remoteCallback(from, transferRequest.number()));
+            driver.step(new Input.Transfer(requestNumber, transferRequest.to()));
         } else if (payload instanceof Payload.LeaderResponse reply) {
             driver.requests().complete(reply);
         }

@@ -34,8 +34,8 @@ final class MembershipChangeText {
         if (change instanceof BindIncarnation) {
             return "has made first contact and now counts towards the quorum";
         }
-        return change instanceof SetPriority prefer
-                ? "is given priority " + prefer.priority()
+        return change instanceof SetPriority setPriority
+                ? "is given priority " + setPriority.priority()
                 : "has reported its address and version";
     }
 }

@@ -211,14 +211,14 @@ final class MembershipPlanner {
                     .or(() -> recentHellos(now)
                             .filter(peerHello -> peerHello.node().equals(member.id()))
                             .findFirst()
-                            .flatMap(lastHello -> changeFor(configuration, state, member, lastHello, now)));
+                            .flatMap(lastHello -> changeForMember(configuration, state, member, lastHello, now)));
             if (change.isPresent()) {
                 return change;
             }
         }
-        return promotion(configuration, state)
+        return nextPromotion(configuration, state)
                 .or(() -> shouldApplyNodeList(configuration, appliedNodeList, now)
-                        ? addition(configuration, now).or(() -> removal(configuration, state, now))
+                        ? nextAddition(configuration, now).or(() -> nextRemoval(configuration, state, now))
                         : Optional.empty());
     }
 
@@ -246,7 +246,7 @@ final class MembershipPlanner {
                 : Optional.empty();
     }
 
-    private Optional<MembershipChange> changeFor(
+    private Optional<MembershipChange> changeForMember(
             Configuration configuration, RaftState state, Member member, LastHello lastHello, long now) {
         if (member.incarnation().isEmpty()) {
             return Optional.of(new MembershipChange.BindIncarnation(member.id(), lastHello.incarnation()));
@@ -269,7 +269,7 @@ final class MembershipPlanner {
                 : Optional.of(new MembershipChange.Relabel(member.id(), labels));
     }
 
-    private static Optional<MembershipChange> promotion(Configuration configuration, RaftState state) {
+    private static Optional<MembershipChange> nextPromotion(Configuration configuration, RaftState state) {
         return configuration.members().stream()
                 .filter(member -> !member.isVoter() && member.incarnation().isPresent())
                 .filter(member -> {
@@ -327,7 +327,7 @@ final class MembershipPlanner {
         return String.join(",", configuredNodes);
     }
 
-    private Optional<MembershipChange> addition(Configuration configuration, long now) {
+    private Optional<MembershipChange> nextAddition(Configuration configuration, long now) {
         return settings.nodes().stream()
                 .filter(peer -> configuration.member(peer.id()).isEmpty())
                 .map(peer -> recentHellos(now)
@@ -347,7 +347,7 @@ final class MembershipPlanner {
      * Removes an unlisted member, but only after every configured node is a voter and only if the remaining members
      * have a reachable majority.
      */
-    private Optional<MembershipChange> removal(Configuration configuration, RaftState state, long now) {
+    private Optional<MembershipChange> nextRemoval(Configuration configuration, RaftState state, long now) {
         boolean areAllVoters = settings.nodes().stream().allMatch(peer -> configuration.isVoter(peer.id()));
         if (!areAllVoters) {
             return Optional.empty();

@@ -191,7 +191,7 @@ final class PeerRouter {
                     clusterId.get());
             return false;
         }
-        if (isUnknownSender(header, message.payload())) {
+        if (isUnauthorizedSender(header, message.payload())) {
             // A listed node has new storage or is making first contact. The leader will admit it, so this is not an
             // error.
             if (!isListed(header.from())) {
@@ -256,7 +256,7 @@ final class PeerRouter {
      *   <li>The sender tries to lead an established cluster without being an admitted member.
      * </ul>
      */
-    private boolean isUnknownSender(WireMessage.Header header, Payload payload) {
+    private boolean isUnauthorizedSender(WireMessage.Header header, Payload payload) {
         if (header.clusterId().isPresent() || payload instanceof Payload.Hello) {
             return false;
         }
@@ -291,7 +291,7 @@ final class PeerRouter {
         return isRecent;
     }
 
-    boolean isActive(NodeId node, long nowNanos) {
+    boolean isReachable(NodeId node, long nowNanos) {
         PeerLink link = links.get(node);
         return link != null && link.isActive(nowNanos);
     }

@@ -53,15 +53,15 @@ final class PendingRequests {
         return lastRequestNumber;
     }
 
-    void complete(Output.ProposalResult proposed) {
-        ProposalCallback callback = proposals.remove(proposed.requestNumber());
+    void complete(Output.ProposalResult result) {
+        ProposalCallback callback = proposals.remove(result.requestNumber());
         if (callback == null) {
             return;
         }
-        if (proposed instanceof Output.ProposalResult.Appended appended) {
+        if (result instanceof Output.ProposalResult.Appended appended) {
             callback.appended(appended.index(), appended.term());
         } else {
-            Output.ProposalResult.Refused refused = (Output.ProposalResult.Refused) proposed;
+            Output.ProposalResult.Refused refused = (Output.ProposalResult.Refused) result;
             callback.refused(refused.reason(), refused.leader());
         }
     }
@@ -88,8 +88,8 @@ final class PendingRequests {
         withCallback(answer.requestNumber(), callback -> {
             if (answer instanceof Output.ChangeAnswer.Failed failed) {
                 callback.failed(failed.reason(), failed.isOutcomeUnknown());
-            } else if (answer instanceof Output.ChangeAnswer.Deferred notYet) {
-                callback.failed(notYet.reason(), false);
+            } else if (answer instanceof Output.ChangeAnswer.Deferred deferred) {
+                callback.failed(deferred.reason(), false);
             } else if (answer instanceof Output.ChangeAnswer.Refused refused) {
                 callback.refused(refused.reason());
             } else {

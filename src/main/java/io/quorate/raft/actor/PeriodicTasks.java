@@ -178,7 +178,7 @@ final class PeriodicTasks {
                 driver.settings().raft().electionTimeout(),
                 now);
         for (NodeId peer : driver.state().peers().keySet()) {
-            if (driver.router().isActive(peer, now)) {
+            if (driver.router().isReachable(peer, now)) {
                 driver.router().send(peer, view, now);
             }
         }
@@ -239,7 +239,7 @@ final class PeriodicTasks {
      * Handles the leader's notice that this node was removed from the Raft cluster. The node stops starting elections,
      * because it cannot win them.
      */
-    void onNotMember(WireMessage.Header header, Payload.RemovalNotice notice) {
+    void onRemovalNotice(WireMessage.Header header, Payload.RemovalNotice notice) {
         if (!header.clusterId().equals(driver.router().clusterId())) {
             return;
         }

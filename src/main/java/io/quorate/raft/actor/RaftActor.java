@@ -201,13 +201,13 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
             }
             driver.step(new Input.Received(header.from(), header.incarnation(), protocol.message()));
             driver.sendSnapshotChunks();
-        } else if (message.payload() instanceof Payload.ForwardedProposal forward) {
-            forwardedProposals.add(forwarding.toLocalProposal(header.from(), forward));
+        } else if (message.payload() instanceof Payload.ForwardedProposal forwardedProposal) {
+            forwardedProposals.add(forwarding.toLocalProposal(header.from(), forwardedProposal));
             return scheduleFlush();
         } else if (message.payload() instanceof Payload.Hello hello) {
             periodicTasks.onHello(header, hello);
         } else if (message.payload() instanceof Payload.RemovalNotice notice) {
-            periodicTasks.onNotMember(header, notice);
+            periodicTasks.onRemovalNotice(header, notice);
         } else if (message.payload() instanceof Payload.MembershipReport membershipReport) {
             driver.publishedState().publish(new MembershipView(Optional.of(membershipReport), now));
         } else {
@@ -235,7 +235,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
             return continueUnlessFailed();
         }
         if (event instanceof Applier.Captured captured) {
-            driver.onCaptured(captured);
+            driver.onSnapshotCaptured(captured);
             return this;
         }
         return fail(((Applier.Failed) event).reason());
@@ -243,15 +243,15 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
 
     private Behavior<Command> onSnapshotWriterAnswer(SnapshotWriter.Answer answer) {
         if (answer instanceof SnapshotWriter.Stored stored) {
-            driver.onStored(stored.meta(), stored.bytes());
+            driver.onSnapshotStored(stored.meta(), stored.bytes());
             return continueUnlessFailed();
         }
-        driver.onNotStored((SnapshotWriter.StoreFailed) answer);
+        driver.onSnapshotStoreFailed((SnapshotWriter.StoreFailed) answer);
         return this;
     }
 
     private Behavior<Command> onSnapshotLoaded(SnapshotLoader.Answer answer) {
-        driver.onLoaded(answer);
+        driver.onSnapshotLoadResult(answer);
         return continueUnlessFailed();
     }
 

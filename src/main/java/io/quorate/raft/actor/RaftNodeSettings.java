@@ -35,7 +35,7 @@ import java.util.function.Consumer;
  * @param tls the certificates for connections between nodes; if empty, connections are unencrypted
  * @param version Quorate's version, published as a label; empty if unknown
  * @param hostname the machine's host name, published as a label; empty if unknown
- * @param formCluster whether to form an Akka cluster once Raft has a leader, and to advertise {@link #PEER_PROTOCOL}
+ * @param formsAkkaCluster whether to form an Akka cluster once Raft has a leader, and to advertise {@link #PEER_PROTOCOL}
  * @param capabilities further labels, in which the state machine advertises what it supports
  */
 public record RaftNodeSettings(
@@ -58,7 +58,7 @@ public record RaftNodeSettings(
         Optional<Tls> tls,
         Optional<String> version,
         Optional<String> hostname,
-        boolean formCluster,
+        boolean formsAkkaCluster,
         Map<String, String> capabilities) {
 
     /**
@@ -109,7 +109,7 @@ public record RaftNodeSettings(
         dataCenter.ifPresent(center -> labels.put(DATA_CENTER, center));
         version.ifPresent(text -> labels.put(VERSION, text));
         hostname.ifPresent(text -> labels.put(HOSTNAME, text));
-        if (formCluster) {
+        if (formsAkkaCluster) {
             labels.put(PEER_PROTOCOL, "1");
         }
         return labels;
@@ -144,7 +144,7 @@ public record RaftNodeSettings(
     }
 
     public RaftNodeSettings withAkkaCluster() {
-        return copyWith(builder -> builder.formCluster = true);
+        return copyWith(builder -> builder.formsAkkaCluster = true);
     }
 
     private RaftNodeSettings copyWith(Consumer<Builder> change) {
@@ -165,7 +165,7 @@ public record RaftNodeSettings(
         private Optional<Tls> tls;
         private Optional<String> version;
         private Optional<String> hostname;
-        private boolean formCluster;
+        private boolean formsAkkaCluster;
         private Map<String, String> capabilities;
 
         Builder(RaftNodeSettings original) {
@@ -177,7 +177,7 @@ public record RaftNodeSettings(
             this.tls = original.tls;
             this.version = original.version;
             this.hostname = original.hostname;
-            this.formCluster = original.formCluster;
+            this.formsAkkaCluster = original.formsAkkaCluster;
             this.capabilities = original.capabilities;
         }
 
@@ -202,7 +202,7 @@ public record RaftNodeSettings(
                     tls,
                     version,
                     hostname,
-                    formCluster,
+                    formsAkkaCluster,
                     capabilities);
         }
     }

@@ -104,7 +104,7 @@ final class Startup<S> {
                                 warning));
         Optional<SnapshotMeta> snapshot = recovered.durableState().snapshot();
         if (snapshot.isEmpty()) {
-            return run(recovered);
+            return startRaftActor(recovered);
         }
         SnapshotLoader.load(context, location, snapshot.get().index(), loaderReplyAdapter);
         return restoring(recovered, snapshot.get());
@@ -175,22 +175,22 @@ final class Startup<S> {
                                 .map(meta -> "the snapshot of entry " + meta.index())
                                 .orElse("an empty state"));
         logWriter.tell(new LogWriter.Rebase(fallbackState.get()));
-        return rebasing(recovered, olderSnapshot);
+        return switchingToFallbackState(recovered, olderSnapshot);
     }
 
-    private Behavior<RaftActor.Command> rebasing(
+    private Behavior<RaftActor.Command> switchingToFallbackState(
             LogWriter.Recovered recovered, Optional<StoredSnapshot> olderSnapshot) {
         return Behaviors.receive(RaftActor.Command.class)
                 .onMessage(
                         RaftActor.FromLogWriter.class,
-                        fromLogWriter -> onRebased(fromLogWriter.event(), recovered, olderSnapshot))
+                        fromLogWriter -> onSwitchedToFallbackState(fromLogWriter.event(), recovered, olderSnapshot))
                 .onMessage(RaftActor.ChildStopped.class, stopped -> fail("The " + stopped.name() + " has stopped"))
                 .onAnyMessage(Startup::refuse)
                 .onSignal(PostStop.class, stop -> onStop())
                 .build();
     }
 
-    private Behavior<RaftActor.Command> onRebased(
+    private Behavior<RaftActor.Command> onSwitchedToFallbackState(
             LogWriter.Event event, LogWriter.Recovered recovered, Optional<StoredSnapshot> olderSnapshot) {
         if (!(event instanceof LogWriter.Rebased rebased)) {
             return fail(event instanceof LogWriter.Failed failed ? failed.reason() : "The Raft log writer restarted");
@@ -198,7 +198,7 @@ final class Startup<S> {
         LogWriter.Recovered rebasedState =
                 new LogWriter.Recovered(recovered.incarnation(), rebased.durableState(), recovered.warning());
         if (olderSnapshot.isEmpty()) {
-            return run(rebasedState);
+            return startRaftActor(rebasedState);
         }
         SnapshotMeta meta = rebased.durableState().snapshot().orElseThrow();
         applier.tell(new Applier.Restore(meta, olderSnapshot.get()));
@@ -206,10 +206,10 @@ final class Startup<S> {
     }
 
     private Behavior<RaftActor.Command> onApplierEvent(Applier.Event event, LogWriter.Recovered recovered) {
-        return event instanceof Applier.Failed failed ? fail(failed.reason()) : run(recovered);
+        return event instanceof Applier.Failed failed ? fail(failed.reason()) : startRaftActor(recovered);
     }
 
-    private Behavior<RaftActor.Command> run(LogWriter.Recovered recovered) {
+    private Behavior<RaftActor.Command> startRaftActor(LogWriter.Recovered recovered) {
         RaftCore core = new RaftCore(settings.raft(), settings.node(), recovered.incarnation());
         SecureRandom random = new SecureRandom();
         PeerRouter router = new PeerRouter(settings, recovered.incarnation(), transport, random.nextLong());

@@ -28,7 +28,7 @@ final class Compaction {
         state.appliedIndex = Math.max(state.appliedIndex, index);
         long snapshotIndex = state.durableState.snapshotIndex();
         step.out.wantsSnapshot = state.appliedIndex - snapshotIndex >= step.settings.snapshotEntries()
-                || state.log().bytes(snapshotIndex + 1, state.appliedIndex) >= step.settings.snapshotBytes();
+                || state.log().totalBytes(snapshotIndex + 1, state.appliedIndex) >= step.settings.snapshotBytes();
     }
 
     /**

@@ -14,22 +14,22 @@ final class Durability {
 
     private long index;
     private long persistedToken;
-    private long termToken;
+    private long termWriteToken;
     private final Deque<PendingWrite> inFlight;
 
     Durability(long index) {
         this(index, 0, 0, new ArrayDeque<>());
     }
 
-    private Durability(long index, long persistedToken, long termToken, Deque<PendingWrite> inFlight) {
+    private Durability(long index, long persistedToken, long termWriteToken, Deque<PendingWrite> inFlight) {
         this.index = index;
         this.persistedToken = persistedToken;
-        this.termToken = termToken;
+        this.termWriteToken = termWriteToken;
         this.inFlight = inFlight;
     }
 
     Durability copy() {
-        return new Durability(index, persistedToken, termToken, new ArrayDeque<>(inFlight));
+        return new Durability(index, persistedToken, termWriteToken, new ArrayDeque<>(inFlight));
     }
 
     /** The current log is on disk up to this index. */
@@ -39,7 +39,7 @@ final class Durability {
 
     /** Whether the current term and vote are on disk. */
     boolean isTermDurable() {
-        return persistedToken >= termToken;
+        return persistedToken >= termWriteToken;
     }
 
     boolean isPersisted(long token) {
@@ -47,7 +47,7 @@ final class Durability {
     }
 
     void onTermWriteQueued(long token) {
-        termToken = token;
+        termWriteToken = token;
     }
 
     /** Records that the log will be durable up to {@code lastIndex} once this token is acknowledged. */

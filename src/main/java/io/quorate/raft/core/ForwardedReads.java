@@ -11,7 +11,7 @@ import java.util.TreeMap;
 final class ForwardedReads {
 
     /** How many election timeouts a read waits; usually long enough for a new leader to be elected and respond. */
-    private static final int TIMEOUT_FACTOR = 3;
+    private static final int READ_WAIT_ELECTION_TIMEOUTS = 3;
 
     private ForwardedReads() {}
 
@@ -23,7 +23,7 @@ final class ForwardedReads {
             refuse(step, readId, state.forwardedReads.size() + " reads are already waiting");
         } else {
             state.forwardedReads.put(
-                    readId, new ForwardedRead(step.now, step.now + TIMEOUT_FACTOR * step.raftTimeouts.election()));
+                    readId, new ForwardedRead(step.now, step.now + READ_WAIT_ELECTION_TIMEOUTS * step.raftTimeouts.election()));
             sendRequest(step, state.leader.get(), readId);
         }
     }
@@ -49,7 +49,7 @@ final class ForwardedReads {
                         step,
                         readId,
                         "no leader has answered within "
-                                + Duration.ofNanos(TIMEOUT_FACTOR * step.raftTimeouts.election())
+                                + Duration.ofNanos(READ_WAIT_ELECTION_TIMEOUTS * step.raftTimeouts.election())
                                         .toMillis() + " ms");
             } else if (step.isLeader()) {
                 step.state.forwardedReads.remove(readId);

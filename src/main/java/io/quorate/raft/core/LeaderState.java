@@ -11,7 +11,7 @@ import java.util.TreeMap;
 final class LeaderState {
 
     /** The index of the first entry of the leader's term. */
-    final long firstIndex;
+    final long firstIndexOfTerm;
 
     final long electedAt;
     /** The other members, including a removed member until its removal is committed. */
@@ -34,17 +34,17 @@ final class LeaderState {
     /** When the leader next checks for a member with a higher priority. */
     long nextPriorityCheckAt;
 
-    LeaderState(long firstIndex, long electedAt) {
-        this(firstIndex, electedAt, new TreeMap<>(), new Rounds(), new ArrayList<>());
+    LeaderState(long firstIndexOfTerm, long electedAt) {
+        this(firstIndexOfTerm, electedAt, new TreeMap<>(), new Rounds(), new ArrayList<>());
     }
 
     private LeaderState(
-            long firstIndex,
+            long firstIndexOfTerm,
             long electedAt,
             NavigableMap<NodeId, Progress> peers,
             Rounds rounds,
             List<PendingRead> reads) {
-        this.firstIndex = firstIndex;
+        this.firstIndexOfTerm = firstIndexOfTerm;
         this.electedAt = electedAt;
         this.peers = peers;
         this.rounds = rounds;
@@ -55,7 +55,7 @@ final class LeaderState {
     LeaderState copy() {
         NavigableMap<NodeId, Progress> copiedPeers = new TreeMap<>();
         peers.forEach((id, progress) -> copiedPeers.put(id, progress.copy()));
-        LeaderState copy = new LeaderState(firstIndex, electedAt, copiedPeers, rounds.copy(), new ArrayList<>(reads));
+        LeaderState copy = new LeaderState(firstIndexOfTerm, electedAt, copiedPeers, rounds.copy(), new ArrayList<>(reads));
         copy.pendingChange = pendingChange;
         copy.nextHeartbeatAt = nextHeartbeatAt;
         copy.commitIndexAwaitedByFollowers = commitIndexAwaitedByFollowers;

@@ -106,7 +106,7 @@ final class MembershipChanges {
 
     private static Optional<String> deferralReason(Step step) {
         MutableState state = step.state;
-        if (state.commitIndex < step.leaderState().firstIndex) {
+        if (state.commitIndex < step.leaderState().firstIndexOfTerm) {
             return Optional.of("the leader has not committed an entry in its term yet");
         }
         if (state.configurationIndex() > state.commitIndex) {

@@ -70,11 +70,11 @@ final class Proposals {
     private static long pendingBytes(MutableState state) {
         return state.leaderState.isEmpty()
                 ? 0
-                : state.log().bytes(firstPendingIndex(state), state.log().lastIndex());
+                : state.log().totalBytes(firstPendingIndex(state), state.log().lastIndex());
     }
 
     private static long firstPendingIndex(MutableState state) {
         long lastCompletedIndex = Math.min(state.appliedIndex, state.durability.index());
-        return Math.max(lastCompletedIndex + 1, state.leaderState.orElseThrow().firstIndex);
+        return Math.max(lastCompletedIndex + 1, state.leaderState.orElseThrow().firstIndexOfTerm);
     }
 }

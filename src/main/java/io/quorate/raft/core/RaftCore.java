@@ -70,7 +70,7 @@ public final class RaftCore {
      */
     public Transition step(RaftState state, long nowNanos, Input input) {
         MutableState before = state.unsafeState();
-        Step step = new Step(settings, raftTimeouts, self, incarnation, nowNanos, state.copy());
+        Step step = new Step(settings, raftTimeouts, self, incarnation, nowNanos, state.mutableCopy());
         handleInput(step, input);
         Reads.process(step);
         Replication.flush(step);
@@ -123,8 +123,8 @@ public final class RaftCore {
     }
 
     private static void handleNotification(Step step, Input input) {
-        if (input instanceof Input.LogReportReceived reported) {
-            Rollbacks.onReport(step, reported.from(), reported.report());
+        if (input instanceof Input.LogReportReceived received) {
+            Rollbacks.onReport(step, received.from(), received.report());
         } else if (input instanceof Input.Rejoining) {
             Rollbacks.onRejoin(step);
         } else if (input instanceof Input.IncarnationRenewed) {

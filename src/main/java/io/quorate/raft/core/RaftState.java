@@ -32,7 +32,7 @@ public final class RaftState {
     }
 
     /** A mutable copy for a step to work on. */
-    MutableState copy() {
+    MutableState mutableCopy() {
         return state.copy();
     }
 

@@ -34,7 +34,7 @@ final class Reads {
      */
     static void onRound(Step step) {
         LeaderState leaderState = step.leaderState();
-        if (step.state.commitIndex >= leaderState.firstIndex) {
+        if (step.state.commitIndex >= leaderState.firstIndexOfTerm) {
             leaderState.reads.replaceAll(read -> read.round().isPresent()
                     ? read
                     : read.assignedToRound(leaderState.rounds.current(), step.state.commitIndex));
@@ -53,7 +53,7 @@ final class Reads {
         LeaderState leaderState = step.leaderState();
         boolean isRoundPending =
                 leaderState.reads.stream().anyMatch(read -> read.round().isPresent());
-        if (!leaderState.reads.isEmpty() && !isRoundPending && step.state.commitIndex >= leaderState.firstIndex) {
+        if (!leaderState.reads.isEmpty() && !isRoundPending && step.state.commitIndex >= leaderState.firstIndexOfTerm) {
             Heartbeats.startRound(step);
             answerConfirmed(step);
         }
@@ -70,7 +70,7 @@ final class Reads {
     private static void enqueue(Step step, Optional<NodeId> from, long readId) {
         List<PendingRead> reads = step.leaderState().reads;
         PendingRead read = PendingRead.withoutRound(from, readId);
-        if (hasLease(step)) {
+        if (canReadUnderLease(step)) {
             grant(step, read, step.state.commitIndex);
         } else if (reads.size() >= step.settings.maxPendingProposals()) {
             refuse(step, read, reads.size() + " reads are already waiting");
@@ -83,7 +83,7 @@ final class Reads {
     }
 
     /** Lease reads rely on clock rates, so they must be enabled in the settings (thesis §6.4.1). */
-    private static boolean hasLease(Step step) {
+    private static boolean canReadUnderLease(Step step) {
         OptionalLong until = Heartbeats.leaseUntil(step.state, step.raftTimeouts);
         return step.settings.leaseReads() && until.isPresent() && step.now - until.getAsLong() < 0;
     }

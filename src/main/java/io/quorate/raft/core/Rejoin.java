@@ -11,11 +11,11 @@ import java.util.Set;
  *
  * @param startedAt the monotonic time at which the node began to ask for reports
  * @param reportingNodes the nodes whose reports have arrived
- * @param mostAdvancedLog the end of the most up-to-date log that a voter has reported
+ * @param mostAdvancedPosition the end of the most up-to-date log that a voter has reported
  * @param target the position that the node must reach to have caught up: the latest leader's term, and the first commit
  *     index that this leader sent
  */
-record Rejoin(long startedAt, Set<NodeId> reportingNodes, LogPosition mostAdvancedLog, LogPosition target) {
+record Rejoin(long startedAt, Set<NodeId> reportingNodes, LogPosition mostAdvancedPosition, LogPosition target) {
 
     static Rejoin begin(long now) {
         return new Rejoin(now, Set.of(), LogPosition.START, LogPosition.START);
@@ -24,7 +24,7 @@ record Rejoin(long startedAt, Set<NodeId> reportingNodes, LogPosition mostAdvanc
     Rejoin withReport(NodeId from, LogPosition lastPosition) {
         Set<NodeId> updatedNodes = new HashSet<>(reportingNodes);
         updatedNodes.add(from);
-        return new Rejoin(startedAt, Set.copyOf(updatedNodes), mostAdvancedLog.max(lastPosition), target);
+        return new Rejoin(startedAt, Set.copyOf(updatedNodes), mostAdvancedPosition.max(lastPosition), target);
     }
 
     /**
@@ -34,6 +34,6 @@ record Rejoin(long startedAt, Set<NodeId> reportingNodes, LogPosition mostAdvanc
     Rejoin withLeader(long term, long commitIndex) {
         return term == target.term()
                 ? this
-                : new Rejoin(startedAt, reportingNodes, mostAdvancedLog, new LogPosition(term, commitIndex));
+                : new Rejoin(startedAt, reportingNodes, mostAdvancedPosition, new LogPosition(term, commitIndex));
     }
 }

@@ -52,9 +52,9 @@ final class Replication {
             return;
         }
         Log log = step.state.log();
-        boolean mayBeLost = progress.isStalled(2 * step.raftTimeouts.heartbeat(), step.now)
+        boolean mayHaveLostMessage = progress.isStalled(2 * step.raftTimeouts.heartbeat(), step.now)
                 && canSendFrom(step, progress.nextIndex);
-        long prevIndex = mayBeLost ? progress.nextIndex - 1 : progress.matchIndex;
+        long prevIndex = mayHaveLostMessage ? progress.nextIndex - 1 : progress.matchIndex;
         send(step, id, progress, log.termAt(prevIndex).isPresent() ? prevIndex : 0, List.of());
     }
 
@@ -184,7 +184,7 @@ final class Replication {
         switch (progress.mode) {
             case PROBE -> {
                 if (!canSendFrom(step, progress.nextIndex)) {
-                    offerSnapshot(step, id, progress);
+                    startSnapshotTransferIfActive(step, id, progress);
                 } else if (!progress.isProbeInFlight) {
                     sendProbe(step, id, progress);
                 }
@@ -195,7 +195,7 @@ final class Replication {
     }
 
     /** Starts a snapshot transfer only if the peer has responded recently. */
-    private static void offerSnapshot(Step step, NodeId id, Progress progress) {
+    private static void startSnapshotTransferIfActive(Step step, NodeId id, Progress progress) {
         if (progress.hasRespondedWithin(step.raftTimeouts.election(), step.now)) {
             progress.awaitSnapshot();
             step.out.snapshotTransfersToStart.add(id);
@@ -217,7 +217,7 @@ final class Replication {
 
     private static void pipeline(Step step, NodeId id, Progress progress) {
         if (!canSendFrom(step, progress.nextIndex)) {
-            offerSnapshot(step, id, progress);
+            startSnapshotTransferIfActive(step, id, progress);
             return;
         }
         RaftSettings settings = step.settings;
@@ -225,7 +225,7 @@ final class Replication {
                 && progress.canSendMore(settings.maxInflightMessages(), settings.maxInflightBytes())) {
             List<Entry> entries = nextBatch(step, progress.nextIndex);
             long lastIndex = progress.nextIndex + entries.size() - 1;
-            long bytes = step.state.log().bytes(progress.nextIndex, lastIndex);
+            long bytes = step.state.log().totalBytes(progress.nextIndex, lastIndex);
             send(step, id, progress, progress.nextIndex - 1, entries);
             progress.recordSent(lastIndex, bytes, step.now);
         }

@@ -24,7 +24,7 @@ final class Rollbacks {
      * every log that a voter has reported. The restriction expires because the node with the most up-to-date log may be
      * unable to win.
      */
-    static final int BEST_LOG_WAIT_ELECTION_TIMEOUTS = 6;
+    static final int VOTE_RESTRICTION_ELECTION_TIMEOUTS = 6;
 
     private Rollbacks() {}
 
@@ -123,8 +123,8 @@ final class Rollbacks {
         long waitedNanos = step.now - rejoin.startedAt();
         return (waitedNanos >= REPORT_WAIT_ELECTION_TIMEOUTS * step.raftTimeouts.election()
                         || hasAllReports(step, rejoin))
-                && (waitedNanos >= BEST_LOG_WAIT_ELECTION_TIMEOUTS * step.raftTimeouts.election()
-                        || !lastPosition.isBefore(rejoin.mostAdvancedLog()));
+                && (waitedNanos >= VOTE_RESTRICTION_ELECTION_TIMEOUTS * step.raftTimeouts.election()
+                        || !lastPosition.isBefore(rejoin.mostAdvancedPosition()));
     }
 
     private static boolean hasAllReports(Step step, Rejoin rejoin) {

@@ -122,7 +122,7 @@ final class Step {
 
     boolean isVoterIn(Optional<Configuration> configuration) {
         return configuration
-                .flatMap(members -> members.member(self))
+                .flatMap(presentConfiguration -> presentConfiguration.member(self))
                 .filter(member -> member.isVoter() && isSelf(member))
                 .isPresent();
     }

@@ -20,11 +20,11 @@ final class Terms {
     private Terms() {}
 
     static void observe(Step step, NodeId from, Incarnation incarnation, Message message) {
-        boolean carriesCurrentTerm = message instanceof AppendResponse
+        boolean mayAdvanceTerm = message instanceof AppendResponse
                 || message instanceof SnapshotAck
                 || message instanceof ReadIndexRequest
                 || (message instanceof VoteResponse vote && !(vote.preVote() && vote.granted()));
-        if (carriesCurrentTerm && message.term() > step.state.term() && step.isAdmitted(from, incarnation)) {
+        if (mayAdvanceTerm && message.term() > step.state.term() && step.isAdmitted(from, incarnation)) {
             Roles.becomeFollower(step, message.term(), Optional.empty(), from + " is in term " + message.term());
         }
     }

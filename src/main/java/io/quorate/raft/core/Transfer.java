@@ -25,7 +25,7 @@ record Transfer(
         return new Transfer(requestNumber, term, target, deadline, lastValidRound, true);
     }
 
-    Transfer withLastRound(long round) {
+    Transfer withLastValidRound(long round) {
         return new Transfer(requestNumber, term, target, deadline, OptionalLong.of(round), stepsDownOnFailure);
     }
 }

@@ -41,8 +41,8 @@ public final class FenceRules {
         return of(facts).flatMap(FenceRules::nextRepair);
     }
 
-    static Optional<ServerRepair> releaseIfRebuilt(ServerFacts facts) {
-        return of(facts).flatMap(FenceRules::releaseIfRebuilt);
+    static Optional<ServerRepair> releaseIfPrimaryAgain(ServerFacts facts) {
+        return of(facts).flatMap(FenceRules::releaseIfPrimaryAgain);
     }
 
     private static Optional<FenceRules> of(ServerFacts facts) {
@@ -56,7 +56,7 @@ public final class FenceRules {
             // not expired yet, make it permanent.
             return status.has(Flag.MIGRATED) && status.isFenced() && isWithinLegacyFencePeriod()
                     ? statusChange(Event.FENCE, "")
-                    : releaseIfRebuilt();
+                    : releaseIfPrimaryAgain();
         }
         if (!server.get().isReadOnly() && (status.isFenced() || status.state() == State.UNVERIFIED)) {
             return repairForWritableServer(server.get());
@@ -73,7 +73,7 @@ public final class FenceRules {
         if (facts.failedPrimaryWaitPeriod().isZero()) {
             return Optional.empty();
         }
-        Instant serverStartTime = facts.latestObservation()
+        Instant serverStartTime = facts.latestValidObservation()
                 .flatMap(Observation::lastChecked)
                 .orElse(facts.now())
                 .minus(server.uptime());
@@ -100,10 +100,10 @@ public final class FenceRules {
             return statusChange(
                     Event.FENCED, " came back and is read-only; it stays fenced until you run rejoin or release-fence");
         }
-        return releaseIfRebuilt();
+        return releaseIfPrimaryAgain();
     }
 
-    private Optional<ServerRepair> releaseIfRebuilt() {
+    private Optional<ServerRepair> releaseIfPrimaryAgain() {
         return status.state() != State.REPLACING
                         && !isRecoveryRunning()
                         && evidence.isPrimaryAgain(
@@ -130,7 +130,7 @@ public final class FenceRules {
     }
 
     private boolean isProbedSinceStatusChange() {
-        return facts.latestObservation()
+        return facts.latestValidObservation()
                 .flatMap(Observation::lastSeen)
                 .filter(lastSeenAt -> !lastSeenAt.isBefore(status.since()))
                 .isPresent();

@@ -50,7 +50,7 @@ final class PendingSemiSyncRules {
         // replica.
         boolean isDemoted = server.isReplica()
                 && server.isReadOnly()
-                && facts.latestObservation()
+                && facts.latestValidObservation()
                         .flatMap(Observation::lastSeen)
                         .filter(facts.tagFirstSeenAt(PENDING_TAG)::isBefore)
                         .isPresent();

@@ -2,7 +2,7 @@ package io.quorate.reconcile.plan;
 
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.LoweredTimeout;
+import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.Observation;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
@@ -13,7 +13,7 @@ import java.util.Optional;
 final class ReconnectRules {
 
     /**
-     * How old the {@link LoweredTimeout} tag must be before {@code replica_net_timeout} is restored. The delay gives the
+     * How old the {@link OriginalNetTimeout} tag must be before {@code replica_net_timeout} is restored. The delay gives the
      * step that lowered the timeout, if it is still running, time to restore the value and remove the tag.
      */
     private static final Duration RESTORE_DELAY = Duration.ofSeconds(3);
@@ -29,7 +29,7 @@ final class ReconnectRules {
                 .filter(intent -> !facts.activity().isReconnecting(facts.key()))
                 .filter(intent -> clusterIfChangesAllowed(facts).isPresent())
                 .flatMap(intent ->
-                        facts.latestObservation().flatMap(observation -> channelOf(observation, intent.source())))
+                        facts.latestValidObservation().flatMap(observation -> channelOf(observation, intent.source())))
                 .map(channel -> new ServerRepair.FinishReconnect(facts.key(), channel));
     }
 
@@ -46,11 +46,11 @@ final class ReconnectRules {
     }
 
     static Optional<ServerRepair> restoreNetTimeout(ServerFacts facts) {
-        return facts.tag(LoweredTimeout.TAG)
-                .flatMap(LoweredTimeout::parse)
+        return facts.tag(OriginalNetTimeout.TAG)
+                .flatMap(OriginalNetTimeout::parse)
                 .filter(seconds -> !facts.now()
-                        .isBefore(facts.tagFirstSeenAt(LoweredTimeout.TAG).plus(RESTORE_DELAY)))
-                .filter(seconds -> facts.latestObservation().isPresent()
+                        .isBefore(facts.tagFirstSeenAt(OriginalNetTimeout.TAG).plus(RESTORE_DELAY)))
+                .filter(seconds -> facts.latestValidObservation().isPresent()
                         && !facts.activity().isBeingMoved(facts.key())
                         && !facts.activity().isReconnecting(facts.key()))
                 .flatMap(seconds -> clusterIfChangesAllowed(facts))

@@ -27,7 +27,7 @@ final class RejoinRules {
         return facts.status()
                 .flatMap(status -> recoveryAwaitingRejoin(
                                 status, facts.state().recoveries(), facts.failedPrimaryWaitPeriod(), facts.now())
-                        .flatMap(recovery -> facts.latestObservation()
+                        .flatMap(recovery -> facts.latestValidObservation()
                                 .flatMap(observation -> nextRepair(facts, status, recovery, observation))));
     }
 

@@ -1,6 +1,6 @@
 package io.quorate.reconcile.plan;
 
-import io.quorate.model.LoweredTimeout;
+import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.SemiSyncSettings;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +17,7 @@ public final class RepairRules {
 
     /** The tags that stand for unfinished work. */
     public static final List<String> UNFINISHED_WORK_TAGS =
-            List.of(ReconnectIntent.TAG, LoweredTimeout.TAG, IsolationFence.TAG, SemiSyncSettings.PENDING_TAG);
+            List.of(ReconnectIntent.TAG, OriginalNetTimeout.TAG, IsolationFence.TAG, SemiSyncSettings.PENDING_TAG);
 
     /** What makes a rule due. */
     public enum Trigger {
@@ -38,7 +38,7 @@ public final class RepairRules {
 
     public enum Rule {
         FENCE(Queue.FENCE, Trigger.PROBE),
-        RELEASE_REBUILT_PRIMARY(Queue.FENCE, Trigger.PRIMARY_PROBE),
+        RELEASE_IF_PRIMARY_AGAIN(Queue.FENCE, Trigger.PRIMARY_PROBE),
         FINISH_RECONNECT(Queue.OTHER, Trigger.TIMER),
         RESTORE_NET_TIMEOUT(Queue.OTHER, Trigger.TIMER),
         END_ISOLATION_FENCE(Queue.OTHER, Trigger.TIMER),
@@ -72,7 +72,7 @@ public final class RepairRules {
     public static Optional<ServerRepair> nextRepair(Rule rule, ServerFacts facts) {
         return switch (rule) {
             case FENCE -> FenceRules.nextRepair(facts);
-            case RELEASE_REBUILT_PRIMARY -> FenceRules.releaseIfRebuilt(facts);
+            case RELEASE_IF_PRIMARY_AGAIN -> FenceRules.releaseIfPrimaryAgain(facts);
             case FINISH_RECONNECT -> ReconnectRules.finishOrphanedReconnect(facts);
             case RESTORE_NET_TIMEOUT -> ReconnectRules.restoreNetTimeout(facts);
             case END_ISOLATION_FENCE -> IsolationRules.nextRepair(facts);

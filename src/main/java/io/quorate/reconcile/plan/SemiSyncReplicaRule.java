@@ -29,7 +29,7 @@ final class SemiSyncReplicaRule {
     private SemiSyncReplicaRule() {}
 
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
-        return facts.latestObservation()
+        return facts.latestValidObservation()
                 .filter(SemiSyncReplicaRule::isApplierBlocked)
                 .flatMap(observation -> facts.topology())
                 .filter(cluster -> isAllowed(facts, cluster) && isSourceSemiSyncUnneeded(facts.key(), cluster))

@@ -49,16 +49,16 @@ public record ServerFacts(
     }
 
     /** The server's latest observation, if that probe succeeded. */
-    Optional<Observation> latestObservation() {
-        return latestObservationOf(key);
+    Optional<Observation> latestValidObservation() {
+        return latestValidObservationOf(key);
     }
 
     /** The server's state at its latest probe; empty if that probe failed, or the server was not probed yet. */
     Optional<Instance> reachableInstance(InstanceKey server) {
-        return latestObservationOf(server).flatMap(Observation::instance);
+        return latestValidObservationOf(server).flatMap(Observation::instance);
     }
 
-    private Optional<Observation> latestObservationOf(InstanceKey server) {
+    private Optional<Observation> latestValidObservationOf(InstanceKey server) {
         return Optional.ofNullable(observations.get(server)).filter(Observation::isLastCheckValid);
     }
 

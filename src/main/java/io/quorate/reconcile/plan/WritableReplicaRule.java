@@ -23,7 +23,7 @@ final class WritableReplicaRule {
     private WritableReplicaRule() {}
 
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
-        return facts.latestObservation()
+        return facts.latestValidObservation()
                 .filter(WritableReplicaRule::isWritableReplica)
                 .flatMap(observation -> facts.topology())
                 .filter(cluster -> isAllowed(facts, cluster) && needsRepair(facts.key(), cluster))

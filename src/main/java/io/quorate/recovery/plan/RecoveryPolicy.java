@@ -229,12 +229,12 @@ public record RecoveryPolicy(
                     overrides);
         }
 
-        public Constraints withRelayLogs(RelayLogPolicy rule) {
+        public Constraints withRelayLogPolicy(RelayLogPolicy newRelayLogPolicy) {
             return new Constraints(
                     requiresSameDataCenter,
                     requiresSameRegion,
                     lagLimit,
-                    rule,
+                    newRelayLogPolicy,
                     ignoredHosts,
                     refusesKnownLoss,
                     lastResort,

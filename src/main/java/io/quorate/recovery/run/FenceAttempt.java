@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  */
 public final class FenceAttempt {
 
-    private static final Duration GIVE_UP_AFTER = Duration.ofMinutes(1);
+    private static final Duration RETRY_PERIOD_LIMIT = Duration.ofMinutes(1);
 
     private final RecoveryServices services;
     private final Plan plan;
@@ -35,9 +35,9 @@ public final class FenceAttempt {
         this.services = services;
         this.plan = plan;
         this.server = plan.servers().iterator().next();
-        this.guard = hasOpenStatus() ? lease.and(this::objectionIfReleased) : lease;
+        this.guard = hasUnresolvedStatus() ? lease.and(this::reasonToStopFencing) : lease;
         this.timeline = timeline;
-        this.deadline = services.tasks().instant().plus(GIVE_UP_AFTER);
+        this.deadline = services.tasks().instant().plus(RETRY_PERIOD_LIMIT);
     }
 
     /** Runs the plan once, and returns false if it should be run again. Blocks. */
@@ -49,7 +49,7 @@ public final class FenceAttempt {
         }
         // Stop if the plan succeeded or was interrupted. An interruption is not recorded, because a node that has lost
         // its leadership cannot write to the timeline.
-        if (report.failures().isEmpty() || report.interruption().isPresent()) {
+        if (report.failures().isEmpty() || report.guardRejection().isPresent()) {
             return true;
         }
         // Retry only while the server is not yet read-only. A failure of a later step does not justify running the
@@ -66,7 +66,7 @@ public final class FenceAttempt {
     }
 
     private void recordSuccess(StepReport step) {
-        if (step.outcome().isDone()) {
+        if (step.outcome().isSuccessful()) {
             timeline.accept(step.describe());
         }
     }
@@ -75,11 +75,11 @@ public final class FenceAttempt {
      * Returns a reason to stop fencing once the server has rejoined, was released by an operator or is being promoted
      * again.
      */
-    private Optional<String> objectionIfReleased() {
-        return hasOpenStatus() ? Optional.empty() : Optional.of(server + " is no longer fenced");
+    private Optional<String> reasonToStopFencing() {
+        return hasUnresolvedStatus() ? Optional.empty() : Optional.of(server + " is no longer fenced");
     }
 
-    private boolean hasOpenStatus() {
+    private boolean hasUnresolvedStatus() {
         return services.log()
                 .state()
                 .recoveries()

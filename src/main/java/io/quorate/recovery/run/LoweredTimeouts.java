@@ -3,7 +3,7 @@ package io.quorate.recovery.run;
 import io.quorate.concurrent.Tasks;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.LoweredTimeout;
+import io.quorate.model.OriginalNetTimeout;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.StepStateStore;
@@ -49,13 +49,13 @@ public record LoweredTimeouts(ReplicatedLog log, Tasks tasks) implements StepSta
     @Override
     public boolean storeNetTimeout(InstanceKey replica, long seconds) {
         CompletionStage<Boolean> isCommitted = log.propose(
-                        new MetadataChange.PutTag(replica, LoweredTimeout.TAG, Long.toString(seconds)))
+                        new MetadataChange.PutTag(replica, OriginalNetTimeout.TAG, Long.toString(seconds)))
                 .handle((outcome, failure) -> failure == null && outcome.isDone());
         return tasks.await(isCommitted, COMMIT_TIMEOUT).orElse(false);
     }
 
     @Override
     public void markNetTimeoutRestored(InstanceKey replica) {
-        var unused = log.propose(new MetadataChange.DeleteTag(replica, LoweredTimeout.TAG));
+        var unused = log.propose(new MetadataChange.DeleteTag(replica, OriginalNetTimeout.TAG));
     }
 }

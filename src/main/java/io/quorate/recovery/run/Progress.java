@@ -41,13 +41,13 @@ public final class Progress {
     }
 
     /** Counts the servers that a plan changed as participants. */
-    public void add(PlanReport report) {
+    public void addParticipants(PlanReport report) {
         participants.addAll(changedServers(report));
     }
 
     /** Counts as participants the servers that a plan changed, including those changed only by its final steps. */
-    public void addWithFinalSteps(PlanReport report) {
-        add(new PlanReport(report.all(), report.statuses()));
+    public void addParticipantsIncludingFinalSteps(PlanReport report) {
+        addParticipants(new PlanReport(report.all(), report.statuses()));
     }
 
     /** Counts as a participant a server that an interrupted recovery may have changed. */
@@ -102,7 +102,7 @@ public final class Progress {
         return report.servers().stream()
                 .filter(server -> server.steps().stream()
                         .anyMatch(step -> step.step().changesServer()
-                                && (step.outcome().isDone() || step.outcome().isEffectUnknown())))
+                                && (step.outcome().isSuccessful() || step.outcome().isEffectUnknown())))
                 .map(ServerStepsReport::key)
                 .toList();
     }

@@ -45,15 +45,15 @@ public final class PromotionChanges {
      * The changes for a failover, including a downtime for the failed primary. To be proposed as soon as the successor
      * is writable.
      */
-    public List<Change> ofPromotion(InstanceKey successor, RecoveryServices services) {
-        List<Change> changes = new ArrayList<>(ofRoleSwap(successor, services));
+    public List<Change> forFailover(InstanceKey successor, RecoveryServices services) {
+        List<Change> changes = new ArrayList<>(forTakeover(successor, services));
         changes.addAll(
                 downtimes(List.of(request.failure().key()), services.tasks().instant()));
         return changes;
     }
 
     /** The changes for a takeover, where the former primary becomes a replica and gets no downtime. */
-    public List<Change> ofRoleSwap(InstanceKey successor, RecoveryServices services) {
+    public List<Change> forTakeover(InstanceKey successor, RecoveryServices services) {
         List<Change> changes = new ArrayList<>();
         changes.add(publication(services, successor));
         ClusterRegistry clusters = services.log().state().clusters();

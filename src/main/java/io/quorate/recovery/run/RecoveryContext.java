@@ -60,7 +60,7 @@ public final class RecoveryContext implements AutoCloseable {
     private final FailedServerPing failedServerPing;
     private final PlanExecutor executor;
     private final List<CompletableFuture<Outcome>> proposals = new CopyOnWriteArrayList<>();
-    private final AtomicInteger observedRuns = new AtomicInteger();
+    private final AtomicInteger activeBackgroundRuns = new AtomicInteger();
     private volatile boolean isClosed;
 
     public RecoveryContext(
@@ -218,8 +218,8 @@ public final class RecoveryContext implements AutoCloseable {
      * Runs a plan that may still be running when the recovery ends, and reports each step to the listener. Once the
      * recovery has ended, no further step changes a server, and the last such plan to finish closes the connections.
      */
-    PlanReport runObserved(Plan plan, Consumer<StepReport> listener) {
-        observedRuns.incrementAndGet();
+    PlanReport runWithListener(Plan plan, Consumer<StepReport> listener) {
+        activeBackgroundRuns.incrementAndGet();
         StepGuard closedGuard = () -> isClosed ? Optional.of("the recovery has ended") : Optional.empty();
         try {
             return executor.run(plan, guard.and(closedGuard), step -> {
@@ -229,7 +229,7 @@ public final class RecoveryContext implements AutoCloseable {
                 listener.accept(step);
             });
         } finally {
-            if (observedRuns.decrementAndGet() == 0 && isClosed) {
+            if (activeBackgroundRuns.decrementAndGet() == 0 && isClosed) {
                 connections.close();
             }
         }
@@ -238,7 +238,7 @@ public final class RecoveryContext implements AutoCloseable {
     // The timeline and the Raft log
 
     /** Starts writing the timeline, once the recovery is registered. Earlier messages were buffered. */
-    public void openJournal() {
+    public void startWritingTimeline() {
         journal.open();
     }
 
@@ -281,7 +281,7 @@ public final class RecoveryContext implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        if (observedRuns.get() == 0) {
+        if (activeBackgroundRuns.get() == 0) {
             connections.close();
         } else {
             // Close later: a step that is starting a replica still needs its connection to restore replica_net_timeout.

@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param topology the cluster at the time of the diagnosis
  * @param isForced whether the global recovery switch, cluster filters and block periods are ignored, as for an
  *     operator's command
- * @param designated the replica that the operator wants promoted; empty to let the rules choose
+ * @param designatedSuccessor the replica that the operator wants promoted; empty to let the rules choose
  * @param predecessor the interrupted recovery that is being resumed
  */
 public record RecoveryRequest(
@@ -26,7 +26,7 @@ public record RecoveryRequest(
         Optional<RecoveryKind> kind,
         Topology topology,
         boolean isForced,
-        Optional<InstanceKey> designated,
+        Optional<InstanceKey> designatedSuccessor,
         boolean skipsHooks,
         Optional<RecoveryRecord> predecessor) {
 
@@ -40,10 +40,10 @@ public record RecoveryRequest(
             FailureSummary failure,
             RecoveryKind kind,
             Topology topology,
-            Optional<InstanceKey> designated,
+            Optional<InstanceKey> designatedSuccessor,
             boolean skipsHooks) {
         return new RecoveryRequest(
-                uid, failure, Optional.of(kind), topology, true, designated, skipsHooks, Optional.empty());
+                uid, failure, Optional.of(kind), topology, true, designatedSuccessor, skipsHooks, Optional.empty());
     }
 
     /**

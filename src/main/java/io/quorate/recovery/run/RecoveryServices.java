@@ -22,7 +22,7 @@ import java.util.function.Function;
  * @param policies the policy of each cluster; a recovery keeps the policy that applied at its start
  * @param keyValuePrefix {@code KVClusterMasterPrefix}, under which a new primary is published
  * @param hookExecutor a bounded pool for hooks that no running recovery waits for
- * @param failureRefutation describes the votes of the Quorate nodes if they show that the failed server is reachable after
+ * @param votesAgainstFailure describes the votes of the Quorate nodes if they show that the failed server is reachable after
  *     all; empty otherwise
  */
 public record RecoveryServices(
@@ -35,7 +35,7 @@ public record RecoveryServices(
         Tasks tasks,
         Executor hookExecutor,
         RecoveryActivity activity,
-        Function<FailureSummary, Optional<String>> failureRefutation) {
+        Function<FailureSummary, Optional<String>> votesAgainstFailure) {
 
     public InstantSource clock() {
         return tasks;

@@ -122,7 +122,7 @@ public final class ReplicaMoves {
         activity.beginMove(steps.key());
         CompletionStage<PlanReport> report = tasks.fork(() -> {
             try {
-                return context.runObserved(Plan.of(Stage.of("Move " + steps.key(), steps)), listener);
+                return context.runWithListener(Plan.of(Stage.of("Move " + steps.key(), steps)), listener);
             } finally {
                 activity.endMove(steps.key());
                 requiredStepsEnded.complete(true);
@@ -140,7 +140,7 @@ public final class ReplicaMoves {
                 .filter(failedStep -> failedStep.step() instanceof Step.StopReplication
                         || failedStep.step() instanceof Step.AwaitRelayLogsApplied)
                 .filter(failedStep -> !failedStep.outcome().isEffectUnknown()
-                        && !failedStep.outcome().isFenced())
+                        && !failedStep.outcome().isRejectedByGuard())
                 .isPresent();
     }
 

@@ -83,12 +83,12 @@ public record Backup(Instant takenAt, ReplicatedState state) {
         return unpack(source, maxBytes, in -> {
             int format = in.readInt();
             Instant takenAt = Instant.ofEpochMilli(in.readLong());
-            long keyBytes = in.readLong();
+            long keyValueBytes = in.readLong();
             UnreadableException problem;
             if (format > Formats.CURRENT) {
                 problem = new UnreadableException("the backup has log format " + format
                         + " and this version supports up to " + Formats.CURRENT + "; upgrade Quorate");
-            } else if (keyBytes > maxBytes) {
+            } else if (keyValueBytes > maxBytes) {
                 problem = tooLarge(maxBytes);
             } else {
                 try {

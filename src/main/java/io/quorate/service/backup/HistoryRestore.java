@@ -122,7 +122,7 @@ record HistoryRestore(RestorePlan plan, LiveServers servers) {
         RestoreRecoveries missingRecords = new RestoreRecoveries(
                         // End all detections, because an active detection would suppress the hooks of a new failure.
                         savedHistory.detections().stream()
-                                .map(detection -> detection.endedAt(plan.now))
+                                .map(detection -> detection.withActivePeriodEndedAt(plan.now))
                                 .toList(),
                         savedHistory.recoveries().stream()
                                 .map(this::endIfRunning)

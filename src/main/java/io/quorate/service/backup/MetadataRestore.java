@@ -28,14 +28,14 @@ record MetadataRestore(RestorePlan plan) {
     /**
      * Tags that record unfinished work on a server. They are not restored, because the leader would resume that work.
      */
-    private static final Set<String> WORK_TAGS =
+    private static final Set<String> PENDING_WORK_TAGS =
             Set.of("isolation-fence", "forced-reconnect", ForgetErrant.RETAINED_GTIDS_TAG);
 
     /**
      * Keys that belong to this installation and are never restored or removed. {@code quorate/series} holds the ID by
      * which external stores recognize this key-value store, and {@code raft/cluster} describes its Raft cluster.
      */
-    private static final Set<String> NODE_KEYS = Set.of("quorate/series", "raft/cluster");
+    private static final Set<String> INSTALLATION_KEYS = Set.of("quorate/series", "raft/cluster");
 
     private record Tag(InstanceKey server, String name) {}
 
@@ -103,7 +103,7 @@ record MetadataRestore(RestorePlan plan) {
         serverMetadata
                 .tags()
                 .forEach((server, tags) -> tags.forEach((name, value) -> allTags.put(new Tag(server, name), value)));
-        return filterEntries(allTags, (tag, value) -> !WORK_TAGS.contains(tag.name()));
+        return filterEntries(allTags, (tag, value) -> !PENDING_WORK_TAGS.contains(tag.name()));
     }
 
     void addRegistrations() {
@@ -150,8 +150,8 @@ record MetadataRestore(RestorePlan plan) {
     }
 
     void addKeys(String primaryPrefix) {
-        Map<String, String> savedPairs = clientKeys(plan.savedState, primaryPrefix);
-        Map<String, String> currentPairs = clientKeys(plan.currentState, primaryPrefix);
+        Map<String, String> savedPairs = clientEntries(plan.savedState, primaryPrefix);
+        Map<String, String> currentPairs = clientEntries(plan.currentState, primaryPrefix);
         plan.addBatches(
                 plan.keysToRemove("keys", savedPairs, currentPairs),
                 keys -> new KeyValueChange.WriteKeyValues(List.of(), new TreeMap<>(), new TreeSet<>(keys)));
@@ -166,10 +166,10 @@ record MetadataRestore(RestorePlan plan) {
      * Returns the key-value pairs that clients wrote. The published primaries are left out, because the leader derives
      * them from the live topology.
      */
-    static Map<String, String> clientKeys(ReplicatedState state, String primaryPrefix) {
+    static Map<String, String> clientEntries(ReplicatedState state, String primaryPrefix) {
         Map<String, String> pairs = new LinkedHashMap<>();
         state.keyValues().entries().forEach((key, entry) -> {
-            if (!NODE_KEYS.contains(key) && !key.startsWith(primaryPrefix)) {
+            if (!INSTALLATION_KEYS.contains(key) && !key.startsWith(primaryPrefix)) {
                 pairs.put(key, entry.value());
             }
         });

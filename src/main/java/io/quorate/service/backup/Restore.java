@@ -52,7 +52,7 @@ public record Restore(
                 && state.metadata().equals(ServerMetadata.EMPTY)
                 && !state.recoveries().areRecoveriesDisabled()
                 && state.recoveries().recoveries().isEmpty()
-                && MetadataRestore.clientKeys(state, primaryPrefix).isEmpty();
+                && MetadataRestore.clientEntries(state, primaryPrefix).isEmpty();
     }
 
     /** What {@link #run} would do. */

@@ -82,7 +82,7 @@ public final class OperationCatalog {
             matching("file", "text", "(?s).*", Optional::of).withDefault(Optional.empty());
     private static final OperationOption<Long> CONNECTION_ID =
             matching("connectionId", "number", "\\d{1,18}", Long::valueOf);
-    private static final OperationOption<OracleGtidSet> KEPT_GTIDS =
+    private static final OperationOption<OracleGtidSet> RETAINED_GTIDS =
             matching("kept", "transactions", "(?s).*", OracleGtidSet::parse);
     private static final OperationOption<Side> SIDE = matching(
             "side", "source, replica", "source|replica", text -> text.equals("source") ? Side.SOURCE : Side.REPLICA);
@@ -270,8 +270,8 @@ public final class OperationCatalog {
             kind(
                     "restore-history key",
                     "Resumes an interrupted errant GTID reset",
-                    args -> new RestoreHistory(args.key(), args.get(KEPT_GTIDS)),
-                    KEPT_GTIDS),
+                    args -> new RestoreHistory(args.key(), args.get(RETAINED_GTIDS)),
+                    RETAINED_GTIDS),
             kind(
                             "inject-errant key",
                             "Commits errant GTIDs as empty transactions on the primary",

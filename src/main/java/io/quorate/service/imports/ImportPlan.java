@@ -37,15 +37,15 @@ public record ImportPlan(List<List<Change>> batches, ImportReport report) {
     public static ImportPlan of(
             ImportRequest request, boolean replace, ReplicatedState state, Values settings, Instant now) {
         ImportDraft draft = new ImportDraft(state);
-        boolean wasDisabled = state.recoveries().areRecoveriesDisabled();
-        if (request.recoveriesDisabled() && !wasDisabled) {
+        boolean wereRecoveriesDisabled = state.recoveries().areRecoveriesDisabled();
+        if (request.recoveriesDisabled() && !wereRecoveriesDisabled) {
             draft.add(new RecoveryChange.SetRecoveriesDisabled(true));
         }
         new MetadataImport(draft, replace, settings, now).add(request);
         request.recoveries().forEach(new RecoveryImport(draft, settings, now)::add);
         draft.endBatch();
         addServers(request, draft);
-        if (wasDisabled && !request.recoveriesDisabled()) {
+        if (wereRecoveriesDisabled && !request.recoveriesDisabled()) {
             if (replace) {
                 draft.add(new RecoveryChange.SetRecoveriesDisabled(false));
             } else {

@@ -158,12 +158,12 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
         String alias = requireValidName("alias", entry.alias());
         // Set no manual alias if DetectClusterAliasQuery provides the alias, because a manual alias would hide later
         // changes of the query's result.
-        boolean isCurrent = draft.state()
+        boolean isCurrentAlias = draft.state()
                 .clusters()
                 .findByName(cluster)
                 .filter(knownCluster -> knownCluster.alias().equals(alias))
                 .isPresent();
-        if ((entry.isDetected() || isCurrent)
+        if ((entry.isDetected() || isCurrentAlias)
                 && !settings.get(ClassificationKeys.DETECT_CLUSTER_ALIAS_QUERY).isEmpty()) {
             draft.count(Kind.ALIASES, Result.UNCHANGED);
             return;

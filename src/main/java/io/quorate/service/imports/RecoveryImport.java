@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  */
 record RecoveryImport(ImportDraft draft, Values settings, Instant now) {
 
-    private static final int MAX_LINES = 200;
+    private static final int MAX_MESSAGES = 200;
 
     void add(ImportedRecovery importedRecovery) {
         boolean isBlocking = importedRecovery.isActive()
@@ -161,7 +161,7 @@ record RecoveryImport(ImportDraft draft, Values settings, Instant now) {
             draft.add(new RecordSteps(
                     uid,
                     importedRecovery.steps().stream()
-                            .limit(MAX_LINES)
+                            .limit(MAX_MESSAGES)
                             .map(step -> new RecordSteps.Step(
                                     requireValidTime(step.at()), "imported: " + truncate(step.message())))
                             .toList()));
@@ -174,7 +174,7 @@ record RecoveryImport(ImportDraft draft, Values settings, Instant now) {
                 ? List.of("the recovery had not finished when it was imported")
                 : importedRecovery.errors().stream()
                         .filter(error -> !error.isBlank())
-                        .limit(MAX_LINES)
+                        .limit(MAX_MESSAGES)
                         .map(ImportDraft::truncate)
                         .toList();
         // List one participating server even for a failed recovery. Without a participant, the recovery would count as

@@ -55,7 +55,7 @@ final class NoServerQueries implements ServerQueries {
             }
 
             @Override
-            public CompletionStage<Checked<Entry>> find(InstanceKey key, String text) {
+            public CompletionStage<Checked<Entry>> findEventByText(InstanceKey key, String text) {
                 return refused();
             }
 

@@ -38,14 +38,14 @@ public interface TakeoverCommands {
      * @param designated the replica to promote; if empty, the primary's only replica is promoted, or Quorate chooses
      *     a replica (see {@code mayChooseSuccessor})
      * @param mayChooseSuccessor whether the successor may be chosen automatically among several replicas
-     * @param startsOldPrimary whether to start replication on the old primary afterwards
+     * @param startsReplicationOnOldPrimary whether to start replication on the old primary afterwards
      * @param planId the plan ID from a dry run; the takeover runs only if the plan is unchanged
      */
     record PlannedRequest(
             ClusterView cluster,
             Optional<InstanceKey> designated,
             boolean mayChooseSuccessor,
-            boolean startsOldPrimary,
+            boolean startsReplicationOnOldPrimary,
             boolean isDryRun,
             Optional<String> planId) {}
 

@@ -66,7 +66,7 @@ public final class PeerReports implements MemberReports {
         latestReports.keySet().retainAll(ids);
         boolean isDue = ticks++ % INTERVAL_TICKS == 0 || isUrgent;
         for (MemberStatus other : otherMembers) {
-            if (isDue || (other.active() && mayHaveRecovered(of(other)))) {
+            if (isDue || (other.active() && wasUnreachableOrUnavailable(of(other)))) {
                 request(other.id());
             }
         }
@@ -77,7 +77,7 @@ public final class PeerReports implements MemberReports {
         return latestReports.getOrDefault(other.id(), Report.NONE);
     }
 
-    private static boolean mayHaveRecovered(Report report) {
+    private static boolean wasUnreachableOrUnavailable(Report report) {
         return !report.isReachable()
                 || report.problems().orElse(List.of()).stream().anyMatch(HealthProblem::preventsRequests);
     }

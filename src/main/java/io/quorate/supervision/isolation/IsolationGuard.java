@@ -58,10 +58,10 @@ public final class IsolationGuard {
     private final String dataCenter;
     private final Supplier<List<Topology>> clusters;
     private final Supplier<Optional<Duration>> timeSinceLeaderContact;
-    private final UnreportedFences unreportedFences;
+    private final UncommittedFences uncommittedFences;
     /** When each cluster may be checked again; {@code Instant.MAX} while a check is running. */
     private final Map<String, Instant> nextCheckAt = new ConcurrentHashMap<>();
-    private final Set<InstanceKey> fencesBeingReported = ConcurrentHashMap.newKeySet();
+    private final Set<InstanceKey> fencesBeingCommitted = ConcurrentHashMap.newKeySet();
 
     /**
      * The servers that this node has tried to set read-only, but has not yet seen read-only. The value is the server's
@@ -85,7 +85,7 @@ public final class IsolationGuard {
         this.dataCenter = dataCenter;
         this.clusters = clusters;
         this.timeSinceLeaderContact = timeSinceLeaderContact;
-        this.unreportedFences = new UnreportedFences(file);
+        this.uncommittedFences = new UncommittedFences(file);
     }
 
     /**
@@ -97,7 +97,7 @@ public final class IsolationGuard {
         Optional<Duration> contactAge = timeSinceLeaderContact.get();
         if (contactAge.isPresent()) {
             lastQuorumAt = contactAge.map(now::minus);
-            unreportedFences.all().forEach(this::report);
+            uncommittedFences.all().forEach(this::commitFence);
             if (!nextCheckAt.containsValue(Instant.MAX)) {
                 // Forget unconfirmed attempts. Otherwise, in a later isolation, a read_only that an operator has set
                 // since would be recorded as this node's fence.
@@ -106,14 +106,14 @@ public final class IsolationGuard {
             return;
         }
         nextCheckAt.values().removeIf(now::isAfter);
-        lastQuorumAt.ifPresent(quorumAt -> clusters.get().stream()
+        lastQuorumAt.ifPresent(lastQuorumTime -> clusters.get().stream()
                 .filter(cluster -> !nextCheckAt.containsKey(cluster.name()))
                 .filter(cluster ->
                         services.policies().of(cluster.name()).values().get(RecoveryKeys.FENCE_ISOLATED_PRIMARY))
-                .forEach(cluster -> check(cluster, quorumAt)));
+                .forEach(cluster -> check(cluster, lastQuorumTime)));
     }
 
-    private void check(Topology cluster, Instant quorumAt) {
+    private void check(Topology cluster, Instant lastQuorumTime) {
         // Check all local servers and not just the primary, because this node may not have seen the latest takeover.
         List<Member> localMembers =
                 cluster.members().stream().filter(this::isLocal).toList();
@@ -122,7 +122,7 @@ public final class IsolationGuard {
                         !isLocal(member) && !member.location().dataCenter().isEmpty())
                 .toList();
         if (localMembers.isEmpty()
-                || remoteMembers.stream().allMatch(member -> wasDown(member.observation(), quorumAt))) {
+                || remoteMembers.stream().allMatch(member -> wasDown(member.observation(), lastQuorumTime))) {
             return;
         }
         nextCheckAt.put(cluster.name(), Instant.MAX);
@@ -150,14 +150,14 @@ public final class IsolationGuard {
         return member.location().dataCenter().equals(dataCenter);
     }
 
-    private static boolean wasDown(Observation observation, Instant quorumAt) {
+    private static boolean wasDown(Observation observation, Instant lastQuorumTime) {
         boolean isRefused = observation
                 .failure()
                 .filter(failure -> failure.kind() == ProbeFailure.Kind.REFUSED)
                 .isPresent();
         return observation
                 .failingSince()
-                .filter(quorumAt.minus(isRefused ? DOWN_AFTER_REFUSING_FOR : DOWN_AFTER_TIMING_OUT_FOR)::isAfter)
+                .filter(lastQuorumTime.minus(isRefused ? DOWN_AFTER_REFUSING_FOR : DOWN_AFTER_TIMING_OUT_FOR)::isAfter)
                 .isPresent();
     }
 
@@ -205,7 +205,7 @@ public final class IsolationGuard {
             }
             Instance instanceBeforeFence = unconfirmedFences.get(key);
             if (instanceBeforeFence != null) {
-                unreportedFences.put(
+                uncommittedFences.put(
                         key,
                         new IsolationFence(
                                 server.readBinlogEnd()
@@ -223,18 +223,18 @@ public final class IsolationGuard {
         }
     }
 
-    private void report(InstanceKey key, IsolationFence fence) {
-        if (fencesBeingReported.add(key)) {
+    private void commitFence(InstanceKey key, IsolationFence fence) {
+        if (fencesBeingCommitted.add(key)) {
             services.tasks().execute(() -> {
                 try {
                     services.tasks()
                             .await(services.log()
                                     .propose(new MetadataChange.PutTag(key, IsolationFence.TAG, fence.text())));
-                    unreportedFences.remove(key, fence);
+                    uncommittedFences.remove(key, fence);
                 } catch (RuntimeException e) {
                     LOG.debug("Failed to commit the isolation fence of {}; retrying: {}", key, e.toString());
                 } finally {
-                    fencesBeingReported.remove(key);
+                    fencesBeingCommitted.remove(key);
                 }
             });
         }

@@ -19,7 +19,7 @@ import java.util.Set;
 final class Ballot {
 
     /** For this long after the vote opens, votes are requested at the fast interval instead of the normal one. */
-    private static final Duration FAST_PERIOD = Duration.ofSeconds(3);
+    private static final Duration FAST_POLLING_PERIOD = Duration.ofSeconds(3);
     private static final Duration FAST_INTERVAL = Duration.ofMillis(100);
     private static final Duration NORMAL_INTERVAL = Duration.ofMillis(800);
 
@@ -86,7 +86,7 @@ final class Ballot {
     /** Returns whether to request the node's vote now. If so, the caller must then call {@link #recordAnswer}. */
     boolean beginRequest(String node, Instant now) {
         ReceivedAnswer lastAnswer = answersByNode.get(node);
-        Duration requestInterval = isInFastPeriod(now) ? FAST_INTERVAL : NORMAL_INTERVAL;
+        Duration requestInterval = isInFastPollingPeriod(now) ? FAST_INTERVAL : NORMAL_INTERVAL;
         return (lastAnswer == null || !isWithin(lastAnswer.requestedAt(), requestInterval, now))
                 && nodesAwaitingReply.add(node);
     }
@@ -127,12 +127,12 @@ final class Ballot {
      * nodes still report the server as reachable after so long that a few lost pings cannot explain the failure.
      */
     boolean shouldReport(Tally tally, Instant now) {
-        return (tally.isOverdue() || (tally.verdict() == Tally.Verdict.REFUTED && !isInFastPeriod(now)))
+        return (tally.isOverdue() || (tally.verdict() == Tally.Verdict.REFUTED && !isInFastPollingPeriod(now)))
                 && reportedVerdicts.add(tally.verdict());
     }
 
-    private boolean isInFastPeriod(Instant now) {
-        return isWithin(openedAt, FAST_PERIOD, now);
+    private boolean isInFastPollingPeriod(Instant now) {
+        return isWithin(openedAt, FAST_POLLING_PERIOD, now);
     }
 
     /**

@@ -35,7 +35,7 @@ public final class ClusterVotes {
     public void update(Topology topology, List<Diagnosis> diagnoses) {
         Map<InstanceKey, Tally> currentTallies = new HashMap<>();
         for (Diagnosis diagnosis : diagnoses) {
-            if (isRequired(diagnosis) || !topology.replicasOf(diagnosis.key()).isEmpty()) {
+            if (requiresVote(diagnosis) || !topology.replicasOf(diagnosis.key()).isEmpty()) {
                 topology.member(diagnosis.key())
                         .map(Member::observation)
                         .filter(observation -> observation
@@ -53,7 +53,7 @@ public final class ClusterVotes {
     }
 
     /** Whether the automatic recovery of this diagnosis needs a confirmed vote. */
-    public boolean isRequired(Diagnosis diagnosis) {
+    public boolean requiresVote(Diagnosis diagnosis) {
         return agreement.codesRequiringVote().contains(diagnosis.code().apiName());
     }
 

@@ -29,7 +29,7 @@ final class LocalProbes implements ProbeSharing {
     private final Set<InstanceKey> knownServers = ConcurrentHashMap.newKeySet();
     private final Set<InstanceKey> assignedServers = ConcurrentHashMap.newKeySet();
     private final Set<InstanceKey> failingServers = ConcurrentHashMap.newKeySet();
-    private volatile ProbePlan plan = ProbePlan.UNDIVIDED;
+    private volatile ProbePlan plan = ProbePlan.ALL_NODES_PROBE_ALL;
     private volatile Instant mostServersReachableAt;
 
     LocalProbes(String self, boolean isShared, Instant now) {

@@ -34,8 +34,8 @@ public final class Peers {
     public static final Duration TICK_INTERVAL = Duration.ofMillis(200);
 
     private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
-    private static final int STATUS_TICKS = 5;
-    private static final int IDLE_STATUS_TICKS = 25;
+    private static final int FREQUENT_STATUS_INTERVAL_TICKS = 5;
+    private static final int IDLE_STATUS_INTERVAL_TICKS = 25;
 
     /**
      * For this many ticks after the start, the status is exchanged often, so that a wrong clock is noticed before this
@@ -144,7 +144,7 @@ public final class Peers {
     public synchronized void tick() {
         probes.tick(clock.instant());
         boolean needsFrequentStatus = probes.isShared() || settings.get().isVotingEnabled() || ticks < START_TICKS;
-        if (ticks++ % (needsFrequentStatus ? STATUS_TICKS : IDLE_STATUS_TICKS) == 0) {
+        if (ticks++ % (needsFrequentStatus ? FREQUENT_STATUS_INTERVAL_TICKS : IDLE_STATUS_INTERVAL_TICKS) == 0) {
             exchangeStatus();
         }
         voting.tick();

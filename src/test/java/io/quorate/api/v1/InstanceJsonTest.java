@@ -74,7 +74,7 @@ class InstanceJsonTest {
     }
 
     @Test
-    void hasEmptyValuesForAPrimarysMissingSource() throws IOException {
+    void writesEmptySourceFieldsForAPrimary() throws IOException {
         JsonNode primary = json(SampleServers.shop(), "db1");
         assertThat(primary.get("MasterKey")).hasToString("{\"Hostname\":\"\",\"Port\":0}");
         assertThat(primary.get("ReplicationSQLThreadState").asInt()).isEqualTo(-1);

@@ -40,7 +40,7 @@ class ListenerCheckTest {
             RaftBind         | "RaftEnabled": true, "RaftDataDir": "raft"
             JmxListenAddress | "JmxUser": "jmx", "JmxPassword": "secret"
             """)
-    void refusesAPortInUseAndDoesNotKeepAFreePortBound(String key, String otherSettings) throws IOException {
+    void refusesAPortInUseAndReleasesAFreePortAfterCheckingIt(String key, String otherSettings) throws IOException {
         Configuration configuration;
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             configuration = configuration(

@@ -55,7 +55,7 @@ class SkipEntryIT {
     private Configuration configuration;
 
     @BeforeEach
-    void startWithASnapshot() throws IOException {
+    void createJournalWithSnapshot() throws IOException {
         configurationFile = folder.resolve("node.json");
         new ObjectMapper()
                 .writeValue(

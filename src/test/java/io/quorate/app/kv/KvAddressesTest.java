@@ -65,7 +65,7 @@ class KvAddressesTest {
     }
 
     @Test
-    void aNodeKeepsTheIdThatTheFirstReleaseStored(@TempDir Path folder) throws IOException {
+    void aNodeKeepsTheIdStoredInItsGeneratedConfigurationFile(@TempDir Path folder) throws IOException {
         KvOptions options = CommandLine.populateCommand(
                 new KvOptions(), "--haddr=127.0.0.1:11001", "--rmem=false", "--rdir=" + folder);
         assertThat(options.addresses(LOCAL_IP).nodeId()).isEqualTo("127.0.0.1:11001,127.0.0.1:12001");

@@ -107,7 +107,7 @@ class AbandonedStoreCheckIT {
     }
 
     @Test
-    void anUnusedBackendThatCannotBeReadDoesNotPreventTheStart() throws IOException {
+    void anUnreadableUnusedBackendDoesNotPreventStartup() throws IOException {
         settings.put("MySQLOrchestratorPassword", "outdated");
         assertThat(severities(Mode.SQLITE_SINGLE)).containsExactly(Severity.WARNING, Severity.NOTE);
     }
@@ -131,7 +131,7 @@ class AbandonedStoreCheckIT {
     }
 
     private void writeState(Mode mode) throws IOException {
-        try (Node node = Node.start(configuration(mode), NodeMode.KEYS_ONLY)) {
+        try (Node node = Node.start(configuration(mode), NodeMode.KEY_VALUE_ONLY)) {
             HttpRequest putRequest = HttpRequest.newBuilder(
                             URI.create("http://127.0.0.1:" + node.awaitAddress().getPort() + "/hraftd/key"))
                     .POST(HttpRequest.BodyPublishers.ofString("{\"k\": \"v\"}"))

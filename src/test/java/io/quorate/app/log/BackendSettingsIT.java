@@ -188,7 +188,7 @@ class BackendSettingsIT {
                 .start(ServerSpec.of(ServerDistribution.MYSQL_8_0)
                         .with(
                                 "ssl-ca=" + serverCertificate.authority(),
-                                "ssl-cert=" + serverCertificate.chain(),
+                                "ssl-cert=" + serverCertificate.certificate(),
                                 "ssl-key=" + serverCertificate.key()))) {
             server = tlsServer;
             SharedLogs.createUserWithGrant(server::execute, schema);
@@ -199,7 +199,7 @@ class BackendSettingsIT {
                     "MySQLOrchestratorUseMutualTLS",
                     true,
                     "MySQLOrchestratorSSLCertFile",
-                    clientCertificate.chain().toString(),
+                    clientCertificate.certificate().toString(),
                     "MySQLOrchestratorSSLPrivateKeyFile",
                     clientCertificate.key().toString()));
             assertStartFails(tlsSettings, "MySQLOrchestratorSSL");

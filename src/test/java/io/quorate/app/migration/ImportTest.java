@@ -124,7 +124,7 @@ class ImportTest {
     }
 
     @Test
-    void overwritesExistingDataAndTheRecoverySwitchOnlyWithReplace() throws Exception {
+    void onlyTheReplaceOptionOverwritesExistingDataAndTheGlobalRecoverySwitch() throws Exception {
         commit(readSample(), false);
         ImportRequest laterRequest = readSample(
                 "DELETE FROM global_recovery_disable",

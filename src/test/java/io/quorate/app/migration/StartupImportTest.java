@@ -48,7 +48,7 @@ class StartupImportTest {
                 .orElseThrow();
     }
 
-    private Configuration configurationWithSource() throws Exception {
+    private Configuration configurationWithImportSource() throws Exception {
         return configuration(
                 folder,
                 Map.of(
@@ -83,7 +83,7 @@ class StartupImportTest {
 
     @Test
     void theNextLeaderCompletesAnImportInterruptedAtAnyPoint() throws Exception {
-        Configuration configuration = configurationWithSource();
+        Configuration configuration = configurationWithImportSource();
         FakeLog uninterruptedLog = new FakeLog();
         assertThat(startupImport(configuration, uninterruptedLog).run()).isCompleted();
         sample.assertImported(uninterruptedLog.state());
@@ -103,7 +103,7 @@ class StartupImportTest {
     @Test
     void aLeaderThatCannotCompleteTheImportDisablesRecoveries() throws Exception {
         FakeLog log = new FakeLog();
-        startupImport(configurationWithSource(), logFailingAfter(1, log)).run();
+        startupImport(configurationWithImportSource(), logFailingAfter(1, log)).run();
         assertThat(log.state().recoveries().areRecoveriesDisabled()).isFalse();
         assertThat(startupImport(configuration(folder, Map.of()), log).run()).isCompleted();
         assertThat(log.state().recoveries().areRecoveriesDisabled()).isTrue();
@@ -112,7 +112,7 @@ class StartupImportTest {
     @Test
     void anEarlyDiscoveryWaitsForTheImport() throws Exception {
         FakeLog log = new FakeLog();
-        assertThat(startupImport(configurationWithSource(), log)
+        assertThat(startupImport(configurationWithImportSource(), log)
                         .logWithDeferredDiscovery()
                         .propose(new FleetChange.Discover(new TreeSet<>(sample.servers))))
                 .isCompleted();
@@ -121,16 +121,16 @@ class StartupImportTest {
 
     @Test
     void skipsTheImportIfTheStoreHasDataOrAnImportAlreadyRan() throws Exception {
-        FakeLog usedLog = new FakeLog();
-        usedLog.propose(new FleetChange.Discover(new TreeSet<>(sample.servers)));
-        FakeLog emptiedLog = new FakeLog();
-        startupImport(configurationWithSource(), emptiedLog).run();
+        FakeLog logWithData = new FakeLog();
+        logWithData.propose(new FleetChange.Discover(new TreeSet<>(sample.servers)));
+        FakeLog logEmptiedAfterImport = new FakeLog();
+        startupImport(configurationWithImportSource(), logEmptiedAfterImport).run();
         Instant later = sample.now.plus(Duration.ofDays(30));
-        emptiedLog.propose(new FleetChange.Forget(sample.servers, sample.now));
-        emptiedLog.propose(new HousekeepingChange.RemoveExpired(later, later, later));
-        for (FakeLog log : List.of(usedLog, emptiedLog)) {
+        logEmptiedAfterImport.propose(new FleetChange.Forget(sample.servers, sample.now));
+        logEmptiedAfterImport.propose(new HousekeepingChange.RemoveExpired(later, later, later));
+        for (FakeLog log : List.of(logWithData, logEmptiedAfterImport)) {
             ReplicatedState stateBefore = log.state();
-            assertThat(startupImport(configurationWithSource(), log).run()).isCompleted();
+            assertThat(startupImport(configurationWithImportSource(), log).run()).isCompleted();
             assertThat(log.state()).isSameAs(stateBefore);
         }
     }

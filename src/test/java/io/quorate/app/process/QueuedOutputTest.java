@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class QueuedOutputTest {
 
     @Test
-    void aBlockedDestinationDropsOnlyTheLinesThatExceedTheQueue() throws IOException, InterruptedException {
+    void dropsOnlyTheLinesThatOverflowTheQueueWhileTheDestinationIsBlocked() throws IOException, InterruptedException {
         CompletableFuture<Void> unblockSignal = new CompletableFuture<>();
         ByteArrayOutputStream destination = new ByteArrayOutputStream() {
             @Override

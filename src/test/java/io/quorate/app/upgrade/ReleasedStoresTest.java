@@ -54,7 +54,7 @@ class ReleasedStoresTest {
         JsonNode releasedState = extractArchive(store, folder.resolve("data"), backend);
         assertThat(releasedState.at("/recoveries/recoveries")).isNotEmpty();
         JsonNode stateAfterWrite;
-        try (Node node = Node.start(configuration, NodeMode.KEYS_ONLY)) {
+        try (Node node = Node.start(configuration, NodeMode.KEY_VALUE_ONLY)) {
             awaitState(node, releasedState);
             if (store.isFormat3()) {
                 assertFencesAndPolicy(node.readModel().state());
@@ -64,7 +64,7 @@ class ReleasedStoresTest {
                             () -> ReleasedStore.send(node.awaitAddress(), "POST", "/hraftd/key", "{\"new\": \"1\"}"));
             stateAfterWrite = stateOf(node);
         }
-        try (Node node = Node.start(configuration, NodeMode.KEYS_ONLY)) {
+        try (Node node = Node.start(configuration, NodeMode.KEY_VALUE_ONLY)) {
             awaitState(node, stateAfterWrite);
             assertThat(node.readModel().state().keyValues().get("new")).contains("1");
         }

@@ -175,7 +175,7 @@ class ActionsPageIT {
 
     @Test
     void groupsTwoHundredReplicasAndShowsTheirProblems() {
-        node.readModel.publish(SampleFleet.wideCluster());
+        node.readModel.publish(SampleFleet.largeCluster());
         user.sees(".clusters", "orders");
         user.click(".brand");
         user.sees(".worst");

@@ -38,7 +38,7 @@ public final class Browser implements AutoCloseable {
      * Silenced, because it warns at each start that Selenium has no classes for this browser's DevTools protocol.
      * The tests do not need those classes.
      */
-    private static final Logger PROTOCOL_LOGGER = Logger.getLogger("org.openqa.selenium.devtools.CdpVersionFinder");
+    private static final Logger DEVTOOLS_LOGGER = Logger.getLogger("org.openqa.selenium.devtools.CdpVersionFinder");
 
     private final Path profile;
     private final ChromeDriver driver;
@@ -53,7 +53,7 @@ public final class Browser implements AutoCloseable {
         Path binary = findExecutable("CHROMIUM", BROWSER_PATHS);
         Path driverBinary = findExecutable("CHROMEDRIVER", DRIVER_PATHS);
         Path profile = createProfileFolder();
-        PROTOCOL_LOGGER.setLevel(Level.SEVERE);
+        DEVTOOLS_LOGGER.setLevel(Level.SEVERE);
         LoggingPreferences logs = new LoggingPreferences();
         logs.enable(LogType.BROWSER, Level.ALL);
         ChromeOptions options = new ChromeOptions();

@@ -19,7 +19,7 @@ public final class SampleFleet implements AutoCloseable {
     private final WebUiNode node = new WebUiNode();
 
     public SampleFleet() {
-        node.readModel.publish(wideCluster());
+        node.readModel.publish(largeCluster());
         IntStream.range(0, 80).forEach(i -> node.readModel.publish(cluster("shard" + i, i == 0 ? 8 : 9)));
     }
 
@@ -27,7 +27,7 @@ public final class SampleFleet implements AutoCloseable {
         return node.address();
     }
 
-    static Topology wideCluster() {
+    static Topology largeCluster() {
         return cluster("orders", 200);
     }
 

@@ -270,7 +270,7 @@ class HraftdHandlerTest {
     }
 
     @Test
-    void repeatedJoinChangesNothingUnlessTheIdChanged() {
+    void repeatedJoinIsIgnoredButAJoinWithANewIdReplacesTheMember() {
         String existingMemberBody = "{\"addr\":\"10.0.0.2:10008\",\"id\":\"10.0.0.2:3000,10.0.0.2:10008\"}";
         assertThat(post("/hraftd/raft/join", existingMemberBody).body()).isEqualTo("{\"ok\":true,\"msg\":\"OK\"}");
         assertThat(raftCluster.calls).isEmpty();

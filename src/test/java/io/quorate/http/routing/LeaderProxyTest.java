@@ -60,7 +60,7 @@ class LeaderProxyTest {
     }
 
     @BeforeEach
-    void makeN2Leader() {
+    void resetLeadership() {
         // Each fake calls its own node n1, so the leader is n1 in its own view and n2 in the follower's view.
         LEADER_RAFT_VIEW.ledBy("n1");
         leader.log.setLeadership(new Leadership(true, 7, Optional.of("n2")));
@@ -250,7 +250,7 @@ class LeaderProxyTest {
     }
 
     @Test
-    void errorForAFailedLeaderReadDoesNotSayThatNothingWasChanged() {
+    void errorForAFailedLeaderReadDoesNotMentionChanges() {
         FOLLOWER_RAFT_VIEW.withoutLeader();
         follower.log.setLeadership(Leadership.NONE);
         for (String path : List.of("/api/clusters", "/hraftd/key/k")) {

@@ -38,10 +38,10 @@ class ClosedConnectionsIT {
                     Duration.ofMinutes(1));
             detector.add(new BackendConnection(lockHolder, socket, Optional.of(thread)));
             // The first kill attempt fails because it is made over this unusable connection.
-            Connection closedConnection = server.connect();
-            closedConnection.close();
+            Connection unusableConnection = server.connect();
+            unusableConnection.close();
 
-            detector.killThreadsOfClosedConnections(closedConnection);
+            detector.killThreadsOfClosedConnections(unusableConnection);
             detector.killThreadsOfClosedConnections(workingConnection);
 
             assertThat(new Session(workingConnection).queryText("SELECT GET_LOCK('journal', 20)"))

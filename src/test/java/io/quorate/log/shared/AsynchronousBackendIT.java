@@ -3,7 +3,7 @@ package io.quorate.log.shared;
 import static io.quorate.log.ReplicatedLogContract.waitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
@@ -48,7 +48,7 @@ class AsynchronousBackendIT {
                         () -> logs.nodes.stream().allMatch(log -> log.problem().isPresent()));
                 pair.awaitCaughtUp(TIMEOUT);
                 promote(secondServer);
-                firstServer.replication().replicateFrom(secondServer, ReplicationLink.standard());
+                firstServer.replication().replicateFrom(secondServer, ChannelSpec.standard());
                 proxy.routeTo(secondServer.port());
                 workload.assertNothingLost();
             }
@@ -138,7 +138,7 @@ class AsynchronousBackendIT {
     private static SandboxServer makeCoPrimary(SandboxTopology pair) {
         SandboxServer secondServer = pair.replicas().get(0);
         secondServer.execute("SET GLOBAL read_only = OFF");
-        pair.primary().replication().replicateFrom(secondServer, ReplicationLink.standard());
+        pair.primary().replication().replicateFrom(secondServer, ChannelSpec.standard());
         return secondServer;
     }
 

@@ -71,7 +71,7 @@ class BackendGlobalsIT {
 
     /** The JDBC driver checks the server's autocommit setting only if {@code init_connect} is set. Here it is not. */
     @Test
-    void singleStatementsAreCommitted() throws SQLException {
+    void singleStatementsAreCommittedEvenIfAutocommitIsOffGlobally() throws SQLException {
         ServerDistribution distribution = ServerDistribution.MARIADB_11_4;
         try (SandboxServer server = TestServers.sandbox(distribution).start(distribution);
                 SharedLogs logs = new SharedLogs(server::execute)) {

@@ -26,7 +26,7 @@ class ElectionTest {
     }
 
     @Test
-    void theLeaseEndsBeforeANodeWithAShorterLeaseSettingMayAcquireIt() {
+    void aNodeWithAShorterLeaseSettingStillWaitsForTheLeadersLeaseToExpire() {
         electNodeA();
         assertThat(nodeA.isLeader(799 * NANOS_PER_MS)).isTrue();
         assertThat(nodeA.isLeader(800 * NANOS_PER_MS)).isFalse();

@@ -45,7 +45,7 @@ class SharedLogIT {
     }
 
     @Test
-    void aLeaderThatHangsInATransactionIsReplacedAndFenced() {
+    void aLeaderThatHangsInATransactionIsReplacedAndItsLateWritesFail() {
         try (StallableLink link = StallableLink.to(server.port())) {
             SharedLog oldLeader = logs.start(link.port());
             SharedLog nextLeader = logs.start(server.port());

@@ -47,7 +47,7 @@ class ErrantGtidsTest {
     }
 
     @Test
-    void aCoPrimarysOwnTransactionsAreNotErrant() {
+    void localWritesOfACoPrimaryAreNotErrant() {
         Lineage coPrimaryLineage = LINEAGE_BELOW_PRIMARY.withUuids(Set.of(REPLICA));
 
         assertThat(errantGtids(PRIMARY + ":1-100," + REPLICA + ":1-9", PRIMARY + ":1-100", coPrimaryLineage))

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class TlsRequirementsTest {
 
     @Test
-    void aRequirementExpiresUnlessTheTtlIsZero() {
+    void aRequirementExpiresAfterItsTtlButNeverIfTheTtlIsZero() {
         InstanceKey key = new InstanceKey("db1", 3306);
         AtomicLong nowNanos = new AtomicLong();
         TlsRequirements requirements = new TlsRequirements(nowNanos::get);

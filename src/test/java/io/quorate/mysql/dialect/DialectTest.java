@@ -144,12 +144,12 @@ class DialectTest {
 
     @Test
     void escapesOrRejectsNamesThatCouldEndAStringLiteral() {
-        SourceChange withQuote = new SourceChange(
+        SourceChange changeWithQuote = new SourceChange(
                 new InstanceKey("a', MASTER_PORT = 1 -- ", 3306), Positioning.UNCHANGED, Optional.empty());
-        assertThat(mariaDb().changeSource("", withQuote)).contains("MASTER_HOST = 'a'', MASTER_PORT = 1 -- ', ");
-        SourceChange withBackslash =
+        assertThat(mariaDb().changeSource("", changeWithQuote)).contains("MASTER_HOST = 'a'', MASTER_PORT = 1 -- ', ");
+        SourceChange changeWithBackslash =
                 new SourceChange(new InstanceKey("a\\", 3306), Positioning.UNCHANGED, Optional.empty());
-        assertThatThrownBy(() -> mysql("8.0.31").changeSource("", withBackslash))
+        assertThatThrownBy(() -> mysql("8.0.31").changeSource("", changeWithBackslash))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> mysql("8.0.31").stop("a\nb", ReplicationThreads.BOTH))
                 .isInstanceOf(IllegalArgumentException.class);

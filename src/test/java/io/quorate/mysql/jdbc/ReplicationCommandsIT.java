@@ -194,14 +194,14 @@ class ReplicationCommandsIT {
     private static void assertEscapesHostNames(ServerGateway replica) throws ServerException {
         InstanceKey source = channel(replica).source();
         replica.stopReplication("", ReplicationThreads.BOTH);
-        InstanceKey withQuote = new InstanceKey("x', MASTER_PORT = 1 -- ", source.port());
-        replica.changeSource("", new SourceChange(withQuote, Positioning.UNCHANGED, Optional.empty()));
+        InstanceKey keyWithQuote = new InstanceKey("x', MASTER_PORT = 1 -- ", source.port());
+        replica.changeSource("", new SourceChange(keyWithQuote, Positioning.UNCHANGED, Optional.empty()));
         assertThat(channel(replica).source().host().trim())
-                .isEqualTo(withQuote.host().trim());
+                .isEqualTo(keyWithQuote.host().trim());
         assertThat(channel(replica).source().port()).isEqualTo(source.port());
-        InstanceKey withBackslash = new InstanceKey("x\\' OR", source.port());
+        InstanceKey keyWithBackslash = new InstanceKey("x\\' OR", source.port());
         assertThatThrownBy(() -> replica.changeSource(
-                        "", new SourceChange(withBackslash, Positioning.UNCHANGED, Optional.empty())))
+                        "", new SourceChange(keyWithBackslash, Positioning.UNCHANGED, Optional.empty())))
                 .isInstanceOf(ServerException.class);
         replica.changeSource("", new SourceChange(source.detached(), Positioning.UNCHANGED, Optional.empty()));
         assertThat(channel(replica).source()).isEqualTo(source.detached());

@@ -146,7 +146,7 @@ class InstanceReaderTest {
     }
 
     @Test
-    void readsTheGroupOfAMember() {
+    void readsGroupReplicationMembership() {
         Row variables = Row.of(
                 "server_uuid", "b", "group_replication_group_name", "g", "group_replication_single_primary_mode", "1");
         List<Row> members = List.of(
@@ -209,7 +209,7 @@ class InstanceReaderTest {
     }
 
     @Test
-    void readsThePromotionRuleFromAQueryButIgnoresTheRuleMust() {
+    void aQueryCanSetThePreferRuleButNotTheMustRule() {
         assertThat(reader.read(KEY, probeRows(MYSQL, Map.of(), Map.of(UserQuery.PROMOTION_RULE, "Prefer")))
                         .promotionRule())
                 .contains(PromotionRule.PREFER);

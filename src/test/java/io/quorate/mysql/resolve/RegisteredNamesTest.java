@@ -20,7 +20,7 @@ class RegisteredNamesTest {
     /** The server behind the virtual name, or empty if the name is unreachable. */
     private Optional<InstanceKey> serverBehindVip = Optional.of(DB1);
 
-    private boolean skipsBinlogServers = true;
+    private boolean skipsVerificationForBinlogServers = true;
     private final RegisteredNames names = new RegisteredNames(
             () -> Map.of(DB1, "vip"),
             key -> {
@@ -28,7 +28,7 @@ class RegisteredNamesTest {
                         key.equals(VIP) ? serverBehindVip.orElseThrow(RegisteredNamesTest::timeoutException) : key;
                 return "server " + reachedServer;
             },
-            () -> skipsBinlogServers);
+            () -> skipsVerificationForBinlogServers);
 
     private static ServerException timeoutException() {
         ProbeFailure failure = new ProbeFailure(ProbeFailure.Kind.TIMEOUT, "vip does not answer", false);
@@ -64,11 +64,11 @@ class RegisteredNamesTest {
     }
 
     @Test
-    void aBinlogServersRegisteredNameIsUsedUnverifiedOnlyIfConfigured() {
+    void verifyingTheRegisteredNameOfABinlogServerCanBeDisabled() {
         serverBehindVip = Optional.empty();
         names.recordProbe(DB1, true);
         assertThat(configuredSource(DB1)).isEqualTo(VIP);
-        skipsBinlogServers = false;
+        skipsVerificationForBinlogServers = false;
         assertThat(configuredSource(DB1)).isEqualTo(DB1);
     }
 }

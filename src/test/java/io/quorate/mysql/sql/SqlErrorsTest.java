@@ -78,7 +78,7 @@ class SqlErrorsTest {
     }
 
     @Test
-    void recognizesUnknownSyntaxVariableAndTableErrors() {
+    void recognizesSyntaxErrorsUnknownVariablesAndUnknownTables() {
         assertThat(SqlErrors.isUnknownToServer(new SQLException("", "", 1064))).isTrue();
         assertThat(SqlErrors.isUnknownToServer(new SQLException("", "", 1193))).isTrue();
         assertThat(SqlErrors.isUnknownToServer(new SQLException("", "", 1146))).isTrue();

@@ -28,7 +28,7 @@ class LeaderLeaseTest {
     }
 
     @Test
-    void leaseIsInDoubtUntilAMajorityConfirmsTheLeader() {
+    void leaseRejectsStepsTemporarilyUntilAMajorityConfirmsTheLeader() {
         Leadership confirmedLeadership = raftLog.leadership();
         raftLog.setLeadership(new Leadership(false, confirmedLeadership.epoch(), confirmedLeadership.leader()));
         assertThat(lease.rejectionReason()).contains("a majority has not confirmed this node's leadership");
@@ -38,7 +38,7 @@ class LeaderLeaseTest {
     }
 
     @Test
-    void aLeaseTakenOnAFollowerIsNeverInDoubt() {
+    void aLeaseAcquiredOnAFollowerRejectsStepsPermanently() {
         raftLog.setLeadership(new Leadership(false, 7, Optional.of("n2")));
         assertThat(LeaderLease.acquire(raftLog).isRejectionTemporary()).isFalse();
     }

@@ -57,7 +57,7 @@ class PlanExecutorTest {
     @Test
     void runsAPlanAndReportsEachStep() {
         PlanReport report = run(failoverPlan(), StepGuard.ALLOW_ALL);
-        assertThat(report.isDone()).isTrue();
+        assertThat(report.ranToCompletion()).isTrue();
         assertThat(report.failures()).isEmpty();
         assertThat(servers.server("db2").isWritable()).isTrue();
         assertThat(servers.server("db2").source()).isEmpty();
@@ -73,7 +73,7 @@ class PlanExecutorTest {
     @ParameterizedTest
     @CsvSource({"true,true,47 restored", "false,true,47", "false,false,47"})
     void storesTheOriginalNetTimeoutBeforeStartingARepointedReplica(
-            boolean storeSucceeds, boolean staysLeader, String expected) {
+            boolean storeSucceeds, boolean staysLeader, String expectedStoreCalls) {
         StepStateStore store = new StepStateStore() {
             @Override
             public boolean storeNetTimeout(InstanceKey replica, long seconds) {
@@ -86,7 +86,7 @@ class PlanExecutorTest {
                 progressLines.add("restored");
             }
         };
-        assertThat(run(failoverPlan(), StepGuard.ALLOW_ALL).isDone()).isTrue();
+        assertThat(run(failoverPlan(), StepGuard.ALLOW_ALL).ranToCompletion()).isTrue();
         progressLines.clear();
 
         PlanReport report = new PlanExecutor(
@@ -102,9 +102,9 @@ class PlanExecutorTest {
                         () -> staysLeader || progressLines.isEmpty() ? Optional.empty() : Optional.of("not the leader"),
                         step -> {});
 
-        assertThat(progressLines).containsExactly(expected.split(" "));
+        assertThat(progressLines).containsExactly(expectedStoreCalls.split(" "));
         assertThat(servers.server("db3").isReplicating()).isEqualTo(staysLeader);
-        assertThat(report.interruption().isEmpty()).isEqualTo(staysLeader);
+        assertThat(report.guardRejection().isEmpty()).isEqualTo(staysLeader);
     }
 
     @Test
@@ -119,7 +119,7 @@ class PlanExecutorTest {
         assertThat(report.statuses())
                 .hasEntrySatisfying(
                         DB2,
-                        reading -> assertThat(reading.executed())
+                        status -> assertThat(status.executed())
                                 .contains(servers.server("db2").executed()));
     }
 
@@ -133,7 +133,7 @@ class PlanExecutorTest {
     void aFailureThatAbortsThePlanReportsWhichStepsWereDone(String call, ProbeFailure.Kind kind, String expectedState) {
         servers.server("db2").failOn(call, kind);
         PlanReport report = run(failoverPlan(), StepGuard.ALLOW_ALL);
-        assertThat(report.isDone()).isFalse();
+        assertThat(report.ranToCompletion()).isFalse();
         assertThat(report.abortingFailure()
                         .map(ServerStepsReport::describeState)
                         .map(PlanExecutorTest::withZeroDurations))
@@ -146,7 +146,7 @@ class PlanExecutorTest {
     void marksAFailingReplicaAsLostAndContinuesWithTheOthers(String call, int completedStepCount) {
         servers.server("db3").failOn(call, ProbeFailure.Kind.SERVER_ERROR);
         PlanReport report = run(failoverPlan(), StepGuard.ALLOW_ALL);
-        assertThat(report.isDone()).isTrue();
+        assertThat(report.ranToCompletion()).isTrue();
         assertThat(report.failures()).singleElement().satisfies(lostReplica -> {
             assertThat(lostReplica.key()).isEqualTo(DB3);
             assertThat(lostReplica.steps()).hasSize(completedStepCount + 1);
@@ -156,13 +156,13 @@ class PlanExecutorTest {
     }
 
     @Test
-    void checksTheGuardBeforeEachChangeAndStopsWhenItObjects() {
+    void checksTheGuardBeforeEachChangeAndStopsAtTheFirstRejection() {
         AtomicInteger guardCalls = new AtomicInteger();
-        StepGuard guardThatObjectsFromThirdCall =
+        StepGuard guardThatRejectsFromThirdCall =
                 () -> guardCalls.incrementAndGet() < 3 ? Optional.empty() : Optional.of("n2 is now the leader");
-        PlanReport report = run(failoverPlan(), guardThatObjectsFromThirdCall);
-        assertThat(report.interruption()).contains("n2 is now the leader");
-        assertThat(report.isDone()).isFalse();
+        PlanReport report = run(failoverPlan(), guardThatRejectsFromThirdCall);
+        assertThat(report.guardRejection()).contains("n2 is now the leader");
+        assertThat(report.ranToCompletion()).isFalse();
         assertThat(servers.server("db2").isWritable()).isFalse();
         assertThat(servers.server("db2").calls()).containsExactly("stop BOTH", "reset");
         assertThat(servers.server("db3").calls()).isEmpty();
@@ -170,9 +170,9 @@ class PlanExecutorTest {
     }
 
     @Test
-    void waitsForAGuardThatIsInDoubt() {
+    void waitsWhileTheGuardsRejectionIsTemporary() {
         AtomicInteger guardCalls = new AtomicInteger();
-        StepGuard guardInDoubt = new StepGuard() {
+        StepGuard temporarilyRejectingGuard = new StepGuard() {
             @Override
             public Optional<String> rejectionReason() {
                 return guardCalls.incrementAndGet() % 3 == 0
@@ -185,9 +185,9 @@ class PlanExecutorTest {
                 return true;
             }
         };
-        PlanReport report = run(failoverPlan(), guardInDoubt.and(StepGuard.ALLOW_ALL));
-        assertThat(report.interruption()).isEmpty();
-        assertThat(report.isDone()).isTrue();
+        PlanReport report = run(failoverPlan(), temporarilyRejectingGuard.and(StepGuard.ALLOW_ALL));
+        assertThat(report.guardRejection()).isEmpty();
+        assertThat(report.ranToCompletion()).isTrue();
     }
 
     @Test

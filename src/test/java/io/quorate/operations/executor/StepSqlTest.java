@@ -32,7 +32,7 @@ class StepSqlTest {
     @CsvSource({"8.0.31, SLAVE", "8.4.0, REPLICA", "11.4.5-MariaDB, SLAVE"})
     void disablesEventsWithTheSyntaxOfTheServerVersion(String version, String keyword) {
         Step disableEvents =
-                new SettingStep.SwitchEvents(SERVER, List.of(new ScheduledEvents.Name("shop", "purge")), false);
+                new SettingStep.SetEventsEnabled(SERVER, List.of(new ScheduledEvents.Name("shop", "purge")), false);
         assertThat(dryRun(version, disableEvents)).anyMatch(sql -> sql.endsWith("DISABLE ON " + keyword));
     }
 

@@ -56,7 +56,7 @@ class ReturnToSourceTest {
     }
 
     @Test
-    void replicaStaysIfMovingBackWouldApplyEventsTwice() {
+    void replicaKeepsTheNewSourceIfMovingBackWouldApplyEventsTwice() {
         replica.beforeCall("start", () -> {
             replica.setExecutedCoordinates(BinlogCoordinates.binary("bin.000004", 950));
             servers.server("db2").makeUnreachable();

@@ -46,7 +46,7 @@ class PrimaryPublisherTest {
         log.setLeadership(Leadership.NONE);
         try (PrimaryPublisher publisher = PrimaryPublisher.start(
                 configuration(), log, readModel, new FakeHostResolver(), InstantSource.fixed(NOW))) {
-            log.elect(2);
+            log.announceUnconfirmedLeadership(2);
             assertThat(publisher.status()).isEmpty();
             assertThat(log.proposedChanges()).isEmpty();
             log.confirmLeadership();

@@ -42,7 +42,7 @@ class PrimarySubmissionTest {
         resolver.addresses = CompletableFuture.completedFuture(List.of(InetAddress.getByName("10.1.2.3")));
         readModel.publish(SampleServers.shop());
 
-        submission.submit();
+        submission.updateClusters();
 
         assertThat(storedPairs())
                 .containsEntry(SHOP_KEY, "db1:3306")
@@ -55,10 +55,10 @@ class PrimarySubmissionTest {
     @Test
     void doesNotRewriteAnUnchangedPrimary() {
         readModel.publish(SampleServers.shop());
-        submission.submit();
+        submission.updateClusters();
         long revision = log.state().keyValues().revision();
 
-        submission.submit();
+        submission.updateClusters();
 
         assertThat(log.state().keyValues().revision()).isEqualTo(revision);
     }
@@ -68,7 +68,7 @@ class PrimarySubmissionTest {
         readModel.publish(SampleServers.shop());
         storePrimary("db2:3306");
 
-        submission.submit();
+        submission.updateClusters();
 
         assertThat(storedPairs()).containsEntry(SHOP_KEY, "db1:3306");
     }
@@ -79,7 +79,7 @@ class PrimarySubmissionTest {
         storePrimary("db2:3306");
         log.propose(new PutKeyValues(new TreeMap<>(Map.of("mysql/master/store", "db2:3306"))));
 
-        submission.submit();
+        submission.updateClusters();
 
         assertThat(storedPairs()).containsEntry("mysql/master/store", "db1:3306");
     }
@@ -89,7 +89,7 @@ class PrimarySubmissionTest {
         readModel.publish(SampleServers.shop());
         storePrimary("unmonitored:3306");
 
-        submission.submit();
+        submission.updateClusters();
 
         assertThat(storedPairs()).containsEntry(SHOP_KEY, "db1:3306");
     }
@@ -100,7 +100,7 @@ class PrimarySubmissionTest {
         readModel.publish(SampleServers.payments());
         storePrimary("pay1:3306");
 
-        submission.submit();
+        submission.updateClusters();
 
         assertThat(storedPairs()).containsEntry(SHOP_KEY, "pay1:3306");
     }
@@ -112,7 +112,7 @@ class PrimarySubmissionTest {
                 SampleServers.topology("dead:3306", SampleServers.failedProbe(SampleServers.primary("dead", "other"))));
         storePrimary("dead:3306");
 
-        submission.submit();
+        submission.updateClusters();
 
         assertThat(storedPairs()).containsEntry(SHOP_KEY, "dead:3306");
     }
@@ -122,7 +122,7 @@ class PrimarySubmissionTest {
         readModel.publish(
                 SampleServers.topology("dead:3306", SampleServers.failedProbe(SampleServers.primary("dead", "shop"))));
 
-        submission.submit();
+        submission.updateClusters();
 
         assertThat(storedPairs()).isEmpty();
     }
@@ -145,7 +145,7 @@ class PrimarySubmissionTest {
         log.propose(
                 new RegisterRecovery("u1", RecoveryKind.PRIMARY, failure, "n1", 1, 0, false, NOW, Duration.ofHours(1)));
 
-        submission.submit();
+        submission.updateClusters();
 
         assertThat(storedPairs()).isEmpty();
     }
@@ -154,7 +154,7 @@ class PrimarySubmissionTest {
     void doesNotOverwriteAPrimaryPublishedDuringTheAddressLookup() {
         resolver.addresses = new CompletableFuture<>();
         readModel.publish(SampleServers.shop());
-        submission.submit();
+        submission.updateClusters();
         storePrimary("db2:3306");
 
         resolver.addresses.complete(List.of());
@@ -185,10 +185,10 @@ class PrimarySubmissionTest {
                 "shop",
                 new TreeSet<>(List.of(SampleServers.key("dead"), SampleServers.key("db1")))));
         storePrimary("dead:3306");
-        submission.submitChanged();
+        submission.updateChangedClusters();
         assertThat(storedPairs()).containsEntry(SHOP_KEY, "dead:3306");
         log.propose(new ClusterChange.RenameCluster("dead:3306", "db1:3306", ""));
-        submission.submitChanged();
+        submission.updateChangedClusters();
         assertThat(storedPairs()).containsEntry(SHOP_KEY, "db1:3306");
     }
 
@@ -198,7 +198,7 @@ class PrimarySubmissionTest {
         String uid = new PastRecoveries(log).addRunning(RecoveryKind.PRIMARY, "db9");
         log.propose(
                 new RecoveryChange.SetServerStatus(uid, SampleServers.key("db1"), ServerStatus.Event.FENCE, NOW, ""));
-        submission.submit();
+        submission.updateClusters();
         assertThat(storedPairs()).isEmpty();
     }
 

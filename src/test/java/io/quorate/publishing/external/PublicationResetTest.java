@@ -13,15 +13,15 @@ import org.junit.jupiter.api.Test;
 class PublicationResetTest {
 
     @Test
-    void startsANewSeriesWithoutRepublishingAReplacedPrimary() {
-        ReplicatedState rewoundState = apply(
+    void storesANewSeriesIdWithoutRepublishingAReplacedPrimary() {
+        ReplicatedState rolledBackState = apply(
                 ReplicatedState.EMPTY,
                 List.of(put(StoredPrimaries.SERIES_KEY, "00000000"), put("p/a", "db1:3306"), put("p/b", "db7:3306")));
-        ReplicatedState stateBeforeRewind = apply(rewoundState, List.of(put("p/a", "db2:3306")));
+        ReplicatedState stateBeforeRollback = apply(rolledBackState, List.of(put("p/a", "db2:3306")));
 
         KeyValues keyValuesAfterReset = apply(
-                        rewoundState,
-                        PublicationReset.of("p/", stateBeforeRewind.keyValues(), rewoundState.keyValues()))
+                        rolledBackState,
+                        PublicationReset.of("p/", stateBeforeRollback.keyValues(), rolledBackState.keyValues()))
                 .keyValues();
 
         assertThat(new StoredPrimaries("p/").all(keyValuesAfterReset))

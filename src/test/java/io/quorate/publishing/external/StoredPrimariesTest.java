@@ -24,11 +24,11 @@ class StoredPrimariesTest {
     void theKeysOfAClusterFormOnePublicationWithTheRevisionOfTheLatestWrite() {
         put(Map.of(StoredPrimaries.SERIES_KEY, "abcd"));
         put(Map.of("other", "x"));
-        put(primaryKeys("orders", "db1"));
+        put(pairsForPrimary("orders", "db1"));
         put(Map.of("mysql/master/orders/ipv4", "10.0.0.1"));
 
         assertThat(PRIMARIES.all(store())).singleElement().satisfies(publication -> {
-            assertThat(publication.base()).isEqualTo("mysql/master/orders");
+            assertThat(publication.baseKey()).isEqualTo("mysql/master/orders");
             assertThat(publication.pairs())
                     .hasSize(4)
                     .containsEntry("mysql/master/orders", "db1:3306")
@@ -41,20 +41,20 @@ class StoredPrimariesTest {
     @Test
     void listsOnlyPublicationsWrittenAfterTheGivenRevision() {
         put(Map.of(StoredPrimaries.SERIES_KEY, "abcd"));
-        put(primaryKeys("orders", "db1"));
+        put(pairsForPrimary("orders", "db1"));
         long earlierRevision = store().revision();
-        put(primaryKeys("users", "db9"));
+        put(pairsForPrimary("users", "db9"));
         put(Map.of("other", "x"));
 
         assertThat(PRIMARIES.changedSince(earlierRevision, store()))
-                .extracting(Publication::base)
+                .extracting(Publication::baseKey)
                 .containsExactly("mysql/master/users");
         assertThat(PRIMARIES.changedSince(store().revision(), store())).isEmpty();
     }
 
     @Test
     void publishesNothingUntilTheSeriesKeyExists() {
-        put(primaryKeys("orders", "db1"));
+        put(pairsForPrimary("orders", "db1"));
         assertThat(PRIMARIES.all(store())).isEmpty();
         long earlierRevision = store().revision();
 
@@ -64,27 +64,27 @@ class StoredPrimariesTest {
     }
 
     @Test
-    void aClusterNameMayContainAPortNumberOrEndInSlashPort() {
+    void aClusterNameMayContainAPortNumberOrEndLikeThePortKey() {
         put(Map.of(StoredPrimaries.SERIES_KEY, "abcd"));
         put(Map.of("mysql/master/db1.example.com:3306", "db1.example.com:3306", "mysql/master/odd/port", "db7:3306"));
 
         assertThat(PRIMARIES.all(store()))
-                .extracting(Publication::base)
+                .extracting(Publication::baseKey)
                 .containsExactly("mysql/master/db1.example.com:3306", "mysql/master/odd/port");
     }
 
     @Test
     void deletedPrimaryIsNotPublished() {
         put(Map.of(StoredPrimaries.SERIES_KEY, "abcd"));
-        put(primaryKeys("orders", "db1"));
+        put(pairsForPrimary("orders", "db1"));
         state = new WriteKeyValues(List.of(), new TreeMap<>(), new TreeSet<>(List.of("mysql/master/orders")))
                 .applyTo(state)
                 .state();
 
-        assertThat(PRIMARIES.all(store())).extracting(Publication::base).doesNotContain("mysql/master/orders");
+        assertThat(PRIMARIES.all(store())).extracting(Publication::baseKey).doesNotContain("mysql/master/orders");
     }
 
-    private static Map<String, String> primaryKeys(String alias, String host) {
+    private static Map<String, String> pairsForPrimary(String alias, String host) {
         String base = "mysql/master/" + alias;
         return Map.of(base, host + ":3306", base + "/hostname", host, base + "/port", "3306");
     }

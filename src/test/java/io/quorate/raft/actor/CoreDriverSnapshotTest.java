@@ -101,13 +101,13 @@ class CoreDriverSnapshotTest {
                 1));
         coreDriver.takeSnapshot(Optional.of(result));
         SnapshotMeta appliedSnapshot = snapshot(2);
-        coreDriver.onCaptured(
+        coreDriver.onSnapshotCaptured(
                 new Applier.Captured(Optional.of(appliedSnapshot), () -> new StoredSnapshot(Bytes.EMPTY)));
         assertThat(coreDriver.state().commitIndex()).isEqualTo(2);
         assertThat(snapshotsSentToWriter()).isEmpty();
         completePendingLogWrites();
         assertThat(snapshotsSentToWriter()).containsExactly(appliedSnapshot);
-        coreDriver.onStored(appliedSnapshot, 1);
+        coreDriver.onSnapshotStored(appliedSnapshot, 1);
         assertThat(coreDriver.state().snapshot()).contains(appliedSnapshot);
         assertThat(result).isCompletedWithValue(2L);
     }
@@ -120,10 +120,10 @@ class CoreDriverSnapshotTest {
         receiveFromLeader(singleChunk(first));
         receiveFromLeader(singleChunk(second));
         assertThat(snapshotsSentToWriter()).containsExactly(first, second);
-        coreDriver.onStored(first, 1);
+        coreDriver.onSnapshotStored(first, 1);
         assertThat(coreDriver.failure()).isEmpty();
         assertThat(coreDriver.state().snapshot()).isEmpty();
-        coreDriver.onStored(second, 1);
+        coreDriver.onSnapshotStored(second, 1);
         assertThat(coreDriver.failure()).isEmpty();
         assertThat(coreDriver.state().snapshot()).contains(second);
     }
@@ -133,8 +133,8 @@ class CoreDriverSnapshotTest {
         receiveFromLeader(new AppendRequest(1, 0, 0, List.of(new Entry(1, 1, 0, new Entry.Membership(MEMBERS))), 1, 1));
         completePendingLogWrites();
         coreDriver.takeSnapshot(Optional.empty());
-        coreDriver.onCaptured(new Applier.Captured(Optional.of(snapshot(1)), () -> new StoredSnapshot(Bytes.EMPTY)));
-        coreDriver.onStored(snapshot(1), 100 * MIB);
+        coreDriver.onSnapshotCaptured(new Applier.Captured(Optional.of(snapshot(1)), () -> new StoredSnapshot(Bytes.EMPTY)));
+        coreDriver.onSnapshotStored(snapshot(1), 100 * MIB);
         applier.getAllReceived();
         for (int index = 2; index <= 4; index++) {
             assertThat(receivedMessages(applier, Applier.Capture.class)).isEmpty();

@@ -127,7 +127,7 @@ final class InProcessNodes implements AutoCloseable {
     }
 
     /** The number of members that are up in the given node's view of the Akka cluster. */
-    long clusterSize(String address) {
+    long akkaClusterSize(String address) {
         return Cluster.get(Objects.requireNonNull(runningNodes.get(address)).system())
                 .state()
                 .members()

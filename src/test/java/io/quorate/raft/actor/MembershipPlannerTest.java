@@ -93,12 +93,12 @@ class MembershipPlannerTest {
         Configuration members = stateWithVoters(SELF, OTHER).configuration().orElseThrow();
         RaftState bootstrappedState = bootstrappedState(
                 members.with(new Member(new NodeId(NEW_NODE), Optional.empty(), Suffrage.VOTER, 0, labels(NEW_NODE))));
-        Optional<String> appliedList = Optional.of(membershipPlanner.nodeListText());
+        Optional<String> recordedNodeList = Optional.of(membershipPlanner.nodeListText());
 
-        assertThat(membershipPlanner.nextChange(bootstrappedState, appliedList, NOW))
+        assertThat(membershipPlanner.nextChange(bootstrappedState, recordedNodeList, NOW))
                 .isEmpty();
         receiveHelloFrom(NEW_NODE);
-        assertThat(membershipPlanner.nextChange(bootstrappedState, appliedList, NOW))
+        assertThat(membershipPlanner.nextChange(bootstrappedState, recordedNodeList, NOW))
                 .contains(new MembershipChange.BindIncarnation(new NodeId(NEW_NODE), incarnation(NEW_NODE)));
     }
 

@@ -36,7 +36,7 @@ class PendingRequestsTest {
     }
 
     @Test
-    void sweepRemovesAbandonedRequests() {
+    void removesOnlyTheCallbacksOfAbandonedRequests() {
         CompletableFuture<String> pendingRequest = new CompletableFuture<>();
         CompletableFuture<String> abandonedRequest = new CompletableFuture<>();
         long requestNumber = requests.add(callback(pendingRequest));
@@ -51,13 +51,13 @@ class PendingRequestsTest {
 
     @Test
     void aRefusalIsDistinguishedFromAnUnreachableLeader() {
-        CompletableFuture<String> refused = new CompletableFuture<>();
-        CompletableFuture<String> failed = new CompletableFuture<>();
-        requests.complete(Payload.LeaderResponse.refused(requests.add(callback(refused)), "n2 is a learner"));
+        CompletableFuture<String> refusedRequest = new CompletableFuture<>();
+        CompletableFuture<String> failedRequest = new CompletableFuture<>();
+        requests.complete(Payload.LeaderResponse.refused(requests.add(callback(refusedRequest)), "n2 is a learner"));
         requests.complete(
-                Payload.LeaderResponse.failed(requests.add(callback(failed)), "the leader does not answer", false));
-        assertThat(refused).failsWithin(Duration.ZERO).withThrowableThat().withCauseInstanceOf(RefusedByLeader.class);
-        assertThat(failed).failsWithin(Duration.ZERO).withThrowableThat().withCauseInstanceOf(NotProposed.class);
+                Payload.LeaderResponse.failed(requests.add(callback(failedRequest)), "the leader does not answer", false));
+        assertThat(refusedRequest).failsWithin(Duration.ZERO).withThrowableThat().withCauseInstanceOf(RefusedByLeader.class);
+        assertThat(failedRequest).failsWithin(Duration.ZERO).withThrowableThat().withCauseInstanceOf(NotProposed.class);
     }
 
     @Test

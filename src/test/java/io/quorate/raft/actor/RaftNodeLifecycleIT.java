@@ -351,7 +351,7 @@ class RaftNodeLifecycleIT {
             nodes.addresses().forEach(address -> nodes.start(address, RaftNodeSettings::withAkkaCluster));
             InProcessNodes.waitUntil(
                     "all three nodes are up in the Akka cluster",
-                    () -> nodes.addresses().stream().allMatch(address -> nodes.clusterSize(address) == 3));
+                    () -> nodes.addresses().stream().allMatch(address -> nodes.akkaClusterSize(address) == 3));
             nodes.stop(nodes.addresses().get(0));
             nodes.stop(nodes.addresses().get(1));
             long startNanos = System.nanoTime();
@@ -376,7 +376,7 @@ class RaftNodeLifecycleIT {
                             new TreeMap<>(Map.of(RaftNodeSettings.ADDRESS, "node_4:1")))));
             nodes.stop(address);
             nodes.start(address, RaftNodeSettings::withAkkaCluster);
-            InProcessNodes.waitUntil("the node has joined its Akka cluster", () -> nodes.clusterSize(address) == 1);
+            InProcessNodes.waitUntil("the node has joined its Akka cluster", () -> nodes.akkaClusterSize(address) == 1);
             assertThat(InProcessNodes.propose(nodes.leader(), "one")).isEqualTo("1");
         }
     }

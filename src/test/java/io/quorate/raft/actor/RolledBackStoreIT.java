@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A stopped node's journal is backed up, and the backup is restored after the node has acknowledged more entries. */
 class RolledBackStoreIT {
 
-    private static final List<String> KEYS =
+    private static final List<String> ENTRIES =
             IntStream.range(0, 20).mapToObj(i -> "entry" + i).toList();
 
     @TempDir
@@ -33,30 +33,30 @@ class RolledBackStoreIT {
             nodes.startAll();
             String rolledBackNode = address(nodes.follower());
             backUpStore(nodes, rolledBackNode);
-            RaftState leaderState = writeKeysUntilAcknowledgedBy(nodes, rolledBackNode);
-            Incarnation oldIncarnation = state(nodes, rolledBackNode).incarnation();
+            RaftState leaderState = proposeEntriesAndWaitUntilAppliedOn(nodes, rolledBackNode);
+            Incarnation oldIncarnation = raftState(nodes, rolledBackNode).incarnation();
             nodes.stop(rolledBackNode);
             restoreStore(nodes, rolledBackNode);
 
             nodes.start(rolledBackNode);
             awaitReady(nodes, rolledBackNode);
 
-            Incarnation newIncarnation = state(nodes, rolledBackNode).incarnation();
+            Incarnation newIncarnation = raftState(nodes, rolledBackNode).incarnation();
             // On a busy machine another leader may have been elected, which knows nothing of the acknowledgements.
-            if (state(nodes, rolledBackNode).term() == leaderState.term()) {
+            if (raftState(nodes, rolledBackNode).term() == leaderState.term()) {
                 assertThat(newIncarnation).isNotEqualTo(oldIncarnation);
             }
             nodes.stop(rolledBackNode);
             nodes.start(rolledBackNode);
             awaitReady(nodes, rolledBackNode);
-            assertThat(state(nodes, rolledBackNode).incarnation()).isEqualTo(newIncarnation);
+            assertThat(raftState(nodes, rolledBackNode).incarnation()).isEqualTo(newIncarnation);
 
             nodes.stop(addressOtherThan(nodes, rolledBackNode, address(nodes.leader())));
             InProcessNodes.propose(nodes.leader(), "last");
             InProcessNodes.waitUntil(
                     "the rolled-back node applies the last entry",
                     () -> nodes.node(rolledBackNode).state().contains("last"));
-            assertThat(nodes.node(rolledBackNode).state()).containsSubsequence(KEYS);
+            assertThat(nodes.node(rolledBackNode).state()).containsSubsequence(ENTRIES);
         }
     }
 
@@ -68,41 +68,41 @@ class RolledBackStoreIT {
             String rolledBackNode = address(nodes.follower());
             backUpStore(nodes, rolledBackNode);
             nodes.transferLeadershipTo(nodes.node(rolledBackNode));
-            String nodeWithKeys = addressOtherThan(nodes, rolledBackNode, rolledBackNode);
-            String laggingNode = addressOtherThan(nodes, rolledBackNode, nodeWithKeys);
+            String nodeWithEntries = addressOtherThan(nodes, rolledBackNode, rolledBackNode);
+            String laggingNode = addressOtherThan(nodes, rolledBackNode, nodeWithEntries);
             nodes.faults.isolate(laggingNode);
-            writeKeysUntilAcknowledgedBy(nodes, nodeWithKeys);
-            InProcessNodes.awaitResult(nodes.node(nodeWithKeys).takeSnapshot());
+            proposeEntriesAndWaitUntilAppliedOn(nodes, nodeWithEntries);
+            InProcessNodes.awaitResult(nodes.node(nodeWithEntries).takeSnapshot());
             nodes.stop(rolledBackNode);
             restoreStore(nodes, rolledBackNode);
 
-            nodes.faults.cut(rolledBackNode, nodeWithKeys);
-            nodes.faults.cut(laggingNode, nodeWithKeys);
+            nodes.faults.cut(rolledBackNode, nodeWithEntries);
+            nodes.faults.cut(laggingNode, nodeWithEntries);
             nodes.faults.isolatedAddresses().clear();
             InProcessNodes.waitUntil(
                     "the lagging node reports that it is not ready",
-                    () -> state(nodes, laggingNode).notReadyReason().isPresent());
+                    () -> raftState(nodes, laggingNode).notReadyReason().isPresent());
             InProcessNodes.awaitResult(nodes.start(rolledBackNode).ready());
 
             Awaitility.await()
                     .during(Duration.ofSeconds(5))
                     .atMost(InProcessNodes.TIMEOUT)
                     .until(() -> nodes.allNodes().stream().noneMatch(RaftNode::holdsLeaderLease));
-            assertThat(state(nodes, rolledBackNode).notReadyReason()).isPresent();
+            assertThat(raftState(nodes, rolledBackNode).notReadyReason()).isPresent();
 
             nodes.faults.heal();
             awaitReady(nodes, rolledBackNode);
             InProcessNodes.waitUntil(
                     "every node has the entries",
                     () -> nodes.allNodes().stream()
-                            .allMatch(node -> node.state().containsAll(KEYS)));
+                            .allMatch(node -> node.state().containsAll(ENTRIES)));
         }
     }
 
     private void backUpStore(InProcessNodes nodes, String address) throws IOException {
         awaitReady(nodes, address);
         nodes.stop(address);
-        for (Path file : files(folder, nodes, address)) {
+        for (Path file : databaseFiles(folder, nodes, address)) {
             Files.copy(file, backupFolder.resolve(file.getFileName()));
         }
         nodes.start(address);
@@ -110,15 +110,15 @@ class RolledBackStoreIT {
     }
 
     private void restoreStore(InProcessNodes nodes, String address) throws IOException {
-        for (Path file : files(folder, nodes, address)) {
+        for (Path file : databaseFiles(folder, nodes, address)) {
             Files.delete(file);
         }
-        for (Path file : files(backupFolder, nodes, address)) {
+        for (Path file : databaseFiles(backupFolder, nodes, address)) {
             Files.copy(file, folder.resolve(file.getFileName()));
         }
     }
 
-    private static List<Path> files(Path directory, InProcessNodes nodes, String address) throws IOException {
+    private static List<Path> databaseFiles(Path directory, InProcessNodes nodes, String address) throws IOException {
         String name = nodes.database(address).getFileName().toString();
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.getFileName().toString().startsWith(name))
@@ -126,11 +126,11 @@ class RolledBackStoreIT {
         }
     }
 
-    private static RaftState writeKeysUntilAcknowledgedBy(InProcessNodes nodes, String address) {
-        KEYS.forEach(entry -> InProcessNodes.propose(nodes.leader(), entry));
-        RaftState leaderState = state(nodes, address(nodes.leader()));
+    private static RaftState proposeEntriesAndWaitUntilAppliedOn(InProcessNodes nodes, String address) {
+        ENTRIES.forEach(entry -> InProcessNodes.propose(nodes.leader(), entry));
+        RaftState leaderState = raftState(nodes, address(nodes.leader()));
         InProcessNodes.waitUntil(
-                "the node has the entries", () -> nodes.node(address).state().containsAll(KEYS));
+                "the node has the entries", () -> nodes.node(address).state().containsAll(ENTRIES));
         return leaderState;
     }
 
@@ -144,7 +144,7 @@ class RolledBackStoreIT {
                         .isPresent());
     }
 
-    private static RaftState state(InProcessNodes nodes, String address) {
+    private static RaftState raftState(InProcessNodes nodes, String address) {
         return nodes.node(address).raftState().orElseThrow();
     }
 

@@ -137,13 +137,13 @@ class ThreeNodesIT {
             nodes.addresses().forEach(address -> nodes.start(address, RaftNodeSettings::withAkkaCluster));
             InProcessNodes.waitUntil(
                     "all three nodes are up in the Akka cluster",
-                    () -> nodes.addresses().stream().allMatch(nodeAddress -> nodes.clusterSize(nodeAddress) == 3));
+                    () -> nodes.addresses().stream().allMatch(nodeAddress -> nodes.akkaClusterSize(nodeAddress) == 3));
             String address = nodes.leader().settings().address();
             nodes.stop(address);
             InProcessNodes.propose(nodes.leader(), "one");
             nodes.start(address, RaftNodeSettings::withAkkaCluster);
             InProcessNodes.waitUntil(
-                    "the restarted node has rejoined the Akka cluster", () -> nodes.clusterSize(address) == 3);
+                    "the restarted node has rejoined the Akka cluster", () -> nodes.akkaClusterSize(address) == 3);
         }
     }
 

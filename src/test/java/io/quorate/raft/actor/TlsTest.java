@@ -16,7 +16,7 @@ class TlsTest {
     Path folder;
 
     @Test
-    void nodesWithCertificatesFromOneCaReplicate() throws Exception {
+    void replicationWorksWithCertificatesFromTheSameCa() throws Exception {
         createAuthority("ca");
         RaftNodeSettings.Tls tlsFiles = certificate("ca", "node", "IP:127.0.0.1");
         try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
@@ -57,6 +57,6 @@ class TlsTest {
         Certificates.IssuedCertificate issuedCertificate =
                 new Certificates(folder).issue(authority, name, subjectAltName);
         return new RaftNodeSettings.Tls(
-                issuedCertificate.chain(), issuedCertificate.key(), issuedCertificate.authority());
+                issuedCertificate.certificate(), issuedCertificate.key(), issuedCertificate.authority());
     }
 }

@@ -44,7 +44,7 @@ class UnreadableSnapshotTest {
     }
 
     /** Proposes 30 commands of one word each, and takes a snapshot after every ten. */
-    private static void writeWordsAndSnapshots(RaftNode<List<String>> node) {
+    private static void proposeWordsAndTakeSnapshots(RaftNode<List<String>> node) {
         for (int i = 1; i <= WORD_COUNT; i++) {
             InProcessNodes.propose(node, "word " + i);
             if (i % (WORD_COUNT / 3) == 0) {
@@ -71,7 +71,7 @@ class UnreadableSnapshotTest {
     void recoversFromThePreviousSnapshotAndTheLog() throws SQLException {
         try (InProcessNodes nodes = new InProcessNodes(folder, 1)) {
             String address = nodes.addresses().get(0);
-            writeWordsAndSnapshots(startAsLeader(nodes, withRetainedEntries(100)));
+            proposeWordsAndTakeSnapshots(startAsLeader(nodes, withRetainedEntries(100)));
             nodes.stop(address);
             corruptSnapshots(nodes, NEWEST_SNAPSHOT_QUERY);
 
@@ -94,7 +94,7 @@ class UnreadableSnapshotTest {
     void replaysTheWholeLogWhenNoSnapshotIsReadable() throws SQLException {
         try (InProcessNodes nodes = new InProcessNodes(folder, 1)) {
             String address = nodes.addresses().get(0);
-            writeWordsAndSnapshots(startAsLeader(nodes, withRetainedEntries(100)));
+            proposeWordsAndTakeSnapshots(startAsLeader(nodes, withRetainedEntries(100)));
             nodes.stop(address);
             corruptSnapshots(nodes, ALL_SNAPSHOTS_QUERY);
 
@@ -109,7 +109,7 @@ class UnreadableSnapshotTest {
         try (InProcessNodes nodes = new InProcessNodes(folder, 1)) {
             String address = nodes.addresses().get(0);
             RaftNode<List<String>> originalNode = startAsLeader(nodes, withRetainedEntries(2));
-            writeWordsAndSnapshots(originalNode);
+            proposeWordsAndTakeSnapshots(originalNode);
             InProcessNodes.waitUntil(
                     "the log is compacted past the previous snapshot",
                     () -> originalNode.raftState().orElseThrow().log().firstIndex() > WORD_COUNT * 2 / 3 + 3);

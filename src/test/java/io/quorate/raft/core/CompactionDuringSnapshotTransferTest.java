@@ -57,6 +57,6 @@ class CompactionDuringSnapshotTransferTest {
             cluster.propose("a", "x" + i);
             cluster.deliverAll();
         }
-        cluster.node("a").snapshot();
+        cluster.node("a").takeSnapshot();
     }
 }

@@ -73,7 +73,7 @@ final class ManualNode {
     }
 
     /** Takes a snapshot at the applied index. */
-    Output snapshot() {
+    Output takeSnapshot() {
         return step(
                 new Input.SnapshotTaken(state.snapshotAt(state.appliedIndex()).orElseThrow()));
     }

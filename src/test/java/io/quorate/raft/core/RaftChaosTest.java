@@ -85,7 +85,7 @@ class RaftChaosTest {
                     if (node.isUp
                             && node.state.appliedIndex()
                                     > node.state.durableState().snapshotIndex()) {
-                        node.snapshot();
+                        node.takeSnapshot();
                     }
                 }
                 case 14 ->

@@ -28,7 +28,7 @@ class RaftPaperLogTest {
 
     private final ManualCluster cluster = new ManualCluster(ManualCluster.SETTINGS);
 
-    private ManualNode follower(long... terms) {
+    private ManualNode startFollower(long... terms) {
         cluster.start("b");
         return cluster.start("a", disk(configuration("a", "b", "c"), terms));
     }
@@ -41,7 +41,7 @@ class RaftPaperLogTest {
 
     @Test
     void aStaleAppendDoesNotTruncateNewerEntries() {
-        ManualNode follower = follower(1, 1);
+        ManualNode follower = startFollower(1, 1);
         responseTo(append(2, 2, 1, 0, entry(3, 2), entry(4, 2), entry(5, 2)));
         AppendResponse staleResponse = responseTo(append(2, 2, 1, 0, entry(3, 2)));
         assertThat(staleResponse.accepted()).isTrue();
@@ -51,7 +51,7 @@ class RaftPaperLogTest {
 
     @Test
     void aConflictingEntryAndAllLaterEntriesAreTruncated() {
-        ManualNode follower = follower(1, 1, 2, 2, 2);
+        ManualNode follower = startFollower(1, 1, 2, 2, 2);
         responseTo(append(3, 2, 1, 0, entry(3, 3)));
         assertThat(cluster.logTerms("a")).containsExactly(1L, 1L, 3L);
         assertThat(follower.disk.log().lastIndex()).isEqualTo(3);
@@ -59,7 +59,7 @@ class RaftPaperLogTest {
 
     @Test
     void aFollowerCommitsOnlyEntriesThatTheRequestVerified() {
-        ManualNode follower = follower(1, 1, 2, 2, 2);
+        ManualNode follower = startFollower(1, 1, 2, 2, 2);
         responseTo(append(3, 2, 1, 5));
         assertThat(follower.state.commitIndex()).isEqualTo(2);
         responseTo(append(3, 2, 1, 9, entry(3, 2)));
@@ -68,7 +68,7 @@ class RaftPaperLogTest {
 
     @Test
     void aMismatchedAppendIsRejectedWithTheLastIndexThatMayMatch() {
-        follower(1, 1, 2, 2);
+        startFollower(1, 1, 2, 2);
         assertThat(responseTo(append(5, 9, 5, 0)))
                 .extracting(AppendResponse::accepted, AppendResponse::index)
                 .containsExactly(false, 4L);
@@ -82,7 +82,7 @@ class RaftPaperLogTest {
 
     @Test
     void overwritingACommittedEntryStopsTheNode() {
-        follower(1, 1, 2);
+        startFollower(1, 1, 2);
         responseTo(append(2, 3, 2, 3));
         assertThatThrownBy(() -> cluster.deliver("a", "b", append(3, 2, 1, 3, entry(3, 3))))
                 .isInstanceOf(IllegalStateException.class)
@@ -93,7 +93,7 @@ class RaftPaperLogTest {
     @Test
     void aNodeStopsWhenItSeesTwoLeadersInOneTerm() {
         cluster.start("c");
-        follower(1, 1);
+        startFollower(1, 1);
         responseTo(append(3, 2, 1, 0));
         assertThatThrownBy(() -> cluster.deliver("a", "c", append(3, 2, 1, 0)))
                 .isInstanceOf(IllegalStateException.class)
@@ -102,15 +102,15 @@ class RaftPaperLogTest {
 
     @Test
     void aFollowerWaitsForItsDiskBeforeAcknowledgingEntriesButNotHeartbeats() {
-        ManualNode follower = follower(1, 1);
+        ManualNode follower = startFollower(1, 1);
         responseTo(append(2, 2, 1, 0));
         follower.isDiskStalled = true;
         int packetsSentBefore = cluster.sentPackets.size();
         cluster.deliver("a", "b", append(2, 2, 1, 0, entry(3, 2)));
         assertThat(cluster.sentPackets).hasSize(packetsSentBefore);
-        AppendResponse heartbeat = responseTo(append(2, 3, 2, 0));
-        assertThat(heartbeat.accepted()).isTrue();
-        assertThat(heartbeat.index()).isEqualTo(2);
+        AppendResponse heartbeatResponse = responseTo(append(2, 3, 2, 0));
+        assertThat(heartbeatResponse.accepted()).isTrue();
+        assertThat(heartbeatResponse.index()).isEqualTo(2);
         follower.sync();
         assertThat(cluster.sentTo("b", AppendResponse.class))
                 .last()
@@ -182,7 +182,7 @@ class RaftPaperLogTest {
 
     @Test
     void aLateSyncDoesNotMarkOverwrittenEntriesAsDurable() {
-        ManualNode follower = follower(1, 1);
+        ManualNode follower = startFollower(1, 1);
         follower.isDiskStalled = true;
         Output firstOutput = follower.step(new Input.Received(
                 id("b"), ManualCluster.incarnation("b"), append(2, 2, 1, 0, entry(3, 2), entry(4, 2), entry(5, 2))));

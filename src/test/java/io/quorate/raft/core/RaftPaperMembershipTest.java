@@ -28,7 +28,7 @@ class RaftPaperMembershipTest {
     private final ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
     private long lastRequestNumber;
 
-    private ChangeAnswer change(MembershipChange change) {
+    private ChangeAnswer requestChange(MembershipChange change) {
         cluster.step("a", new Input.ChangeMembership(++lastRequestNumber, change));
         cluster.deliverAll();
         List<ChangeAnswer> answers = cluster.node("a").collectOutputs(Output::changes);
@@ -36,7 +36,7 @@ class RaftPaperMembershipTest {
     }
 
     private String refusalReason(MembershipChange change) {
-        return ((ChangeAnswer.Refused) change(change)).reason();
+        return ((ChangeAnswer.Refused) requestChange(change)).reason();
     }
 
     private List<NodeId> voters(String name) {
@@ -49,7 +49,7 @@ class RaftPaperMembershipTest {
     void aLearnerReceivesTheLogButDoesNotCountTowardsTheQuorum() {
         cluster.elect();
         cluster.start("d");
-        assertThat(change(new AddLearner(learner("d")))).isEqualTo(new ChangeAnswer.Done(1));
+        assertThat(requestChange(new AddLearner(learner("d")))).isEqualTo(new ChangeAnswer.Done(1));
         cluster.run(Duration.ofMillis(300));
         assertThat(cluster.node("d").appliedEntries).hasSize(2);
         cluster.isolate("b", "c");
@@ -61,18 +61,18 @@ class RaftPaperMembershipTest {
     @Test
     void aLearnerThatHasCaughtUpBecomesAVoter() {
         cluster.elect();
-        change(new AddLearner(learner("d")));
+        requestChange(new AddLearner(learner("d")));
         assertThat(refusalReason(new Promote(id("d")))).contains("has not responded");
         cluster.start("d");
         cluster.run(Duration.ofMillis(300));
-        assertThat(change(new Promote(id("d")))).isInstanceOf(ChangeAnswer.Done.class);
+        assertThat(requestChange(new Promote(id("d")))).isInstanceOf(ChangeAnswer.Done.class);
         assertThat(voters("d")).hasSize(4);
     }
 
     @Test
     void aLearnerIsPromotedUnderContinuousWrites() {
         cluster.elect();
-        change(new AddLearner(learner("d")));
+        requestChange(new AddLearner(learner("d")));
         cluster.start("d");
         for (int i = 0; i < 20; i++) {
             cluster.propose("a", "busy");
@@ -109,7 +109,7 @@ class RaftPaperMembershipTest {
         cluster.elect();
         cluster.isolate("a");
         cluster.step("a", new Input.ChangeMembership(99, new AddLearner(learner("d"))));
-        assertThat(change(new AddLearner(learner("e"))))
+        assertThat(requestChange(new AddLearner(learner("e"))))
                 .isEqualTo(new ChangeAnswer.Deferred(1, "the previous membership change is not committed yet"));
     }
 
@@ -146,7 +146,7 @@ class RaftPaperMembershipTest {
     @Test
     void aLeaderThatRemovesItselfTransfersLeadershipAfterTheCommit() {
         ManualNode oldLeader = cluster.elect();
-        assertThat(change(new Remove(id("a")))).isInstanceOf(ChangeAnswer.Done.class);
+        assertThat(requestChange(new Remove(id("a")))).isInstanceOf(ChangeAnswer.Done.class);
         assertThat(oldLeader.state.role()).isEqualTo(Role.FOLLOWER);
         assertThat(cluster.leader())
                 .as("a new leader exists without waiting for an election timeout")
@@ -161,7 +161,7 @@ class RaftPaperMembershipTest {
     void aRemovedNodeDoesNotDisruptTheLeader() {
         ManualNode leader = cluster.elect();
         cluster.isolate("c");
-        change(new Remove(id("c")));
+        requestChange(new Remove(id("c")));
         cluster.run(Duration.ofSeconds(5));
         cluster.heal();
         cluster.run(Duration.ofSeconds(10));
@@ -176,7 +176,7 @@ class RaftPaperMembershipTest {
     @Test
     void aReachableNodeLearnsOfItsRemoval() {
         cluster.elect();
-        change(new Remove(id("c")));
+        requestChange(new Remove(id("c")));
         assertThat(voters("c")).doesNotContain(id("c"));
         cluster.run(Duration.ofSeconds(5));
         assertThat(cluster.state("c").role()).isEqualTo(Role.FOLLOWER);
@@ -222,7 +222,7 @@ class RaftPaperMembershipTest {
     void aNewLeaderDefersAChangeUntilItKnowsWhichVotersAreReachable() {
         cluster.node("c").crash();
         cluster.elect();
-        assertThat(change(new Remove(id("b"))))
+        assertThat(requestChange(new Remove(id("b"))))
                 .isEqualTo(new ChangeAnswer.Deferred(1, "after the change, only [a] of 2 voters would be reachable"));
         cluster.run(Duration.ofSeconds(2));
         assertThat(refusalReason(new Remove(id("b")))).contains("only [a] of 2 voters would be reachable");
@@ -234,7 +234,7 @@ class RaftPaperMembershipTest {
         cluster.node("c").crash();
         cluster.run(Duration.ofSeconds(2));
         assertThat(refusalReason(new Remove(id("b")))).contains("only [a] of 2 voters would be reachable");
-        assertThat(change(new Remove(id("c")))).isInstanceOf(ChangeAnswer.Done.class);
+        assertThat(requestChange(new Remove(id("c")))).isInstanceOf(ChangeAnswer.Done.class);
     }
 
     @Test
@@ -243,41 +243,41 @@ class RaftPaperMembershipTest {
         cluster.start("c", incarnation("new disk"));
         cluster.run(Duration.ofSeconds(1));
         assertThat(cluster.peer("a", "c").isAdmitted()).isFalse();
-        assertThat(change(new ReplaceIncarnation(id("c"), incarnation("new disk"))))
+        assertThat(requestChange(new ReplaceIncarnation(id("c"), incarnation("new disk"))))
                 .isInstanceOf(ChangeAnswer.Done.class);
         assertThat(voters("a")).containsExactly(id("a"), id("b"));
         cluster.run(Duration.ofMillis(500));
-        assertThat(change(new Promote(id("c")))).isInstanceOf(ChangeAnswer.Done.class);
+        assertThat(requestChange(new Promote(id("c")))).isInstanceOf(ChangeAnswer.Done.class);
         assertThat(voters("a")).contains(id("c"));
     }
 
     @Test
     void aVoterCountsTowardsTheMajorityOnlyOnceItsIncarnationIsRecorded() {
-        ManualCluster clusterWithUnboundVoter = new ManualCluster(ManualCluster.SETTINGS);
-        clusterWithUnboundVoter.start("a");
-        clusterWithUnboundVoter.start("b");
-        clusterWithUnboundVoter.start("c");
-        Member unboundVoter = new Member(
+        ManualCluster threeVoterCluster = new ManualCluster(ManualCluster.SETTINGS);
+        threeVoterCluster.start("a");
+        threeVoterCluster.start("b");
+        threeVoterCluster.start("c");
+        Member voterWithoutIncarnation = new Member(
                 id("c"), Optional.empty(), ManualCluster.voter("c").suffrage(), 50, new java.util.TreeMap<>());
-        Configuration configuration = ManualCluster.configuration("a", "b", "c").with(unboundVoter);
-        clusterWithUnboundVoter.step("a", new Input.Bootstrap(configuration));
-        clusterWithUnboundVoter.elect();
-        assertThat(clusterWithUnboundVoter.state("a").configuration()).contains(configuration);
-        clusterWithUnboundVoter.node("b").crash();
-        clusterWithUnboundVoter.run(Duration.ofSeconds(3));
-        assertThat(clusterWithUnboundVoter.leader())
+        Configuration configuration = ManualCluster.configuration("a", "b", "c").with(voterWithoutIncarnation);
+        threeVoterCluster.step("a", new Input.Bootstrap(configuration));
+        threeVoterCluster.elect();
+        assertThat(threeVoterCluster.state("a").configuration()).contains(configuration);
+        threeVoterCluster.node("b").crash();
+        threeVoterCluster.run(Duration.ofSeconds(3));
+        assertThat(threeVoterCluster.leader())
                 .as("c does not count towards the majority before its incarnation is recorded")
                 .isEmpty();
-        clusterWithUnboundVoter.node("b").restart();
-        ManualNode leader = clusterWithUnboundVoter.elect();
+        threeVoterCluster.node("b").restart();
+        ManualNode leader = threeVoterCluster.elect();
         leader.step(new Input.ChangeMembership(1, new BindIncarnation(id("c"), incarnation("c"))));
-        clusterWithUnboundVoter.deliverAll();
+        threeVoterCluster.deliverAll();
         assertThat(leader.collectOutputs(Output::changes)).containsExactly(new ChangeAnswer.Done(1));
-        clusterWithUnboundVoter.nodes.values().stream()
+        threeVoterCluster.nodes.values().stream()
                 .filter(n -> !n.equals(leader) && !n.id.equals(id("c")))
                 .forEach(ManualNode::crash);
-        clusterWithUnboundVoter.run(Duration.ofSeconds(2));
-        assertThat(clusterWithUnboundVoter.leader())
+        threeVoterCluster.run(Duration.ofSeconds(2));
+        assertThat(threeVoterCluster.leader())
                 .as("c counts towards the majority after its incarnation is recorded")
                 .contains(leader);
     }

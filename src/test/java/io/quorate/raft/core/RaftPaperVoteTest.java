@@ -24,7 +24,7 @@ class RaftPaperVoteTest {
 
     private final ManualCluster cluster = new ManualCluster(ManualCluster.SETTINGS);
 
-    private ManualNode voter(long... terms) {
+    private ManualNode startVoter(long... terms) {
         cluster.start("b");
         cluster.start("c");
         return cluster.start("a", disk(configuration("a", "b", "c"), terms));
@@ -43,7 +43,7 @@ class RaftPaperVoteTest {
     @ParameterizedTest(name = "candidate with last index {0} and last term {1}: granted {2}")
     @CsvSource({"3, 2, true", "4, 2, true", "2, 2, false", "9, 1, false", "1, 3, true"})
     void aVoteIsGrantedOnlyIfTheCandidatesLogIsAtLeastAsUpToDate(long lastIndex, long lastTerm, boolean granted) {
-        voter(1, 2, 2);
+        startVoter(1, 2, 2);
         assertThat(responseTo("b", request(5, false, lastIndex, lastTerm)).granted())
                 .isEqualTo(granted);
         assertThat(cluster.state("a").term()).isEqualTo(5);
@@ -51,7 +51,7 @@ class RaftPaperVoteTest {
 
     @Test
     void aVoterVotesForOneCandidatePerTermEvenIfAskedAgain() {
-        voter(1, 2);
+        startVoter(1, 2);
         assertThat(responseTo("b", request(5, false, 2, 2)).granted()).isTrue();
         assertThat(responseTo("c", request(5, false, 2, 2)).granted()).isFalse();
         assertThat(responseTo("b", request(5, false, 2, 2)).granted()).isTrue();
@@ -60,15 +60,15 @@ class RaftPaperVoteTest {
 
     @Test
     void aFollowerWithoutALeaderReportsWhyItsTermChanged() {
-        voter(1, 2);
-        Input campaign = new Input.Received(id("b"), cluster.node("b").incarnation, request(5, false, 2, 2));
-        assertThat(cluster.step("a", campaign).leadership())
+        startVoter(1, 2);
+        Input receivedVoteRequest = new Input.Received(id("b"), cluster.node("b").incarnation, request(5, false, 2, 2));
+        assertThat(cluster.step("a", receivedVoteRequest).leadership())
                 .hasValueSatisfying(change -> assertThat(change.reason()).isEqualTo("b campaigns in term 5"));
     }
 
     @Test
     void aVoteIsSentOnlyAfterItIsDurable() {
-        ManualNode voter = voter(1, 2);
+        ManualNode voter = startVoter(1, 2);
         voter.isDiskStalled = true;
         cluster.deliver("a", "b", request(5, false, 2, 2));
         assertThat(cluster.sentTo("b", VoteResponse.class)).isEmpty();
@@ -84,7 +84,7 @@ class RaftPaperVoteTest {
 
     @Test
     void aPreVoteChangesNeitherTermNorVote() {
-        ManualNode voter = voter(1, 2);
+        ManualNode voter = startVoter(1, 2);
         assertThat(responseTo("b", request(9, true, 2, 2))).isEqualTo(new VoteResponse(9, true, true));
         assertThat(responseTo("c", request(9, true, 2, 2)).granted()).isTrue();
         assertThat(voter.state.term()).isEqualTo(2);
@@ -94,7 +94,7 @@ class RaftPaperVoteTest {
     /** The stale candidate and the stale leader must learn the higher term, or they would be stuck forever. */
     @Test
     void stalePreVotesAndHeartbeatsAreAnsweredWithTheCurrentTerm() {
-        voter(1, 7);
+        startVoter(1, 7);
         assertThat(responseTo("b", request(3, true, 9, 2))).isEqualTo(new VoteResponse(7, true, false));
         cluster.deliver("a", "c", new AppendRequest(3, 0, 0, List.of(), 0, 4));
         assertThat(cluster.sentTo("c", AppendResponse.class))
@@ -105,7 +105,7 @@ class RaftPaperVoteTest {
 
     @Test
     void aVoterWithRecentLeaderContactIgnoresCandidatesAndTheirTerms() {
-        ManualNode voter = voter(1, 2);
+        ManualNode voter = startVoter(1, 2);
         cluster.deliver("a", "b", new AppendRequest(2, 2, 2, List.of(), 0, 1));
         cluster.now += Duration.ofMillis(999).toNanos();
         assertThat(responseTo("c", request(8, false, 9, 9)).granted()).isFalse();
@@ -119,7 +119,7 @@ class RaftPaperVoteTest {
     /** The node's last leader contact was kept only in memory, and that leader may still hold a lease. */
     @Test
     void aRestartedNodeGrantsNoVoteForOneElectionTimeout() {
-        ManualNode voter = voter(1, 2);
+        ManualNode voter = startVoter(1, 2);
         voter.crash();
         voter.restart();
         assertThat(responseTo("b", request(5, false, 2, 2)).granted()).isFalse();
@@ -135,8 +135,8 @@ class RaftPaperVoteTest {
     }
 
     @Test
-    void aTransferOverridesLeaderStickinessUnlessItWasAborted() {
-        voter(1, 2);
+    void aTransferTargetGetsAVoteDespiteRecentLeaderContactUnlessTheTransferWasAborted() {
+        startVoter(1, 2);
         cluster.deliver("a", "b", new AppendRequest(2, 2, 2, List.of(), 0, 10));
         VoteRequest staleRequest = new VoteRequest(3, false, 2, 2, OptionalLong.of(9));
         assertThat(responseTo("c", staleRequest).granted()).isFalse();

@@ -76,7 +76,7 @@ class RollbackTest {
     }
 
     @Test
-    void noLeaderIsElectedWithoutEntriesThatWereReportedAsCommitted() {
+    void aNodeThatLacksEntriesReportedAsCommittedIsNotElected() {
         long lastIndex = rollBackFollowerWhileAnotherLags();
         cluster.isolate("a");
         restart("b");
@@ -144,7 +144,7 @@ class RollbackTest {
     }
 
     @Test
-    void aNodeThatLeadsKeepsItsIncarnation() {
+    void aLeaderIgnoresAStaleReportThatItsDiskWasRolledBack() {
         cluster.elect("a");
         LogReport staleReport = new LogReport(0, LogPosition.START, LogPosition.START, List.of(incarnation("a")));
 

@@ -38,7 +38,7 @@ class SnapshotTest {
         assertThat(leader.outputs).noneMatch(Output::wantsSnapshot);
         propose(2);
         assertThat(leader.outputs).anyMatch(Output::wantsSnapshot);
-        leader.snapshot();
+        leader.takeSnapshot();
         assertThat(leader.state.snapshot().orElseThrow().index()).isEqualTo(11);
         assertThat(leader.state.log().firstIndex()).isEqualTo(7);
         assertThat(leader.disk.log().firstIndex()).isEqualTo(7);
@@ -51,14 +51,14 @@ class SnapshotTest {
                 && packet.to().equals(id("c"))
                 && !request.entries().isEmpty();
         propose(30);
-        leader.snapshot();
+        leader.takeSnapshot();
         assertThat(leader.state.log().firstIndex()).isEqualTo(31 + 1 - 20);
     }
 
     /** The log tail is kept in memory, so thousands of large entries would exhaust the heap. */
     @Test
-    void theTailOfLargeEntriesIsLimitedInBytes() {
-        ManualCluster byteLimitedCluster = ManualCluster.bootstrapped(snapshotsAfterBytes(10_000), "a", "b", "c");
+    void theRetainedLogTailIsLimitedInBytes() {
+        ManualCluster byteLimitedCluster = ManualCluster.bootstrapped(settingsWithSnapshotThresholdBytes(10_000), "a", "b", "c");
         ManualNode leader = byteLimitedCluster.elect();
         String command = "x".repeat(1_000);
         for (int i = 0; i < 200; i++) {
@@ -66,7 +66,7 @@ class SnapshotTest {
             byteLimitedCluster.deliverAll();
         }
         assertThat(leader.outputs).anyMatch(Output::wantsSnapshot);
-        leader.snapshot();
+        leader.takeSnapshot();
         assertThat(logBytes(leader)).isBetween(38_000L, 40_000L);
 
         byteLimitedCluster.dropFilter = packet -> packet.message() instanceof AppendRequest request
@@ -76,15 +76,15 @@ class SnapshotTest {
             byteLimitedCluster.propose("a", command);
             byteLimitedCluster.deliverAll();
         }
-        leader.snapshot();
+        leader.takeSnapshot();
         assertThat(logBytes(leader)).as("log size while c catches up").isBetween(158_000L, 160_000L);
     }
 
     private static long logBytes(ManualNode node) {
-        return node.state.log().bytes(0, node.state.log().lastIndex());
+        return node.state.log().totalBytes(0, node.state.log().lastIndex());
     }
 
-    private static RaftSettings snapshotsAfterBytes(int bytes) {
+    private static RaftSettings settingsWithSnapshotThresholdBytes(int bytes) {
         RaftSettings defaults = ManualCluster.SETTINGS;
         return new RaftSettings(
                 defaults.electionTimeout(),
@@ -107,7 +107,7 @@ class SnapshotTest {
         ManualNode leader = cluster.elect();
         cluster.node("c").crash();
         propose(40);
-        leader.snapshot();
+        leader.takeSnapshot();
         cluster.node("c").restart();
         cluster.run(Duration.ofSeconds(1));
         assertThat(cluster.node("c").outputs)
@@ -198,14 +198,14 @@ class SnapshotTest {
         ManualNode leader = cluster.elect();
         cluster.node("c").crash();
         propose(40);
-        leader.snapshot();
+        leader.takeSnapshot();
         SnapshotMeta firstSnapshot = leader.state.snapshot().orElseThrow();
         cluster.dropFilter = packet -> packet.message() instanceof SnapshotChunk;
         cluster.node("c").restart();
         cluster.run(Duration.ofMillis(300));
         assertThat(cluster.peer("a", "c").mode()).isEqualTo("snapshot");
         propose(60);
-        leader.snapshot();
+        leader.takeSnapshot();
         cluster.heal();
         cluster.deliver("c", "a", chunk(leader.state.term(), firstSnapshot, leader.state.round()));
         cluster.deliverAll();
@@ -218,7 +218,7 @@ class SnapshotTest {
         ManualNode leader = cluster.elect();
         cluster.node("c").crash();
         propose(40);
-        leader.snapshot();
+        leader.takeSnapshot();
         cluster.dropFilter = packet -> packet.message() instanceof SnapshotChunk;
         cluster.node("c").restart();
         cluster.run(Duration.ofMillis(500));

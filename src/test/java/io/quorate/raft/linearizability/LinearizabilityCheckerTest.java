@@ -53,7 +53,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void treatsOperationsThatShareAnEndpointAsConcurrent() {
+    void treatsOperationsAsConcurrentIfOneStartsExactlyWhenTheOtherReturns() {
         write("x", 0, 1);
         write("y", 2, 5);
         read("x", 5, 6);

@@ -80,7 +80,7 @@ final class CommitRules {
 
     private void checkCommit(SimulatedMachine machine, RaftState before, RaftState state) {
         Log log = state.log();
-        boolean isFirstCommit = state.commitIndex() > committedEntries.size();
+        boolean commitsNewEntries = state.commitIndex() > committedEntries.size();
         for (long index = Math.max(before.commitIndex() + 1, log.firstIndex()); index <= state.commitIndex(); index++) {
             Entry entry = log.entry(index);
             if (index <= committedEntries.size()) {
@@ -94,14 +94,14 @@ final class CommitRules {
                 committedEntries.add(new CommittedEntry(entry, state.term()));
             }
         }
-        if (isFirstCommit) {
+        if (commitsNewEntries) {
             // A leader that removes itself steps down in the step that commits the removal.
             boolean wasLeader = state.role() == Role.LEADER || before.role() == Role.LEADER;
-            checkFirstCommit(machine, state, wasLeader);
+            checkNewlyCommittedEntry(machine, state, wasLeader);
         }
     }
 
-    private void checkFirstCommit(SimulatedMachine machine, RaftState state, boolean wasLeader) {
+    private void checkNewlyCommittedEntry(SimulatedMachine machine, RaftState state, boolean wasLeader) {
         SimulationFailure.check(
                 wasLeader,
                 "only a leader commits new entries",

@@ -117,7 +117,7 @@ final class CoreMutants {
             new Mutant.Core(
                     "membership change before an entry of the term is committed",
                     "MembershipChanges",
-                    "state.commitIndex < step.leaderState().firstIndex",
+                    "state.commitIndex < step.leaderState().firstIndexOfTerm",
                     "state.commitIndex < 0"),
             new Mutant.Core(
                     "second change before the first is committed",
@@ -139,11 +139,11 @@ final class CoreMutants {
                     "read answered without a heartbeat round",
                     "Reads",
                     "return step.settings.leaseReads() && until.isPresent() && step.now - until.getAsLong() < 0;",
-                    "return step.state.commitIndex >= step.leaderState().firstIndex;"),
+                    "return step.state.commitIndex >= step.leaderState().firstIndexOfTerm;"),
             new Mutant.Core(
                     "read index taken before an entry of the term is committed",
                     "Reads",
-                    "if (step.state.commitIndex >= leaderState.firstIndex) {",
+                    "if (step.state.commitIndex >= leaderState.firstIndexOfTerm) {",
                     "if (step.state.commitIndex >= 0) {"),
             new Mutant.Core(
                     "lease lasts longer than the period in which followers refuse to vote",

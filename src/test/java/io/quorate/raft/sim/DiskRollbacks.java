@@ -49,7 +49,7 @@ final class DiskRollbacks {
         });
     }
 
-    void restore(SimulatedMachine victim, List<SimulatedMachine> laggingMachines) {
+    void rollBackIfPossible(SimulatedMachine victim, List<SimulatedMachine> laggingMachines) {
         List<SimulatedMachine.DiskCopy> victimCopies = copies.stream()
                 .filter(copy -> copy.incarnation().equals(victim.incarnation()))
                 .toList();
@@ -120,6 +120,6 @@ final class DiskRollbacks {
                 .filter(state -> state.configurationIndex() <= state.commitIndex())
                 .findFirst()
                 .flatMap(RaftState::configuration)
-                .filter(configuration -> operator.needsNoRepair(configuration));
+                .filter(configuration -> operator.hasEnoughVotersAndNeedsNoRepair(configuration));
     }
 }

@@ -164,7 +164,7 @@ final class FaultInjector {
                 Optional<String> value = Optional.of("noise-" + ++burstCommandCount);
                 RegisterCommand command = new RegisterCommand(Operation.Kind.WRITE, "noise", value, Optional.empty());
                 Request request = new Request(command, value.map(RequestId::new), answer -> {});
-                machine.deliver("burst", request, raftProcess -> raftProcess.request(request));
+                machine.deliver("burst", request, raftProcess -> raftProcess.handleRequest(request));
             }
         }
     }
@@ -220,7 +220,7 @@ final class FaultInjector {
                     .clear();
             laggingMachines.forEach(machine -> undoAfter(lagMillis + 1, partitions.isolate(machine.id())));
             world.schedule().runAfter(lagMillis * Schedule.MILLI, "chaos", "rolls back", () -> {
-                diskRollbacks.restore(pickVictim(), laggingMachines);
+                diskRollbacks.rollBackIfPossible(pickVictim(), laggingMachines);
                 scheduleNextRollback();
             });
         });
@@ -234,7 +234,7 @@ final class FaultInjector {
                         machine.process().filter(RaftProcess::isLeader).isPresent())
                 .findFirst()
                 .ifPresent(leader -> {
-                    leader.deliver("transfers leadership", target, raftProcess -> raftProcess.transfer(target));
+                    leader.deliver("transfers leadership", target, raftProcess -> raftProcess.transferLeadership(target));
                     if (world.plan().has(Fault.PARTITION) && random.chance(0.5)) {
                         isolateSoon(leader.id());
                     }
@@ -269,6 +269,6 @@ final class FaultInjector {
     private void endActiveFaults() {
         List.copyOf(activeFaults).forEach(ActiveFault::end);
         activeFaults.clear();
-        world.machines().forEach(SimulatedMachine::repair);
+        world.machines().forEach(SimulatedMachine::cancelSyncFailureAndStart);
     }
 }

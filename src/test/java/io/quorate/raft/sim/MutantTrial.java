@@ -7,7 +7,7 @@ import java.util.function.LongFunction;
 public final class MutantTrial implements LongFunction<String> {
 
     /** The number of events during which faults are injected, as in {@link RaftSimulationIT}. */
-    static final int CHAOS_EVENTS = 10_000;
+    static final int FAULT_PHASE_EVENTS = 10_000;
 
     @Override
     public String apply(long seed) {
@@ -15,7 +15,7 @@ public final class MutantTrial implements LongFunction<String> {
     }
 
     static String run(long seed, Tampering tampering) {
-        return SeededRun.of(seed, CHAOS_EVENTS, tampering)
+        return SeededRun.of(seed, FAULT_PHASE_EVENTS, tampering)
                 .failure()
                 .map(SeededRun.Failure::invariant)
                 .orElse("");

@@ -73,7 +73,7 @@ final class Operator {
 
     private void requestChange(RaftProcess leader, MembershipChange change) {
         requestedAt = world.schedule().now();
-        leader.change(this, change);
+        leader.requestMembershipChange(this, change);
     }
 
     private Optional<MembershipChange> chooseChange(Configuration configuration) {
@@ -149,10 +149,10 @@ final class Operator {
     }
 
     private boolean isStable(Configuration configuration) {
-        return needsNoRepair(configuration) && world.schedule().now() - requestedAt >= CHANGE_TIMEOUT;
+        return hasEnoughVotersAndNeedsNoRepair(configuration) && world.schedule().now() - requestedAt >= CHANGE_TIMEOUT;
     }
 
-    boolean needsNoRepair(Configuration configuration) {
+    boolean hasEnoughVotersAndNeedsNoRepair(Configuration configuration) {
         return configuration.voters().size() >= 3
                 && repairChanges(configuration).isEmpty();
     }

@@ -30,13 +30,13 @@ final class RaftProcess {
     private static final long TICK = 20 * Schedule.MILLI;
 
     /** Output that waits for a disk sync. */
-    private record UnsyncedOutput(long token, List<Output.Outbound> messages, Optional<SnapshotMeta> restore) {}
+    private record UnsyncedOutput(long token, List<Output.Outbound> messages, Optional<SnapshotMeta> snapshotToRestore) {}
 
     private final World world;
     private final SimulatedMachine machine;
     private RaftCore core;
     private final SimulatedApplier applier;
-    private final SnapshotTraffic snapshotTransfers;
+    private final SimulatedSnapshotManager snapshotManager;
     private final Deque<UnsyncedOutput> unsyncedOutputs = new ArrayDeque<>();
     private final Map<Long, Request> pendingProposals = new HashMap<>();
     private final Map<Long, Request> pendingReads = new HashMap<>();
@@ -51,7 +51,7 @@ final class RaftProcess {
         this.machine = machine;
         this.core = new RaftCore(world.plan().settings(), machine.id(), machine.incarnation());
         this.applier = new SimulatedApplier(world, machine);
-        this.snapshotTransfers = new SnapshotTraffic(world, machine, this);
+        this.snapshotManager = new SimulatedSnapshotManager(world, machine, this);
         this.state = core.start(durableState, machine.clock().nanos(), seed);
         world.rules().onStart(machine, state);
         durableState.snapshot().ifPresent(applier::restore);
@@ -77,7 +77,7 @@ final class RaftProcess {
     void scheduleNextTick() {
         machine.deliverLater(TICK, "tick", raftProcess -> {
             raftProcess.step(new Input.Tick());
-            raftProcess.snapshotTransfers.sendAllDueChunks();
+            raftProcess.snapshotManager.sendAllDueChunks();
             raftProcess.scheduleNextTick();
         });
     }
@@ -131,7 +131,7 @@ final class RaftProcess {
     void receive(NodeId from, Incarnation incarnation, Message message) {
         step(new Input.Received(from, incarnation, message));
         if (message instanceof SnapshotAck ack) {
-            snapshotTransfers.onAck(from, ack);
+            snapshotManager.onAck(from, ack);
         }
     }
 
@@ -141,7 +141,7 @@ final class RaftProcess {
         step(new Input.Persisted(token));
     }
 
-    void request(Request request) {
+    void handleRequest(Request request) {
         long requestNumber = ++lastRequestNumber;
         if (request.isRead() && !world.tampering().readsUseReadIndex()) {
             applier.awaitRead(0, request);
@@ -156,13 +156,13 @@ final class RaftProcess {
         }
     }
 
-    void change(Operator operator, io.quorate.raft.core.membership.MembershipChange change) {
+    void requestMembershipChange(Operator operator, io.quorate.raft.core.membership.MembershipChange change) {
         long requestNumber = ++lastRequestNumber;
         pendingChanges.put(requestNumber, operator);
         step(new Input.ChangeMembership(requestNumber, change));
     }
 
-    void transfer(Optional<NodeId> to) {
+    void transferLeadership(Optional<NodeId> to) {
         step(new Input.Transfer(++lastRequestNumber, to));
     }
 
@@ -193,12 +193,12 @@ final class RaftProcess {
             output.snapshotToRestore().ifPresent(applier::expectRestore);
             releaseSyncedOutputs();
         }
-        output.chunk().ifPresent(snapshotTransfers::onChunk);
+        output.chunk().ifPresent(snapshotManager::onChunk);
         output.applyUpToIndex().ifPresent(index -> applier.scheduleApply(state.log(), index));
-        snapshotTransfers.stopTransfers(output.snapshotTransfersToStop());
-        snapshotTransfers.startTransfers(output.snapshotTransfersToStart());
+        snapshotManager.stopTransfers(output.snapshotTransfersToStop());
+        snapshotManager.startTransfers(output.snapshotTransfersToStart());
         if (output.wantsSnapshot()) {
-            snapshotTransfers.takeSnapshot();
+            snapshotManager.takeSnapshot();
         }
         output.proposalResults().forEach(this::onProposalAnswer);
         output.reads().forEach(this::onReadAnswer);
@@ -208,7 +208,7 @@ final class RaftProcess {
     private void releaseSyncedOutputs() {
         while (!unsyncedOutputs.isEmpty() && unsyncedOutputs.peek().token() <= persistedToken) {
             UnsyncedOutput syncedOutput = unsyncedOutputs.remove();
-            syncedOutput.restore().ifPresent(meta -> {
+            syncedOutput.snapshotToRestore().ifPresent(meta -> {
                 applier.restore(meta);
                 reportAppliedIndex();
             });
@@ -218,13 +218,13 @@ final class RaftProcess {
 
     void send(Output.Outbound outbound) {
         world.rules().onSend(machine, outbound);
-        Incarnation sender = machine.incarnation();
+        Incarnation senderIncarnation = machine.incarnation();
         world.network()
                 .send(
                         machine.id(),
                         outbound.to(),
                         outbound.message(),
-                        () -> world.machine(outbound.to()).receive(machine.id(), sender, outbound.message()));
+                        () -> world.machine(outbound.to()).receive(machine.id(), senderIncarnation, outbound.message()));
     }
 
     /** Reports the applied index to the core, and answers the reads that waited for it. */
@@ -235,15 +235,15 @@ final class RaftProcess {
         });
     }
 
-    private void onProposalAnswer(Output.ProposalResult proposed) {
-        Request request = pendingProposals.remove(proposed.requestNumber());
+    private void onProposalAnswer(Output.ProposalResult proposalResult) {
+        Request request = pendingProposals.remove(proposalResult.requestNumber());
         if (request == null) {
             throw new SimulationFailure(
-                    "responses match their requests", "an answer to an unknown proposal: " + proposed);
+                    "responses match their requests", "an answer to an unknown proposal: " + proposalResult);
         }
-        if (proposed instanceof Output.ProposalResult.Appended appended) {
+        if (proposalResult instanceof Output.ProposalResult.Appended appended) {
             applier.awaitProposal(appended.index(), appended.term(), request);
-        } else if (proposed instanceof Output.ProposalResult.Refused refused) {
+        } else if (proposalResult instanceof Output.ProposalResult.Refused refused) {
             request.answer(new Request.Refused(refused.leader()));
         }
     }

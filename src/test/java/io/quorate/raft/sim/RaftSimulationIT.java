@@ -11,7 +11,7 @@ class RaftSimulationIT {
     void invariantsHoldThroughFiveMillionEvents() {
         SimulationSeries series = new SimulationSeries(1_000, 500, 10_000).run();
         System.out.println("Raft simulation: " + series);
-        assertThat(series.failures()).isEmpty();
+        assertThat(series.failureReport()).isEmpty();
         if (System.getProperty("simulation.seeds") == null) {
             assertThat(series.runs()).isGreaterThanOrEqualTo(500);
             assertThat(series.events()).isGreaterThanOrEqualTo(5_000_000);

@@ -10,14 +10,14 @@ class RaftSimulationTest {
     @Test
     void invariantsHoldUnderFaultsAndTheClusterRecovers() {
         SimulationSeries series = new SimulationSeries(1, 100, 2_000).run();
-        assertThat(series.failures()).isEmpty();
+        assertThat(series.failureReport()).isEmpty();
     }
 
     @Test
-    void losesNothingWhenStoresAreRolledBack() {
+    void losesNothingWhenDisksAreRolledBack() {
         SimulationSeries series = new SimulationSeries(1, 60, 10_000).runWithRollbacks();
         System.out.println("Raft simulation with rollbacks: " + series);
-        assertThat(series.failures()).isEmpty();
+        assertThat(series.failureReport()).isEmpty();
         if (System.getProperty("simulation.seeds") == null) {
             assertThat(series.incarnationChanges()).isPositive();
             assertThat(series.rollbacks() - series.incarnationChanges()).isGreaterThan(5);

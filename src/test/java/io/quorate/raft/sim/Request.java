@@ -11,7 +11,7 @@ record Request(RegisterCommand command, Optional<RequestId> id, Consumer<Answer>
     sealed interface Answer {}
 
     /** The request was executed. A write returns the state machine's result, and a read returns the value. */
-    record Done(String text, Optional<String> value) implements Answer {}
+    record Done(String result, Optional<String> value) implements Answer {}
 
     /** This attempt certainly has no effect. */
     record Refused(Optional<NodeId> leader) implements Answer {}

@@ -113,10 +113,10 @@ final class SimulatedApplier {
         String answer = "";
         boolean isFirstApplication = false;
         if (entry.content() instanceof Entry.Command command) {
-            RegisterStore.ApplyResult applied =
+            RegisterStore.ApplyResult applyResult =
                     store.apply(entry, command, world.tampering().remembersRequests());
-            answer = applied.answer();
-            isFirstApplication = applied.isFirstApplication();
+            answer = applyResult.answer();
+            isFirstApplication = applyResult.isFirstApplication();
         } else if (entry.content() instanceof Entry.Membership membership) {
             configuration = Optional.of(membership.configuration());
             configurationIndex = entry.index();

@@ -84,7 +84,7 @@ final class SimulatedClient {
     private void attempt(PendingOperation operation) {
         int attemptNumber = ++operation.attempts;
         boolean isRead = operation.command.kind() == Operation.Kind.READ;
-        SimulatedMachine target = target(isRead);
+        SimulatedMachine target = chooseTarget(isRead);
         Optional<RequestId> id = isRead ? Optional.empty() : Optional.of(new RequestId(name + "-" + operation.id));
         Request request = new Request(
                 operation.command, id, answer -> sendResponse(operation, attemptNumber, target.id(), answer));
@@ -110,7 +110,7 @@ final class SimulatedClient {
                             "sends a request to " + target.id(),
                             request,
                             () -> target.deliver(
-                                    "receives a request", request, raftProcess -> raftProcess.request(request)));
+                                    "receives a request", request, raftProcess -> raftProcess.handleRequest(request)));
         }
     }
 
@@ -118,7 +118,7 @@ final class SimulatedClient {
         return !world.isHealed() && world.plan().has(Fault.MESSAGE_LOSS) && random.chance(0.03);
     }
 
-    private SimulatedMachine target(boolean isRead) {
+    private SimulatedMachine chooseTarget(boolean isRead) {
         List<SimulatedMachine> machines = List.copyOf(world.machines());
         if (leader.isPresent() && !random.chance(isRead ? 0.5 : 0.15)) {
             return world.machine(leader.get());
@@ -181,7 +181,7 @@ final class SimulatedClient {
         RegisterCommand command = operation.command;
         boolean isRead = command.kind() == Operation.Kind.READ;
         Optional<String> readValue = isRead ? done.flatMap(Request.Done::value) : Optional.empty();
-        boolean applied = isRead || done.isEmpty() || done.get().text().equals(RegisterStore.DONE);
+        boolean applied = isRead || done.isEmpty() || done.get().result().equals(RegisterStore.DONE);
         clients.record(new Operation(
                 operation.id,
                 name,
@@ -198,7 +198,7 @@ final class SimulatedClient {
         if (done.isPresent() && !isRead) {
             world.rules()
                     .stateRules()
-                    .checkAcknowledged(name + "-" + operation.id, done.get().text());
+                    .checkAcknowledged(name + "-" + operation.id, done.get().result());
         }
         lastSeenValue = isRead && done.isPresent() ? readValue : applied ? command.value() : lastSeenValue;
         pendingOperation = null;

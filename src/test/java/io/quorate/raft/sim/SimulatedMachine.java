@@ -22,16 +22,16 @@ final class SimulatedMachine {
     private record QueuedEvent(String eventName, Object detail, Consumer<RaftProcess> action) {}
 
     /** A copy of everything on the disk. */
-    record DiskCopy(Incarnation incarnation, DurableState durable, NavigableMap<Long, StoredSnapshot> snapshots) {}
+    record DiskCopy(Incarnation incarnation, DurableState durableState, NavigableMap<Long, StoredSnapshot> snapshots) {}
 
     /** A disk's content and incarnation. It is saved before a wipe, a rollback or a change of incarnation. */
-    private record FormerDisk(Incarnation incarnation, DurableState durable) {}
+    private record DiskState(Incarnation incarnation, DurableState durableState) {}
 
     private final World world;
     private final NodeId id;
     private final Clock clock;
     private final SeededRandom random;
-    private final List<FormerDisk> formerDisks = new ArrayList<>();
+    private final List<DiskState> formerDisks = new ArrayList<>();
     private Incarnation incarnation;
     private SimulatedDisk disk = new SimulatedDisk();
     private NavigableMap<Long, StoredSnapshot> snapshots = new TreeMap<>();
@@ -95,9 +95,9 @@ final class SimulatedMachine {
 
     /** The current and former disk states of the given incarnation. */
     Stream<DurableState> durableStates(Incarnation wantedIncarnation) {
-        return Stream.concat(Stream.of(new FormerDisk(incarnation, disk.durableState())), formerDisks.stream())
+        return Stream.concat(Stream.of(new DiskState(incarnation, disk.durableState())), formerDisks.stream())
                 .filter(diskState -> diskState.incarnation().equals(wantedIncarnation))
-                .map(FormerDisk::durable);
+                .map(DiskState::durableState);
     }
 
     /** Lets the node bootstrap the cluster whenever its log is empty. */
@@ -133,7 +133,7 @@ final class SimulatedMachine {
     /** Replaces the disk with an empty one, under a new incarnation. */
     void wipe() {
         crash();
-        formerDisks.add(new FormerDisk(incarnation, disk.durableState()));
+        formerDisks.add(new DiskState(incarnation, disk.durableState()));
         incarnation = newIncarnation();
         disk = new SimulatedDisk();
         snapshots = new TreeMap<>();
@@ -147,8 +147,8 @@ final class SimulatedMachine {
     /** Restores the copy. Nothing on the disk tells the next process about the rollback. */
     void rollBack(DiskCopy copy) {
         crash();
-        formerDisks.add(new FormerDisk(incarnation, disk.durableState()));
-        disk = new SimulatedDisk(copy.durable());
+        formerDisks.add(new DiskState(incarnation, disk.durableState()));
+        disk = new SimulatedDisk(copy.durableState());
         snapshots = new TreeMap<>(copy.snapshots());
     }
 
@@ -158,7 +158,7 @@ final class SimulatedMachine {
                 formerDisks.stream().anyMatch(former -> former.incarnation().equals(incarnation)),
                 "only a rolled-back node is readmitted",
                 () -> id + " is told to take a new incarnation, but was not rolled back");
-        formerDisks.add(new FormerDisk(incarnation, disk.durableState()));
+        formerDisks.add(new DiskState(incarnation, disk.durableState()));
         incarnation = newIncarnation();
         incarnationChanges++;
     }
@@ -216,8 +216,8 @@ final class SimulatedMachine {
         }
     }
 
-    void receive(NodeId from, Incarnation sender, Message message) {
-        deliver("receives", message, process -> process.receive(from, sender, message));
+    void receive(NodeId from, Incarnation senderIncarnation, Message message) {
+        deliver("receives", message, process -> process.receive(from, senderIncarnation, message));
     }
 
     // --- disk ---
@@ -231,7 +231,7 @@ final class SimulatedMachine {
     }
 
     /** Cancels a pending sync failure, and starts the process if it is down. */
-    void repair() {
+    void cancelSyncFailureAndStart() {
         nextSyncFails = false;
         startIfDown();
     }

@@ -16,7 +16,7 @@ final class SimulationSeries {
 
     private final long firstSeed;
     private final int seeds;
-    private final int chaosEvents;
+    private final int faultPhaseEvents;
     private final List<SeededRun> failedRuns = new ArrayList<>();
     private long runs;
     private long events;
@@ -27,10 +27,10 @@ final class SimulationSeries {
     private long rollbacks;
     private long incarnationChanges;
 
-    SimulationSeries(long firstSeed, int seeds, int chaosEvents) {
+    SimulationSeries(long firstSeed, int seeds, int faultPhaseEvents) {
         this.firstSeed = Long.getLong("simulation.firstSeed", firstSeed);
         this.seeds = Integer.getInteger("simulation.seeds", seeds);
-        this.chaosEvents = Integer.getInteger("simulation.events", chaosEvents);
+        this.faultPhaseEvents = Integer.getInteger("simulation.events", faultPhaseEvents);
     }
 
     SimulationSeries run() {
@@ -43,8 +43,8 @@ final class SimulationSeries {
 
     private SimulationSeries run(UnaryOperator<SimulationPlan> planModifier) {
         for (long seed = firstSeed; seed < firstSeed + seeds && failedRuns.size() < MAX_FAILURES; seed++) {
-            SeededRun run = SeededRun.of(planModifier.apply(SimulationPlan.of(seed, chaosEvents)), Tampering.NONE);
-            run.outcome().ifPresent(this::count);
+            SeededRun run = SeededRun.of(planModifier.apply(SimulationPlan.of(seed, faultPhaseEvents)), Tampering.NONE);
+            run.outcome().ifPresent(this::addToTotals);
             if (run.failure().isPresent()) {
                 failedRuns.add(run);
             }
@@ -52,7 +52,7 @@ final class SimulationSeries {
         return this;
     }
 
-    private void count(Simulation.Outcome outcome) {
+    private void addToTotals(Simulation.Outcome outcome) {
         runs++;
         events += outcome.eventCount();
         answeredOperations += outcome.answeredOperations();
@@ -81,7 +81,7 @@ final class SimulationSeries {
     }
 
     /** The first failure's report and one line for each further failure; empty if all seeds passed. */
-    String failures() {
+    String failureReport() {
         StringBuilder text = new StringBuilder();
         for (SeededRun run : failedRuns) {
             SeededRun.Failure failure = run.failure().orElseThrow();

@@ -5,11 +5,11 @@ public final class LastResortFixtures {
 
     private LastResortFixtures() {}
 
-    public static LastResort withPrevented(LastResort base, boolean isEnabled) {
-        return new LastResort(isEnabled, base.allowsFilteredReplicas());
+    public static LastResort withLastResortPromotionPrevented(LastResort base, boolean isPrevented) {
+        return new LastResort(isPrevented, base.allowsFilteredReplicas());
     }
 
-    public static LastResort withFilteredAllowed(LastResort base, boolean isEnabled) {
-        return new LastResort(base.isPrevented(), isEnabled);
+    public static LastResort withFilteredReplicasAllowed(LastResort base, boolean isAllowed) {
+        return new LastResort(base.isPrevented(), isAllowed);
     }
 }

@@ -53,19 +53,19 @@ public final class RecoveryPolicyFixtures {
                 isEnabled);
     }
 
-    public static RecoveryPolicy.Scope withPrimaries(RecoveryPolicy.Scope base, ClusterFilter filters) {
+    public static RecoveryPolicy.Scope withPrimaryFilter(RecoveryPolicy.Scope base, ClusterFilter filter) {
         return new RecoveryPolicy.Scope(
-                filters,
+                filter,
                 base.intermediateSourceFilter(),
                 base.recoveryBlockPeriod(),
                 base.detectionBlockPeriod(),
                 base.isObserveOnly());
     }
 
-    public static RecoveryPolicy.Scope withIntermediateSources(RecoveryPolicy.Scope base, ClusterFilter filters) {
+    public static RecoveryPolicy.Scope withIntermediateSourceFilter(RecoveryPolicy.Scope base, ClusterFilter filter) {
         return new RecoveryPolicy.Scope(
                 base.primaryFilter(),
-                filters,
+                filter,
                 base.recoveryBlockPeriod(),
                 base.detectionBlockPeriod(),
                 base.isObserveOnly());
@@ -84,7 +84,7 @@ public final class RecoveryPolicyFixtures {
                 base.overrides());
     }
 
-    public static RecoveryPolicy.Constraints withRefusalOfKnownLoss(
+    public static RecoveryPolicy.Constraints withRefuseKnownDataLoss(
             RecoveryPolicy.Constraints base, boolean isEnabled) {
         return new RecoveryPolicy.Constraints(
                 base.requiresSameDataCenter(),

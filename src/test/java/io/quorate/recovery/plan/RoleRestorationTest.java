@@ -54,7 +54,7 @@ class RoleRestorationTest {
                                 DB1, new SemiSyncSettings(Duration.ofHours(1), 1, true, true)),
                         new Step.SetSemiSync(DB1, Step.SetSemiSync.Side.SOURCE, true),
                         new Step.SetReadOnly(DB1, false, false, Step.STATEMENT_TIMEOUT),
-                        new SettingStep.SwitchEvents(DB1, events, true));
+                        new SettingStep.SetEventsEnabled(DB1, events, true));
     }
 
     @Test

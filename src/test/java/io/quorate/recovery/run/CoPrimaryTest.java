@@ -1,6 +1,6 @@
 package io.quorate.recovery.run;
 
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSources;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSourceFilter;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.recovery.run.Incident.result;
@@ -41,11 +41,11 @@ class CoPrimaryTest {
         EXECUTOR.shutdownNow();
     }
 
-    private static Incident incident(String topologyText, boolean onlyOtherCoPrimary) {
+    private static Incident incident(String topologyText, boolean mustPromoteOtherCoPrimary) {
         Incident incident =
                 new Incident(EXECUTOR, topologyText).withFailure(RecoveryKind.CO_PRIMARY, "DeadCoMaster", "db1");
         incident.policy = withOtherFailures(
-                incident.policy, new RecoveryPolicy.OtherFailures(onlyOtherCoPrimary, false, OperationPolicy.DEFAULTS));
+                incident.policy, new RecoveryPolicy.OtherFailures(mustPromoteOtherCoPrimary, false, OperationPolicy.DEFAULTS));
         return incident;
     }
 
@@ -173,10 +173,10 @@ class CoPrimaryTest {
     }
 
     @Test
-    void automaticRecoveryFollowsThePrimaryClusterFilter() {
+    void automaticRecoveryRequiresTheClusterFilterForPrimaries() {
         Incident incident = incident(TOPOLOGY, true);
         incident.policy =
-                withScope(incident.policy, withIntermediateSources(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
+                withScope(incident.policy, withIntermediateSourceFilter(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
         assertThat(incident.recover())
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.NotAttempted.class,

@@ -8,7 +8,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.ReplicationGaps;
 import io.quorate.model.Topology;
-import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
@@ -48,7 +48,7 @@ class CompleteSuccessorIT {
             ServerDistribution version, int rowsWrittenAfterFailover, @TempDir Path backup) throws Exception {
         try (SandboxTopology servers = TestServers.topology(version).replicas(2).start()) {
             SandboxServer restoredServer = servers.primary();
-            SandboxServer secondPrimary = servers.server("replica1");
+            SandboxServer newPrimary = servers.server("replica1");
             SandboxServer completeReplica = servers.server("replica2");
             createTable(restoredServer);
             insert(restoredServer, 5);
@@ -61,10 +61,10 @@ class CompleteSuccessorIT {
             servers.replicas().forEach(replica -> replica.replication().reconnect());
             servers.awaitCaughtUp(TIMEOUT);
             restoredServer.kill();
-            secondPrimary.replication().reset();
-            secondPrimary.execute("SET GLOBAL read_only = 0");
-            completeReplica.replication().replicateFrom(secondPrimary, ReplicationLink.standard());
-            insert(secondPrimary, rowsWrittenAfterFailover);
+            newPrimary.replication().reset();
+            newPrimary.execute("SET GLOBAL read_only = 0");
+            completeReplica.replication().replicateFrom(newPrimary, ChannelSpec.standard());
+            insert(newPrimary, rowsWrittenAfterFailover);
             deleteContents(restoredServer.dataFolder());
             copy(backup, restoredServer.dataFolder());
             restoredServer.start();
@@ -72,16 +72,16 @@ class CompleteSuccessorIT {
             if (version.isMariaDb()) {
                 restoredServer.execute("SET GLOBAL gtid_slave_pos = @@GLOBAL.gtid_binlog_pos");
             }
-            restoredServer.replication().replicateFrom(secondPrimary, ReplicationLink.standard());
-            SandboxTopology.awaitCaughtUp(completeReplica, secondPrimary, TIMEOUT);
+            restoredServer.replication().replicateFrom(newPrimary, ChannelSpec.standard());
+            SandboxTopology.awaitCaughtUp(completeReplica, newPrimary, TIMEOUT);
             awaitSameCoordinates(restoredServer, completeReplica);
-            assertThat(rows(restoredServer)).isEqualTo(5 + rowsWrittenAfterFailover);
+            assertThat(rowCount(restoredServer)).isEqualTo(5 + rowsWrittenAfterFailover);
 
-            Topology topology = recovery.probe(secondPrimary, restoredServer, completeReplica);
-            RecoveryRecord.Result result = recovery.failOver(secondPrimary, topology);
+            Topology topology = recovery.probe(newPrimary, restoredServer, completeReplica);
+            RecoveryRecord.Result result = recovery.failOver(newPrimary, topology);
 
             assertThat(result.successor()).contains(completeReplica.key());
-            assertThat(rows(completeReplica)).isEqualTo(35 + rowsWrittenAfterFailover);
+            assertThat(rowCount(completeReplica)).isEqualTo(35 + rowsWrittenAfterFailover);
             assertThat(gap(restoredServer, topology))
                     .hasValueSatisfying(gap -> assertThat(gap.kind())
                             .isEqualTo(
@@ -135,7 +135,7 @@ class CompleteSuccessorIT {
             assertThat(result.successor()).contains(completeReplica.key());
             assertThat(result.lostReplicas()).isEmpty();
             insert(completeReplica, 1);
-            Awaitility.await().atMost(TIMEOUT).until(() -> rows(stuckReplica) == 22);
+            Awaitility.await().atMost(TIMEOUT).until(() -> rowCount(stuckReplica) == 22);
         }
     }
 
@@ -158,7 +158,7 @@ class CompleteSuccessorIT {
                     servers.primary(), recovery.probe(servers.primary(), stuckReplica, completeReplica));
 
             assertThat(result.successor()).contains(completeReplica.key());
-            assertThat(rows(completeReplica)).isEqualTo(3);
+            assertThat(rowCount(completeReplica)).isEqualTo(3);
             assertThat(recovery.timeline())
                     .anyMatch(line -> line.contains(stuckReplica
                             .replication()
@@ -192,7 +192,7 @@ class CompleteSuccessorIT {
                         .contains(catchUpSource.key());
             }
             insert(catchUpSource, 1);
-            Awaitility.await().atMost(TIMEOUT).until(() -> rows(stuckReplica) == 4);
+            Awaitility.await().atMost(TIMEOUT).until(() -> rowCount(stuckReplica) == 4);
         }
     }
 
@@ -220,7 +220,7 @@ class CompleteSuccessorIT {
                     servers.primary(), recovery.probe(servers.primary(), chosenReplica, completeReplica));
 
             assertThat(result.successor()).contains(completeReplica.key());
-            Awaitility.await().atMost(TIMEOUT).until(() -> rows(chosenReplica) == 3);
+            Awaitility.await().atMost(TIMEOUT).until(() -> rowCount(chosenReplica) == 3);
         }
     }
 
@@ -249,7 +249,7 @@ class CompleteSuccessorIT {
                 .toArray(String[]::new));
     }
 
-    private static int rows(SandboxServer server) {
+    private static int rowCount(SandboxServer server) {
         return Integer.parseInt(server.queryOne("SELECT COUNT(*) FROM work.t").orElseThrow());
     }
 

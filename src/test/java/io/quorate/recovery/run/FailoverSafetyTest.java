@@ -1,6 +1,6 @@
 package io.quorate.recovery.run;
 
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSources;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSourceFilter;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.recovery.run.Incident.result;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -39,7 +39,7 @@ class FailoverSafetyTest {
 
     @ParameterizedTest
     @CsvSource({"filtered", "no-log-updates", "delay=1h gtid=1-100 retrieved=1-1000"})
-    void failsAndKeepsTheRelayLogsIfAReplicasTransactionsCannotBeCopied(String replicaAttributes) {
+    void isUnsuccessfulAndKeepsTheRelayLogsIfAReplicasTransactionsCannotBeCopied(String replicaAttributes) {
         Incident incident =
                 incident("db1 primary refused\n+ db2 io-error " + replicaAttributes + "\n+ db3 io-error gtid=1-970");
         incident.servers.server("db2").pauseApplier();
@@ -108,7 +108,7 @@ class FailoverSafetyTest {
     })
     void intermediateRecoveryFollowsTheLastResortPolicy(
             String defect, boolean preventsLastResort, boolean allowsFiltered, String expectedSource) {
-        assertThat(sourceOfDb4(
+        assertThat(recoverAndGetSourceOfDb4(
                         "  + db3 io-error " + defect + "\n  + db4 io-error rule=must_not "
                                 + defect.replace("errant=1", ""),
                         new LastResort(preventsLastResort, allowsFiltered)))
@@ -124,16 +124,16 @@ class FailoverSafetyTest {
     })
     void intermediateRecoveryAppliesTheLastResortPolicyToSiblings(
             String defect, boolean preventsLastResort, boolean allowsFiltered, String expectedSource) {
-        assertThat(sourceOfDb4("  + db4 io-error\n+ db3 " + defect, new LastResort(preventsLastResort, allowsFiltered)))
+        assertThat(recoverAndGetSourceOfDb4("  + db4 io-error\n+ db3 " + defect, new LastResort(preventsLastResort, allowsFiltered)))
                 .isEqualTo(expectedSource);
     }
 
-    private static String sourceOfDb4(String servers, LastResort lastResort) {
-        Incident incident = incident("db1 primary\n+ db2 refused\n" + servers)
+    private static String recoverAndGetSourceOfDb4(String extraTopologyLines, LastResort lastResort) {
+        Incident incident = incident("db1 primary\n+ db2 refused\n" + extraTopologyLines)
                 .withFailure(RecoveryKind.INTERMEDIATE_SOURCE, "DeadIntermediateMaster", "db2");
         incident.policy = withScope(
                         RecoveryPolicy.DEFAULT,
-                        withIntermediateSources(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL))
+                        withIntermediateSourceFilter(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL))
                 .with(RecoveryPolicy.Constraints.NONE.with(lastResort));
         incident.recover();
         return incident.servers.server("db4").source().orElseThrow().host();

@@ -38,7 +38,7 @@ class FailoverUndoTest {
     }
 
     @Test
-    void aShutdownBeforeTheUndoLeavesTheRecoveryOpen() {
+    void aShutdownBeforeTheUndoLeavesTheRecoveryUnfinished() {
         incident.hookPointActions.put(HookPoint.FENCING, () -> {
             server("db1").makeReachable();
             incident.runner().stop();
@@ -100,7 +100,7 @@ class FailoverUndoTest {
     }
 
     @Test
-    void aFailureToRecordOfflineModeLeavesTheRecoveryOpen() {
+    void aFailureToRecordOfflineModeLeavesTheRecoveryUnfinished() {
         useUnwritablePrimary();
         server("db1").beforeCall("setReadOnly", incident.log::loseQuorum);
         server("db1").failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT);

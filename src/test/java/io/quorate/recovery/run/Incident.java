@@ -1,7 +1,7 @@
 package io.quorate.recovery.run;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
 import static io.quorate.policy.ClusterPolicyFixtures.withRecovery;
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaries;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 
 import io.quorate.concurrent.ThreadTasks;
@@ -57,8 +57,8 @@ public final class Incident {
     public final Map<HookPoint, Runnable> hookPointActions = new EnumMap<>(HookPoint.class);
 
     public RecoveryPolicy policy =
-            withScope(RecoveryPolicy.DEFAULT, withPrimaries(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
-    HookSettings hooks = HookSettingsFixtures.none();
+            withScope(RecoveryPolicy.DEFAULT, withPrimaryFilter(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
+    HookSettings hooks = HookSettingsFixtures.noHooks();
     public String clusterDomain = "";
     String alias = "orders";
     /** The reason why other nodes dispute the failure; empty if they do not. */

@@ -1,8 +1,8 @@
 package io.quorate.recovery.run;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
 import static io.quorate.mysql.MySqlSettingsFixtures.withNameResolution;
 import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaries;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 
 import io.quorate.concurrent.ThreadTasks;
@@ -50,11 +50,11 @@ final class RealRecovery implements AutoCloseable {
     private final ExecutorService executor = Executors.newCachedThreadPool();
     private final JdbcServerGateways gateways = singleAccountGateways(settings(), InstantSource.system());
     private final FakeLog log = new FakeLog("n1", 7);
-    private final Map<HookPoint, Runnable> hooks = new ConcurrentHashMap<>();
+    private final Map<HookPoint, Runnable> hookPointActions = new ConcurrentHashMap<>();
 
     /** Runs the action when the recovery first reaches this point. */
     void onHook(HookPoint point, Runnable action) {
-        hooks.put(point, action);
+        hookPointActions.put(point, action);
     }
 
     /** Probes the three servers, the primary first, and gives one replica the promotion rule {@code prefer}. */
@@ -105,11 +105,11 @@ final class RealRecovery implements AutoCloseable {
                 log,
                 gateways,
                 (point, context, listener) -> {
-                    Optional.ofNullable(hooks.remove(point)).ifPresent(Runnable::run);
+                    Optional.ofNullable(hookPointActions.remove(point)).ifPresent(Runnable::run);
                     return HookResult.of(point, List.of());
                 },
                 PoliciesFixtures.uniform(withScope(
-                        RecoveryPolicy.DEFAULT, withPrimaries(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL))),
+                        RecoveryPolicy.DEFAULT, withPrimaryFilter(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL))),
                 "mysql/master",
                 new ThreadTasks(executor, InstantSource.system()),
                 executor,
@@ -139,15 +139,15 @@ final class RealRecovery implements AutoCloseable {
 
     /** All servers have the same host name, so instance keys keep the address that was used to connect. */
     private static MySqlSettings settings() {
-        MySqlSettings.NameResolution names = MySqlSettings.NameResolution.DEFAULT;
+        MySqlSettings.NameResolution defaults = MySqlSettings.NameResolution.DEFAULT;
         return withNameResolution(
                 MySqlSettingsFixtures.withAccount("quorate", Secret.of("quorate")),
                 new MySqlSettings.NameResolution(
-                        names.resolve(),
+                        defaults.resolve(),
                         MySqlSettings.NameResolution.OwnNameSource.AS_CONNECTED,
-                        names.rejectPattern(),
-                        names.expiry(),
-                        names.dnsTimeout(),
-                        names.defaultPort()));
+                        defaults.rejectPattern(),
+                        defaults.expiry(),
+                        defaults.dnsTimeout(),
+                        defaults.defaultPort()));
     }
 }

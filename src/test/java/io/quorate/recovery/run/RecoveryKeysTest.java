@@ -37,7 +37,7 @@ class RecoveryKeysTest {
     }
 
     private static Incident withLostReplica(
-            boolean areDetached, Duration downtime, Optional<Duration> postponeLagThreshold) {
+            boolean detachesLostReplicas, Duration downtime, Optional<Duration> postponeLagThreshold) {
         Incident incident = incident("""
                 db1 primary refused
                 + db2 io-error gtid=1-905
@@ -46,16 +46,16 @@ class RecoveryKeysTest {
         incident.servers.server("db3").failOn("changeSource", ProbeFailure.Kind.SERVER_ERROR);
         incident.policy = withLostServers(
                 incident.policy,
-                new LostServers(areDetached, downtime, "me", Duration.ofSeconds(5), postponeLagThreshold));
+                new LostServers(detachesLostReplicas, downtime, "me", Duration.ofSeconds(5), postponeLagThreshold));
         return incident;
     }
 
-    private static Incident withRelayLogBacklog(RelayLogPolicy rule) {
+    private static Incident withRelayLogBacklog(RelayLogPolicy relayLogPolicy) {
         Incident incident = incident("""
                 db1 primary refused
                 + db2 io-error sql-stopped gtid=1-850 retrieved=851-905
                 """);
-        incident.policy = incident.policy.with(Constraints.NONE.withRelayLogs(rule));
+        incident.policy = incident.policy.with(Constraints.NONE.withRelayLogPolicy(relayLogPolicy));
         return incident;
     }
 
@@ -75,7 +75,7 @@ class RecoveryKeysTest {
     }
 
     @Test
-    void promotesNoReplicaIfUnappliedRelayLogsAreForbidden() {
+    void promotesNoReplicaIfThePolicyForbidsUnappliedRelayLogs() {
         Incident incident = withRelayLogBacklog(RelayLogPolicy.REFUSE);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).isEmpty();
@@ -91,7 +91,7 @@ class RecoveryKeysTest {
                 + db2 io-error gtid=1-850 retrieved=851-905
                 + db3 io-error gtid=1-880
                 """);
-        incident.policy = incident.policy.with(Constraints.NONE.withRelayLogs(RelayLogPolicy.REFUSE));
+        incident.policy = incident.policy.with(Constraints.NONE.withRelayLogPolicy(RelayLogPolicy.REFUSE));
         incident.servers.server("db2").pauseApplier();
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).isEmpty();

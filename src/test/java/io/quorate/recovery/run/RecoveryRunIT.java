@@ -1,8 +1,8 @@
 package io.quorate.recovery.run;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
 import static io.quorate.mysql.MySqlSettingsFixtures.withNameResolution;
 import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaries;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -79,7 +79,7 @@ class RecoveryRunIT {
     void keepsAllReceivedTransactionsWhenThePrimaryIsKilledUnderLoad(ServerDistribution version) throws Exception {
         try (SandboxTopology servers = TestServers.topology(version).replicas(3).start()) {
             prepareTable(servers);
-            Topology topology = observe(servers);
+            Topology topology = probeAndMarkPrimaryFailed(servers);
             try (Writer writer = Writer.start(servers.primary(), executor)) {
                 writer.awaitRows(200);
                 servers.primary().kill();
@@ -106,7 +106,7 @@ class RecoveryRunIT {
             SandboxTopology.awaitCaughtUp(servers.server("replica2"), servers.primary(), TIMEOUT);
             laggingReplica.replication().start();
             laggingReplica.replication().stop();
-            Topology topology = observe(servers);
+            Topology topology = probeAndMarkPrimaryFailed(servers);
             servers.primary().kill();
             GtidSet mostAdvancedGtids = executedGtids(servers.server("replica2"));
             RecoveryRecord.Result result =
@@ -134,7 +134,7 @@ class RecoveryRunIT {
             servers.primary().execute("INSERT INTO work.t (who) VALUES ('last')");
             SandboxTopology.awaitCaughtUp(servers.server("replica1"), servers.primary(), TIMEOUT);
             SandboxTopology.awaitCaughtUp(servers.server("errant"), servers.primary(), TIMEOUT);
-            Topology topology = observe(servers);
+            Topology topology = probeAndMarkPrimaryFailed(servers);
             servers.primary().kill();
             RecoveryRecord.Result result =
                     recover(topology, servers, Optional.empty(), "delayed and errant " + version);
@@ -155,7 +155,7 @@ class RecoveryRunIT {
     void aHungPrimaryIsReplacedAndSetReadOnlyWhenItResumes(ServerDistribution version) throws Exception {
         try (SandboxTopology servers = TestServers.topology(version).replicas(3).start()) {
             prepareTable(servers);
-            Topology topology = observe(servers);
+            Topology topology = probeAndMarkPrimaryFailed(servers);
             servers.primary().pause();
             restartIoThreads(servers.replicas());
             RecoveryRecord.Result result = recover(topology, servers, Optional.empty(), "SIGSTOP " + version);
@@ -171,7 +171,7 @@ class RecoveryRunIT {
     void aReplicaThatHangsAfterItsProbeIsLostWithoutBlockingTheFailover(ServerDistribution version) throws Exception {
         try (SandboxTopology servers = TestServers.topology(version).replicas(3).start()) {
             prepareTable(servers);
-            Topology topology = observe(servers);
+            Topology topology = probeAndMarkPrimaryFailed(servers);
             SandboxServer hungReplica = servers.server("replica1");
             servers.primary().kill();
             hungReplica.pause();
@@ -211,7 +211,7 @@ class RecoveryRunIT {
                 Optional.empty());
         FakeLog log = new FakeLog("n1", 7);
         RecoveryPolicy policy =
-                withScope(RecoveryPolicy.DEFAULT, withPrimaries(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
+                withScope(RecoveryPolicy.DEFAULT, withPrimaryFilter(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
         RecoveryServices services = new RecoveryServices(
                 "n1",
                 log,
@@ -271,7 +271,7 @@ class RecoveryRunIT {
     }
 
     /** Probes every server, then marks the primary as failed. */
-    private Topology observe(SandboxTopology servers) throws ServerException {
+    private Topology probeAndMarkPrimaryFailed(SandboxTopology servers) throws ServerException {
         Instant now = Instant.now();
         Instance primary = probe(servers.primary());
         List<Observation> observations = new ArrayList<>();
@@ -325,15 +325,15 @@ class RecoveryRunIT {
 
     /** Instance keys keep the address that was used to connect, because all servers have the same host name. */
     private static MySqlSettings settings() {
-        MySqlSettings.NameResolution names = MySqlSettings.NameResolution.DEFAULT;
+        MySqlSettings.NameResolution defaults = MySqlSettings.NameResolution.DEFAULT;
         return withNameResolution(
                 MySqlSettingsFixtures.withAccount("quorate", Secret.of("quorate")),
                 new MySqlSettings.NameResolution(
-                        names.resolve(),
+                        defaults.resolve(),
                         MySqlSettings.NameResolution.OwnNameSource.AS_CONNECTED,
-                        names.rejectPattern(),
-                        names.expiry(),
-                        names.dnsTimeout(),
-                        names.defaultPort()));
+                        defaults.rejectPattern(),
+                        defaults.expiry(),
+                        defaults.dnsTimeout(),
+                        defaults.defaultPort()));
     }
 }

@@ -1,7 +1,7 @@
 package io.quorate.recovery.run;
 
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSources;
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaries;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSourceFilter;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.recovery.run.Incident.result;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -47,7 +47,7 @@ class RelocationTest {
         Incident incident = new Incident(EXECUTOR, topologyText)
                 .withFailure(RecoveryKind.INTERMEDIATE_SOURCE, "DeadIntermediateMaster", "db2");
         incident.policy = withScope(
-                RecoveryPolicy.DEFAULT, withIntermediateSources(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
+                RecoveryPolicy.DEFAULT, withIntermediateSourceFilter(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
         return incident;
     }
 
@@ -88,7 +88,7 @@ class RelocationTest {
     }
 
     @Test
-    void theIntermediateSourceHooksRunWithTheSuccessor() {
+    void theIntermediateSourceHooksRunAndReceiveTheSuccessor() {
         incident.recover();
         assertThat(incident.hookPointsRun)
                 .containsExactly(
@@ -106,7 +106,7 @@ class RelocationTest {
     @Test
     void theIntermediateSourceFilterAppliesAndNotThePrimaryFilter() {
         incident.policy =
-                withScope(RecoveryPolicy.DEFAULT, withPrimaries(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
+                withScope(RecoveryPolicy.DEFAULT, withPrimaryFilter(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
         assertThat(incident.recover())
                 .isEqualTo(new RecoveryOutcome.NotAttempted(
                         Incident.UID,

@@ -182,7 +182,7 @@ class ResumedFailoverTest {
     }
 
     @Test
-    void aDeposedLeaderPromotesNoReplicaBecauseItsIntentIsRefused() {
+    void aDeposedLeaderPromotesNoReplicaBecauseTheRaftLogRefusesItsPromotionIntent() {
         incident.servers.server("db3").beforeCall("stop", () -> {
             // Another leader has abandoned the recovery, and this node does not know yet.
             incident.log.propose(new AbandonRecovery(Incident.UID, "taken over", Instant.EPOCH));

@@ -163,7 +163,7 @@ class ReturnedPrimaryTest {
                 .server("db2")
                 .beforeCall("awaitApplied", blockedFailover.servers.server("db1")::makeReachable);
 
-        assertAbandoned(blockedFailover, result(blockedFailover.recover()));
+        assertFailoverWasUndone(blockedFailover, result(blockedFailover.recover()));
     }
 
     @Test
@@ -172,7 +172,7 @@ class ReturnedPrimaryTest {
         FakeServer unblockedReplica = blockedFailover.servers.server("db3");
         unblockedReplica.beforeCall("awaitExecuted", blockedFailover.servers.server("db1")::makeReachable);
 
-        assertAbandoned(blockedFailover, result(blockedFailover.recover()));
+        assertFailoverWasUndone(blockedFailover, result(blockedFailover.recover()));
         assertThat(unblockedReplica.calls()).containsSubsequence("changeSource db2:3306", "changeSource db1:3306");
     }
 
@@ -191,7 +191,7 @@ class ReturnedPrimaryTest {
 
         blockedFailover.servers.server("db1").makeReachable();
 
-        assertAbandoned(blockedFailover, result(blockedFailover.await()));
+        assertFailoverWasUndone(blockedFailover, result(blockedFailover.await()));
     }
 
     @Test
@@ -225,7 +225,7 @@ class ReturnedPrimaryTest {
     }
 
     /** Also asserts that the result lists no participants, so that it blocks the next failover only briefly. */
-    private static void assertAbandoned(Incident blockedFailover, RecoveryRecord.Result result) {
+    private static void assertFailoverWasUndone(Incident blockedFailover, RecoveryRecord.Result result) {
         assertThat(result.successor()).isEmpty();
         assertThat(result.participants()).as("%s", blockedFailover.timeline()).isEmpty();
         for (String replica : List.of("db2", "db3")) {

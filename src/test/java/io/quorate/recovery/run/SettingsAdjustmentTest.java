@@ -75,8 +75,8 @@ class SettingsAdjustmentTest {
     }
 
     @Test
-    void theEnoughRuleEnablesSemiSyncOnlyOnAsManyReplicasAsNeeded() {
-        Incident incident = semiSyncIncident(LOCKED_SEMI_SYNC, SemiSyncRule.ENOUGH);
+    void semiSyncRuleEnoughEnablesOnlyAsManyReplicasAsNeeded() {
+        Incident incident = semiSyncIncident(LOCKED_SEMI_SYNC, SemiSyncRule.AT_LEAST);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.isSuccessful()).as("%s", incident.timeline()).isTrue();
         assertThat(result.successor()).contains(key("db1"));
@@ -88,7 +88,7 @@ class SettingsAdjustmentTest {
     }
 
     @Test
-    void theExactRuleLeavesSemiSyncEnabledOnlyOnTheBestRankedReplicas() {
+    void semiSyncRuleExactLeavesOnlyTheBestRankedReplicasEnabled() {
         Incident incident = semiSyncIncident(LOCKED_SEMI_SYNC, SemiSyncRule.EXACT);
         assertThat(result(incident.recover()).isSuccessful()).isTrue();
         assertThat(semiSyncCalls(incident, "db2")).isEmpty();
@@ -131,7 +131,7 @@ class SettingsAdjustmentTest {
                 db1 primary semi-sync-active wait=2 clients=1
                 + db2 semi-sync-replica priority=3
                 + db3 priority=0
-                """, SemiSyncRule.ENOUGH);
+                """, SemiSyncRule.AT_LEAST);
         assertThat(incident.recover())
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.NotAttempted.class,

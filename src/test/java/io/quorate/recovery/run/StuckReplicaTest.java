@@ -1,8 +1,8 @@
 package io.quorate.recovery.run;
 
+import static io.quorate.recovery.plan.LastResortFixtures.withFilteredReplicasAllowed;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSourceFilter;
 import static io.quorate.model.Topologies.key;
-import static io.quorate.recovery.plan.LastResortFixtures.withFilteredAllowed;
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSources;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.recovery.run.Incident.result;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -180,7 +180,7 @@ class StuckReplicaTest {
             0-1-905,0-3-906 | true
             0-1-906,7-3-1 | false
             """)
-    void aPendingRepointOnMariaDbProceedsDespiteErrantTransactions(String executed, boolean isRepointed) {
+    void aPendingRepointOnMariaDbAllowsErrantTransactionsButNotExtraOnesFromTheOldPrimary(String executed, boolean isRepointed) {
         failOverWithDb3RepointPending();
         RecoveryRecord recovery = incident.log
                 .state()
@@ -265,7 +265,7 @@ class StuckReplicaTest {
     void aReplicaWhoseIoThreadStopsLateIsPreferredToAFilteredReplica() {
         incident = incident("db1 primary refused\n+ db2 io-error filtered\n+ db3 io-error");
         incident.policy =
-                incident.policy.with(incident.policy.constraints().with(withFilteredAllowed(LastResort.DEFAULT, true)));
+                incident.policy.with(incident.policy.constraints().with(withFilteredReplicasAllowed(LastResort.DEFAULT, true)));
         failFirstStop(server("db3"));
 
         assertThat(result(incident.recover()).successor()).contains(key("db3"));
@@ -336,7 +336,7 @@ class StuckReplicaTest {
     }
 
     @Test
-    void pendingSemiSyncSettingsMoveToTheNextPrimary() {
+    void theTagWithPendingSemiSyncSettingsMovesToTheNewPrimary() {
         incident = incident("db1 primary refused\n+ db2 io-error semi-sync-replica");
         String settings = "3600000ms/1/wait_no_replica/AFTER_SYNC";
         incident.log.propose(new MetadataChange.PutTag(key("db1"), SemiSyncSettings.PENDING_TAG, settings));
@@ -432,7 +432,7 @@ class StuckReplicaTest {
         incident =
                 incident(topologyText).withFailure(RecoveryKind.INTERMEDIATE_SOURCE, "DeadIntermediateMaster", "db2");
         incident.policy = withScope(
-                RecoveryPolicy.DEFAULT, withIntermediateSources(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
+                RecoveryPolicy.DEFAULT, withIntermediateSourceFilter(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
     }
 
     private static void failFirstStop(FakeServer replica) {

@@ -214,7 +214,7 @@ class RestoreTest {
     }
 
     @Test
-    void keepsTheCurrentFenceAndCluster() {
+    void doesNotOverwriteAnExistingFenceOrClusterRegistration() {
         failOver();
         PastRecoveries currentRecoveries = new PastRecoveries(restoredLog);
         currentRecoveries.addCompleted("db2", "db1");

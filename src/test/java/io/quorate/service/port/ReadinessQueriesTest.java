@@ -85,7 +85,7 @@ class ReadinessQueriesTest {
 
     /** The response must reflect a change as soon as the request for that change has returned. */
     @Test
-    void reportsDisabledGlobalRecoveriesImmediately() {
+    void reportsImmediatelyThatRecoveriesAreGloballyDisabled() {
         node.get("/api/disable-global-recoveries");
         assertThat(findCheck(get("clusters/shop/readiness").path("primary"), "global_switch")
                         .path("remedy")

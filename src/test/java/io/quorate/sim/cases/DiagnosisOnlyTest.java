@@ -32,7 +32,7 @@ class DiagnosisOnlyTest {
             SimCluster cluster = new SimCluster(sim, "replica1", "replica2");
             start(sim);
 
-            cluster.rejectReplicas("primary", "replica1", "replica2");
+            cluster.disconnectReplicas("primary", "replica1", "replica2");
             cluster.awaitDiagnosis("primary", "AllMasterReplicasNotReplicating", "");
             cluster.awaitDiagnosis("replica1", "FirstTierReplicaFailingToConnectToMaster", "");
 
@@ -44,7 +44,7 @@ class DiagnosisOnlyTest {
     }
 
     @Test
-    void anIntermediateSourceKeepsItsReplicasUnlessOneConfirmsTheFailure() {
+    void anIntermediateSourceKeepsItsReplicasWhileNoneConfirmsItsFailure() {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, "middle");
             sim.addReplica("low1", "middle");

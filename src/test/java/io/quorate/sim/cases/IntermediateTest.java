@@ -86,7 +86,7 @@ class IntermediateTest {
         Simulation.run(sim -> {
             SimCluster cluster = start(sim, true, LEAVES);
 
-            cluster.rejectReplicas("middle", LEAVES);
+            cluster.disconnectReplicas("middle", LEAVES);
 
             awaitSuccess(cluster, "AllIntermediateMasterReplicasFailingToConnectOrDead");
             cluster.assertReplicateFrom("sibling", LEAVES);

@@ -30,8 +30,8 @@ class RejoinTest {
 
             cluster.awaitHealthy(newPrimary.name(), 3);
             for (String name : List.of("primary", "replica3")) {
-                String step = sim.key(name) + " rejoined: it replicates from " + newPrimary.key();
-                cluster.await(step, () -> sim.timeline(recovery).contains(step));
+                String expectedStepMessage = sim.key(name) + " rejoined: it replicates from " + newPrimary.key();
+                cluster.await(expectedStepMessage, () -> sim.timeline(recovery).contains(expectedStepMessage));
                 assertThat(cluster.isDowntimed(name))
                         .as("whether %s is downtimed", name)
                         .isFalse();

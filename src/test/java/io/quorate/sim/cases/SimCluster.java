@@ -149,7 +149,7 @@ final class SimCluster {
      * Disconnects the replicas from the source within seconds, as a firewall rule would. The Quorate nodes can
      * still reach the source.
      */
-    void rejectReplicas(String source, String... replicas) {
+    void disconnectReplicas(String source, String... replicas) {
         for (String name : replicas) {
             sim.network().cut(name, source);
             sim.server(name).setNetTimeout(Duration.ofSeconds(1));

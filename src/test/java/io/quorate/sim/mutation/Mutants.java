@@ -91,7 +91,7 @@ final class Mutants {
                     new Patch("operations/plan/move/Rejoin", ".check(Rejoin::checkNoErrantTransactions)", ""),
                     new Patch(
                             "operations/plan/move/Rejoin",
-                            "steps.add(new Step.AwaitSource(server, below, planContext.policy().replicaTimeout()));",
+                            "steps.add(new Step.AwaitSourceCatchUp(server, below, planContext.policy().replicaTimeout()));",
                             "")));
 
     private Mutants() {}

@@ -26,7 +26,7 @@ final class BinlogDumpThread {
     private boolean isSending;
     private boolean isClosedBySource;
     private boolean isClosedByReplica;
-    private boolean hasLostPower;
+    private boolean hasSourceLostPower;
 
     BinlogDumpThread(SimServer source, SimServer replica, int firstIndex, Gtids excludedGtids) {
         this.source = source;
@@ -59,7 +59,7 @@ final class BinlogDumpThread {
      * because the replica only reads and so sends no packet that would trigger one.
      */
     boolean hasReceivedTcpReset() {
-        return isClosedBySource && !hasLostPower && isNetworkUp() && source.hasPower();
+        return isClosedBySource && !hasSourceLostPower && isNetworkUp() && source.hasPower();
     }
 
     private boolean isNetworkUp() {
@@ -106,7 +106,7 @@ final class BinlogDumpThread {
 
     void closeBySource() {
         isClosedBySource = true;
-        hasLostPower = !source.hasPower();
+        hasSourceLostPower = !source.hasPower();
         source.commits.binlogDumpThreads.remove(this);
         if (!isClosedByReplica) {
             replica.schedule(replica.latency(), replica.channel.receiver::checkConnection);

@@ -24,7 +24,7 @@ final class Commits {
     private final SimServer server;
     private final Storage storage;
     private final Deque<WaitingCommit> waitingCommits = new ArrayDeque<>();
-    private final List<PendingReadOnly> pendingReadOnly = new ArrayList<>();
+    private final List<PendingReadOnly> pendingReadOnlyRequests = new ArrayList<>();
     /** Writes that queue behind a pending {@code SET read_only}. */
     private final List<Write> blockedWrites = new ArrayList<>();
     /** The replicas' connections, including dead ones that the server has not noticed yet. */
@@ -37,7 +37,7 @@ final class Commits {
     boolean isOffline;
     boolean isSemiSyncEnabled;
     boolean isSemiSyncActive;
-    SemiSyncSettings semiSync = new SemiSyncSettings(Duration.ofSeconds(10), 1, true, true);
+    SemiSyncSettings semiSyncSettings = new SemiSyncSettings(Duration.ofSeconds(10), 1, true, true);
 
     Commits(SimServer server, Storage storage) {
         this.server = server;
@@ -48,7 +48,7 @@ final class Commits {
         boolean isRefused = !write.isByAdministrator() && (isReadOnly || isOffline);
         if (isRefused || hasRow(write.row())) {
             write.end(Write.State.REJECTED);
-        } else if (!pendingReadOnly.isEmpty()) {
+        } else if (!pendingReadOnlyRequests.isEmpty()) {
             blockedWrites.add(write);
         } else {
             Transaction transaction = new Transaction(storage.nextId(), write, server.now());
@@ -73,14 +73,14 @@ final class Commits {
                 new WaitingCommit(transaction, storage.binlog.size(), server.now(), isReplicated, onCommit);
         storage.binlog.append(transaction, isReplicated);
         binlogDumpThreads.forEach(BinlogDumpThread::scheduleSend);
-        if (isSemiSyncActive && !semiSync.waitsAlone() && semiSyncClients() < semiSync.waitForReplicas()) {
+        if (isSemiSyncActive && !semiSyncSettings.waitsAlone() && semiSyncClients() < semiSyncSettings.waitForReplicas()) {
             fallBackToAsync();
         }
         if (!isSemiSyncActive) {
             finish(commit, false);
             return;
         }
-        if (!semiSync.isLossless()) {
+        if (!semiSyncSettings.isLossless()) {
             storage.commit(transaction, isReplicated);
         }
         waitingCommits.add(commit);
@@ -94,7 +94,7 @@ final class Commits {
             return;
         }
         long deadline = oldest.startNanos()
-                + TimeUnit.MILLISECONDS.toNanos(Math.min(semiSync.timeout().toMillis(), MAX_WAIT_MILLIS));
+                + TimeUnit.MILLISECONDS.toNanos(Math.min(semiSyncSettings.timeout().toMillis(), MAX_WAIT_MILLIS));
         if (deadline <= server.now()) {
             fallBackToAsync();
         } else if (deadline < timerDeadlineNanos) {
@@ -106,34 +106,34 @@ final class Commits {
         }
     }
 
-    private void finish(WaitingCommit commit, boolean isAcknowledged) {
+    private void finish(WaitingCommit commit, boolean isAcknowledgedByReplicas) {
         storage.commit(commit.transaction(), commit.isReplicated());
         Write write = commit.transaction().write();
         if (write != null && !commit.isReplicated()) {
-            write.markCommitted(isAcknowledged);
+            write.markCommitted(isAcknowledgedByReplicas);
         }
         commit.onCommit().run();
     }
 
     /** A replica has acknowledged more of the binary log. */
     void onAcknowledgement() {
-        if (isSemiSyncEnabled && !isSemiSyncActive && isAcknowledged(storage.binlog.size() - 1)) {
+        if (isSemiSyncEnabled && !isSemiSyncActive && isAcknowledgedByReplicas(storage.binlog.size() - 1)) {
             isSemiSyncActive = true;
             server.trace("semi-sync is active again");
         }
         while (!waitingCommits.isEmpty()
-                && isAcknowledged(waitingCommits.element().index())) {
+                && isAcknowledgedByReplicas(waitingCommits.element().index())) {
             finish(waitingCommits.remove(), true);
         }
         completePendingReadOnly();
     }
 
-    private boolean isAcknowledged(int index) {
+    private boolean isAcknowledgedByReplicas(int index) {
         int count = 0;
         for (BinlogDumpThread binlogDumpThread : binlogDumpThreads) {
             count += binlogDumpThread.hasAcknowledged(index) ? 1 : 0;
         }
-        return count >= semiSync.waitForReplicas();
+        return count >= semiSyncSettings.waitForReplicas();
     }
 
     private void fallBackToAsync() {
@@ -180,11 +180,11 @@ final class Commits {
 
     void setReadOnly(boolean setsSuperReadOnly, Duration lockWaitTimeout, StatementExecution execution) {
         PendingReadOnly request = new PendingReadOnly(execution, setsSuperReadOnly);
-        pendingReadOnly.add(request);
+        pendingReadOnlyRequests.add(request);
         completePendingReadOnly();
         if (!execution.isDone()) {
             server.schedule(TimeUnit.SECONDS.toNanos(Math.max(1, lockWaitTimeout.toSeconds())), () -> {
-                if (pendingReadOnly.remove(request)) {
+                if (pendingReadOnlyRequests.remove(request)) {
                     execution.fail(server.error(1205, "Lock wait timeout exceeded; try restarting transaction"));
                     retryBlockedWrites();
                 }
@@ -193,19 +193,19 @@ final class Commits {
     }
 
     boolean isReadOnlyPending() {
-        return !pendingReadOnly.isEmpty();
+        return !pendingReadOnlyRequests.isEmpty();
     }
 
     private void completePendingReadOnly() {
-        if (pendingReadOnly.isEmpty() || (!waitingCommits.isEmpty() && !isReadOnly)) {
+        if (pendingReadOnlyRequests.isEmpty() || (!waitingCommits.isEmpty() && !isReadOnly)) {
             return;
         }
         isReadOnly = true;
-        for (PendingReadOnly request : pendingReadOnly) {
+        for (PendingReadOnly request : pendingReadOnlyRequests) {
             isSuperReadOnly |= request.setsSuperReadOnly() && !server.isMariaDb();
             request.execution().succeed();
         }
-        pendingReadOnly.clear();
+        pendingReadOnlyRequests.clear();
         retryBlockedWrites();
     }
 
@@ -255,7 +255,7 @@ final class Commits {
 
     /** Crash recovery commits every transaction that is in the binary log, even if no replica has received it. */
     void crash() {
-        pendingReadOnly.clear();
+        pendingReadOnlyRequests.clear();
         blockedWrites.forEach(write -> write.end(Write.State.UNKNOWN));
         blockedWrites.clear();
         for (WaitingCommit commit : waitingCommits) {

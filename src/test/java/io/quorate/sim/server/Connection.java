@@ -185,9 +185,9 @@ final class Connection {
     }
 
     /** Waits on the server until the condition holds or the timeout expires, as a polling loop would. */
-    boolean await(Duration limit, Predicate<SimServer> condition) throws ServerException {
+    boolean await(Duration timeout, Predicate<SimServer> condition) throws ServerException {
         SimServer target = sendRequest();
-        long deadlineNanos = now() + limit.toNanos();
+        long deadlineNanos = now() + timeout.toNanos();
         int expectedIncarnation = sessionServerIncarnation;
         // The real gateway polls, so it has a recent reply for as long as the server answers.
         isPolling = true;
@@ -219,11 +219,11 @@ final class Connection {
         // As in the real gateway, network latency does not count towards the call's timeout.
         long latency = roundTripNanos(target);
         deadline += latency;
-        long limit = sessionServerIncarnation == CLOSED
+        long responseDeadlineNanos = sessionServerIncarnation == CLOSED
                 ? Math.min(deadline, waitingSince + latency + connectTimeout.toNanos())
                 : deadline;
         gateways.tasks.waitFor(cancellation, Duration.ofNanos(latency));
-        awaitOrFail(limit, () -> isResponding(target));
+        awaitOrFail(responseDeadlineNanos, () -> isResponding(target));
         if (!target.isUp()) {
             throw connectionRefusedException();
         }
@@ -241,9 +241,9 @@ final class Connection {
         }
     }
 
-    private void awaitOrFail(long limit, BooleanSupplier condition) throws ServerException {
+    private void awaitOrFail(long deadlineNanos, BooleanSupplier condition) throws ServerException {
         boolean isMet =
-                eventQueue.await(gateways.tasks, limit, () -> cancellation.isDone() || condition.getAsBoolean());
+                eventQueue.await(gateways.tasks, deadlineNanos, () -> cancellation.isDone() || condition.getAsBoolean());
         if (cancellation.isDone()) {
             throw dropSessionAndGetException(
                     ProbeFailure.Kind.TIMEOUT, " had not answered when the call was cancelled");

@@ -10,7 +10,7 @@ import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.ServerGateways;
 import io.quorate.mysql.sql.ServerException;
-import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxException;
 import io.quorate.sandbox.SandboxServer;
@@ -167,7 +167,7 @@ final class RealServerFixture implements ContractServerFixture {
 
     @Override
     public void replicate(int replica, int source) {
-        servers.get(replica).replication().replicateFrom(servers.get(source), ReplicationLink.standard());
+        servers.get(replica).replication().replicateFrom(servers.get(source), ChannelSpec.standard());
     }
 
     @Override

@@ -150,12 +150,12 @@ final class Receiver {
                 binlogDumpThread.scheduleSend();
             }
         } else if (binlogDumpThread != null && silentSince == Long.MIN_VALUE) {
-            awaitReadTimeout();
+            scheduleReadTimeout();
         }
     }
 
     /** Reconnects when the read timeout expires without an event or heartbeat. Until then the thread reports "running". */
-    private void awaitReadTimeout() {
+    private void scheduleReadTimeout() {
         long silenceStart = server.now();
         silentSince = silenceStart;
         long idleNanos = silenceStart - lastReceivedAt;

@@ -45,9 +45,9 @@ final class ReconnectCalls {
     boolean reconnect(Duration requestedTimeout) throws ServerException {
         long seconds = Math.max(1, requestedTimeout.toSeconds());
         Duration timeout = Duration.ofSeconds(seconds).plus(TIMEOUT_MARGIN);
-        boolean isLowered = lowerNetTimeout(seconds);
+        boolean isTimeoutLowered = lowerNetTimeout(seconds);
         boolean isConnected = runAndRestoreTimeout(() -> restartIoThread(timeout));
-        boolean hadLowTimeout = isLowered || resetTimeoutIfStillLowered(seconds, timeout.plus(TIMEOUT_MARGIN));
+        boolean hadLowTimeout = isTimeoutLowered || resetTimeoutIfStillLowered(seconds, timeout.plus(TIMEOUT_MARGIN));
         if (isConnected && hadLowTimeout) {
             restartIoThread(timeout);
         }
@@ -123,7 +123,7 @@ final class ReconnectCalls {
         return true;
     }
 
-    boolean isLowered() {
+    boolean isTimeoutLowered() {
         return loweredTimeout != null;
     }
 

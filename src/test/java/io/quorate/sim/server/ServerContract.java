@@ -57,8 +57,8 @@ import org.junit.jupiter.api.TestInstance;
 abstract class ServerContract {
 
     private static final int PRIMARY_INDEX = 0;
-    private static final int REPLICA_A = 1;
-    private static final int REPLICA_B = 2;
+    private static final int REPLICA_A_INDEX = 1;
+    private static final int REPLICA_B_INDEX = 2;
     private static final Duration LONG_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration SHORT_TIMEOUT = Duration.ofMillis(200);
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -91,9 +91,9 @@ abstract class ServerContract {
         servers.reset();
         gateways = servers.gateways();
         primary = connect(PRIMARY_INDEX);
-        replicaA = connect(REPLICA_A);
-        replicaB = connect(REPLICA_B);
-        for (int replica : List.of(REPLICA_A, REPLICA_B)) {
+        replicaA = connect(REPLICA_A_INDEX);
+        replicaB = connect(REPLICA_B_INDEX);
+        for (int replica : List.of(REPLICA_A_INDEX, REPLICA_B_INDEX)) {
             servers.replicate(replica, PRIMARY_INDEX);
         }
         replicaA.setReadOnly(true, true);
@@ -122,7 +122,7 @@ abstract class ServerContract {
         Instance replica = replicaA.probe();
         ReplicationChannel channel = replica.channel().orElseThrow();
 
-        softly.assertThat(servers.rows(REPLICA_A)).containsExactlyInAnyOrder(1L, 2L);
+        softly.assertThat(servers.rows(REPLICA_A_INDEX)).containsExactlyInAnyOrder(1L, 2L);
         softly.assertThat(replica.gtid().executed()).isEqualTo(source.gtid().executed());
         softly.assertThat(executedGtids(primary).count()).isEqualTo(2);
         softly.assertThat(channel.retrievedGtids()).isEqualTo(source.gtid().executed());
@@ -133,7 +133,7 @@ abstract class ServerContract {
         softly.assertThat(replica.lag()).isEqualTo(ReplicationLag.ofSeconds(0));
         softly.assertThat(replica.impairments()).isEqualTo(ServerImpairments.NONE);
         softly.assertThat(replica.gtid().binlogStart()).isEmpty();
-        softly.assertThat(source.replicas()).containsExactlyInAnyOrder(servers.key(REPLICA_A), servers.key(REPLICA_B));
+        softly.assertThat(source.replicas()).containsExactlyInAnyOrder(servers.key(REPLICA_A_INDEX), servers.key(REPLICA_B_INDEX));
         softly.assertThat(source.channels()).isEmpty();
         softly.assertThat(source.gtid().purged().isPresent()).isEqualTo(!isMariaDb());
         softly.assertThat(source.gtid().binlogState().isPresent()).isEqualTo(isMariaDb());
@@ -143,7 +143,7 @@ abstract class ServerContract {
 
     @Test
     void readOnlyRefusesClientsButNotReplication() throws ServerException {
-        softly.assertThat(awaitOutcome(servers.insert(REPLICA_A, 9))).isEqualTo(REJECTED);
+        softly.assertThat(awaitOutcome(servers.insert(REPLICA_A_INDEX, 9))).isEqualTo(REJECTED);
         softly.assertThat(replicaA.readStatus().isSuperReadOnly()).isEqualTo(!isMariaDb());
 
         replicaA.setReadOnly(false, false);
@@ -151,7 +151,7 @@ abstract class ServerContract {
         softly.assertThat(replicaA.readStatus().isReadOnly()
                         || replicaA.readStatus().isSuperReadOnly())
                 .isFalse();
-        softly.assertThat(awaitOutcome(servers.insert(REPLICA_A, 9))).isEqualTo(ACKNOWLEDGED);
+        softly.assertThat(awaitOutcome(servers.insert(REPLICA_A_INDEX, 9))).isEqualTo(ACKNOWLEDGED);
     }
 
     @Test
@@ -180,7 +180,7 @@ abstract class ServerContract {
         softly.assertThat(replicaA.awaitRelayLogsApplied("", SHORT_TIMEOUT)).isFalse();
         softly.assertThat(channel(replicaA).isReplicating()).isTrue();
         softly.assertThat(channel(replicaA).isSqlThreadUpToDate()).isFalse();
-        softly.assertThat(servers.rows(REPLICA_A)).containsExactly(1L);
+        softly.assertThat(servers.rows(REPLICA_A_INDEX)).containsExactly(1L);
     }
 
     @Test
@@ -193,7 +193,7 @@ abstract class ServerContract {
         replicaA.startUntil("", until);
 
         await("the SQL thread to stop", () -> !channel(replicaA).sqlThread().isRunning());
-        softly.assertThat(servers.rows(REPLICA_A)).containsExactlyInAnyOrder(1L, 2L);
+        softly.assertThat(servers.rows(REPLICA_A_INDEX)).containsExactlyInAnyOrder(1L, 2L);
         softly.assertThat(channel(replicaA).executedCoordinates()).isEqualTo(until);
     }
 
@@ -215,7 +215,7 @@ abstract class ServerContract {
         replicaA.stopReplication("", IO);
 
         softly.assertThat(replicaA.awaitRelayLogsApplied("", LONG_TIMEOUT)).isTrue();
-        softly.assertThat(servers.rows(REPLICA_A)).containsExactlyInAnyOrder(1L, 2L);
+        softly.assertThat(servers.rows(REPLICA_A_INDEX)).containsExactlyInAnyOrder(1L, 2L);
         softly.assertThat(channel(replicaA).isStoppedByOperator()).isTrue();
     }
 
@@ -228,7 +228,7 @@ abstract class ServerContract {
         replicaA.startReplication("", SQL);
 
         softly.assertThat(replicaA.awaitRelayLogsApplied("", LONG_TIMEOUT)).isTrue();
-        softly.assertThat(servers.rows(REPLICA_A).contains(2L)).isEqualTo(!isMariaDb());
+        softly.assertThat(servers.rows(REPLICA_A_INDEX).contains(2L)).isEqualTo(!isMariaDb());
         softly.assertThat(channel(replicaA).retrievedGtids()).contains(executedGtids(replicaA));
     }
 
@@ -238,7 +238,7 @@ abstract class ServerContract {
         leaveRowInRelayLog(2);
         replicaA.stopReplication("", IO);
 
-        replicaA.changeSource("", gtidSourceChange(REPLICA_B));
+        replicaA.changeSource("", gtidSourceChange(REPLICA_B_INDEX));
 
         softly.assertThat(channel(replicaA).readCoordinates().isEmpty()).isTrue();
         // MariaDB still reports the deleted transactions as retrieved, until a thread starts.
@@ -247,7 +247,7 @@ abstract class ServerContract {
         replicaA.startReplication("", BOTH);
         awaitConnected(replicaA);
         softly.assertThat(replicaA.awaitRelayLogsApplied("", LONG_TIMEOUT)).isTrue();
-        softly.assertThat(servers.rows(REPLICA_A)).containsExactly(1L);
+        softly.assertThat(servers.rows(REPLICA_A_INDEX)).containsExactly(1L);
     }
 
     @Test
@@ -259,13 +259,13 @@ abstract class ServerContract {
         replicaA.startReplication("", SQL);
 
         softly.assertThat(replicaA.awaitRelayLogsApplied("", LONG_TIMEOUT)).isTrue();
-        softly.assertThat(servers.rows(REPLICA_A)).containsExactly(1L);
+        softly.assertThat(servers.rows(REPLICA_A_INDEX)).containsExactly(1L);
     }
 
     @Test
     void onlyMySqlChangesTheSourceWhileTheSqlThreadRunsAndKeepsTheRelayLog() throws ServerException {
         SourceChange hostOnlyChange =
-                new SourceChange(servers.key(REPLICA_B), SourceChange.Positioning.UNCHANGED, Optional.empty());
+                new SourceChange(servers.key(REPLICA_B_INDEX), SourceChange.Positioning.UNCHANGED, Optional.empty());
         setOneHourDelay(replicaA);
         commit(PRIMARY_INDEX, 2);
         awaitReceived(replicaA, primary);
@@ -273,7 +273,7 @@ abstract class ServerContract {
                 .isEqualTo(isMariaDb() ? 1198 : 3021);
         replicaA.stopReplication("", IO);
 
-        softly.assertThat(errorNumberOf(() -> replicaA.changeSource("", gtidSourceChange(REPLICA_B))))
+        softly.assertThat(errorNumberOf(() -> replicaA.changeSource("", gtidSourceChange(REPLICA_B_INDEX))))
                 .isEqualTo(isMariaDb() ? 1198 : 3081);
         softly.assertThat(errorNumberOf(() -> replicaA.changeSource("", hostOnlyChange)))
                 .isEqualTo(isMariaDb() ? 1198 : 0);
@@ -309,20 +309,20 @@ abstract class ServerContract {
         awaitApplied(replicaA, primary);
         primary.setReadOnly(true, true);
         promote(replicaA);
-        commit(REPLICA_A, 3);
+        commit(REPLICA_A_INDEX, 3);
 
-        repoint(replicaB, REPLICA_A);
+        repoint(replicaB, REPLICA_A_INDEX);
         primary.channelSettings().copyOptions("", replicaB.channelSettings().readOptions(""));
         softly.assertThat(primary.probe().isReplica()).isFalse();
         primary.channelSettings().setCredentials("", ReplicationCredentials.of("repl", Secret.of("repl")));
         if (isMariaDb()) {
             primary.history().mergeBinlogPosition();
         }
-        repoint(primary, REPLICA_A);
+        repoint(primary, REPLICA_A_INDEX);
 
         awaitApplied(replicaB, replicaA);
         awaitApplied(primary, replicaA);
-        for (int server : List.of(PRIMARY_INDEX, REPLICA_A, REPLICA_B)) {
+        for (int server : List.of(PRIMARY_INDEX, REPLICA_A_INDEX, REPLICA_B_INDEX)) {
             softly.assertThat(servers.rows(server)).containsExactlyInAnyOrder(1L, 2L, 3L);
         }
         softly.assertThat(executedGtids(replicaA).count()).isEqualTo(3);
@@ -336,17 +336,17 @@ abstract class ServerContract {
         commit(PRIMARY_INDEX, 2);
         awaitApplied(replicaB, primary);
         promote(replicaA);
-        commit(REPLICA_A, 3);
+        commit(REPLICA_A_INDEX, 3);
 
-        repoint(replicaB, REPLICA_A);
+        repoint(replicaB, REPLICA_A_INDEX);
 
         if (isMariaDb()) {
             awaitRejected(replicaB);
         } else {
             awaitApplied(replicaB, replicaA);
-            softly.assertThat(servers.rows(REPLICA_B)).containsExactlyInAnyOrder(1L, 2L, 3L);
+            softly.assertThat(servers.rows(REPLICA_B_INDEX)).containsExactlyInAnyOrder(1L, 2L, 3L);
         }
-        softly.assertThat(servers.rows(REPLICA_A)).containsExactlyInAnyOrder(1L, 3L);
+        softly.assertThat(servers.rows(REPLICA_A_INDEX)).containsExactlyInAnyOrder(1L, 3L);
     }
 
     @Test
@@ -357,20 +357,20 @@ abstract class ServerContract {
         commit(PRIMARY_INDEX, 2);
         awaitApplied(replicaA, primary);
         promote(replicaA);
-        commit(REPLICA_A, 3);
+        commit(REPLICA_A_INDEX, 3);
 
         List<BinlogEvent> events = replicaA.binaryLogs().events(start, "", 100).stream()
                 .filter(event -> event.type().equals("Gtid"))
                 .toList();
 
-        Instance writer = primary.probe();
+        Instance primaryInstance = primary.probe();
         softly.assertThat(events.stream().map(BinlogEvent::serverId))
-                .containsExactly(writer.serverId(), replicaA.probe().serverId());
+                .containsExactly(primaryInstance.serverId(), replicaA.probe().serverId());
         softly.assertThat(events.get(0).text())
                 .endsWith(
                         isMariaDb()
-                                ? "GTID 0-" + writer.serverId() + "-2"
-                                : "GTID_NEXT= '" + writer.serverUuid() + ":2'");
+                                ? "GTID 0-" + primaryInstance.serverId() + "-2"
+                                : "GTID_NEXT= '" + primaryInstance.serverUuid() + ":2'");
         softly.assertThat(replicaA.binaryLogs().events(events.get(1).coordinates(), "", 1))
                 .containsExactly(events.get(1));
         softly.assertThat(errorNumberOf(
@@ -391,18 +391,18 @@ abstract class ServerContract {
         });
         softly.assertThat(replicaA.binaryLogs().previousGtids(currentFile)).contains(executedGtids(replicaA));
 
-        repoint(replicaB, REPLICA_A);
+        repoint(replicaB, REPLICA_A_INDEX);
 
         awaitRejected(replicaB);
-        softly.assertThat(servers.rows(REPLICA_B)).containsExactly(1L);
+        softly.assertThat(servers.rows(REPLICA_B_INDEX)).containsExactly(1L);
     }
 
     @Test
     void aSourceRejectsAReplicaThatHasTransactionsTheSourceWroteAndThenLost() throws ServerException {
         promote(replicaA);
-        commit(REPLICA_A, 2);
-        commit(REPLICA_A, 3);
-        repoint(replicaB, REPLICA_A);
+        commit(REPLICA_A_INDEX, 2);
+        commit(REPLICA_A_INDEX, 3);
+        repoint(replicaB, REPLICA_A_INDEX);
         awaitApplied(replicaB, replicaA);
         replicaB.stopReplication("", BOTH);
         await("the end of the dump thread", () -> {
@@ -410,12 +410,12 @@ abstract class ServerContract {
             return replicaA.binaryLogs().dumpThreadHosts().isEmpty();
         });
         replicaA.history().reset();
-        commit(REPLICA_A, 4);
+        commit(REPLICA_A_INDEX, 4);
 
         replicaB.startReplication("", BOTH);
 
         awaitRejected(replicaB);
-        softly.assertThat(servers.rows(REPLICA_B)).containsExactlyInAnyOrder(1L, 2L, 3L);
+        softly.assertThat(servers.rows(REPLICA_B_INDEX)).containsExactlyInAnyOrder(1L, 2L, 3L);
     }
 
     // Divergence.
@@ -423,7 +423,7 @@ abstract class ServerContract {
     @Test
     void anErrantTransactionStopsReplicationOnlyOnMariaDbInStrictMode() throws ServerException {
         replicaA.setReadOnly(false, true);
-        commit(REPLICA_A, 9);
+        commit(REPLICA_A_INDEX, 9);
         softly.assertThat(executedGtids(primary).contains(executedGtids(replicaA)))
                 .isFalse();
 
@@ -432,17 +432,17 @@ abstract class ServerContract {
         if (isMariaDb()) {
             await("an SQL error", () -> channel(replicaA).sqlError().isPresent());
             softly.assertThat(channel(replicaA).sqlError().number()).isEqualTo(1950);
-            softly.assertThat(servers.rows(REPLICA_A)).containsExactlyInAnyOrder(1L, 9L);
+            softly.assertThat(servers.rows(REPLICA_A_INDEX)).containsExactlyInAnyOrder(1L, 9L);
         } else {
             awaitApplied(replicaA, primary);
-            softly.assertThat(servers.rows(REPLICA_A)).containsExactlyInAnyOrder(1L, 2L, 9L);
+            softly.assertThat(servers.rows(REPLICA_A_INDEX)).containsExactlyInAnyOrder(1L, 2L, 9L);
         }
     }
 
     @Test
     void aDuplicateRowStopsTheSqlThreadUntilTheTransactionIsSkipped() throws ServerException {
         replicaA.setReadOnly(false, true);
-        commit(REPLICA_A, 2);
+        commit(REPLICA_A_INDEX, 2);
         commit(PRIMARY_INDEX, 2);
         await(
                 "an SQL error",
@@ -464,18 +464,18 @@ abstract class ServerContract {
         commit(PRIMARY_INDEX, 3);
 
         awaitApplied(replicaA, primary);
-        softly.assertThat(servers.rows(REPLICA_A)).containsExactlyInAnyOrder(1L, 2L, 3L);
+        softly.assertThat(servers.rows(REPLICA_A_INDEX)).containsExactlyInAnyOrder(1L, 2L, 3L);
         softly.assertThat(channel(replicaA).sqlError().isPresent()).isFalse();
     }
 
     @Test
     void withoutStrictModeOnlyAConflictStopsAnErrantReplica() throws ServerException {
         if (isMariaDb()) {
-            servers.disableGtidStrictMode(REPLICA_A);
+            servers.disableGtidStrictMode(REPLICA_A_INDEX);
         }
         replicaA.setReadOnly(false, true);
-        commit(REPLICA_A, 8);
-        commit(REPLICA_A, 9);
+        commit(REPLICA_A_INDEX, 8);
+        commit(REPLICA_A_INDEX, 9);
         commit(PRIMARY_INDEX, 2);
         awaitApplied(replicaA, primary);
         softly.assertThat(executedGtids(primary).contains(executedGtids(replicaA)))
@@ -487,7 +487,7 @@ abstract class ServerContract {
 
         await("an SQL error", () -> channel(replicaA).sqlError().isPresent());
         softly.assertThat(channel(replicaA).sqlError().number()).isEqualTo(1062);
-        softly.assertThat(servers.rows(REPLICA_A)).containsExactlyInAnyOrder(1L, 2L, 8L, 9L);
+        softly.assertThat(servers.rows(REPLICA_A_INDEX)).containsExactlyInAnyOrder(1L, 2L, 8L, 9L);
     }
 
     // Crashes and hangs.
@@ -513,7 +513,7 @@ abstract class ServerContract {
         softly.assertThat(channel(replicaA).ioError().number()).isEqualTo(2003);
         softly.assertThat(channel(replicaA).ioError().message()).containsPattern("[( ]111[ )]");
         replicaB.stopReplication("", BOTH);
-        replicaB.changeSource("", gtidSourceChange(REPLICA_A));
+        replicaB.changeSource("", gtidSourceChange(REPLICA_A_INDEX));
         softly.assertThat(channel(replicaB).ioError().isLostConnection()).isTrue();
         replicaB.startReplication("", BOTH);
         awaitConnected(replicaB);
@@ -537,13 +537,13 @@ abstract class ServerContract {
     void onlyMySqlKeepsItsRelayLogAcrossARestart() throws ServerException {
         leaveRowInRelayLog(2);
         servers.kill(PRIMARY_INDEX);
-        servers.kill(REPLICA_A);
+        servers.kill(REPLICA_A_INDEX);
 
-        servers.start(REPLICA_A);
+        servers.start(REPLICA_A_INDEX);
 
         await("a connection error", () -> channel(replicaA).isFailingToConnect());
         softly.assertThat(replicaA.awaitRelayLogsApplied("", LONG_TIMEOUT)).isTrue();
-        softly.assertThat(servers.rows(REPLICA_A).contains(2L)).isEqualTo(!isMariaDb());
+        softly.assertThat(servers.rows(REPLICA_A_INDEX).contains(2L)).isEqualTo(!isMariaDb());
         softly.assertThat(replicaA.probe().impairments().channelsNeverConnected())
                 .containsExactly("");
         softly.assertThat(replicaA.readStatus().isReadOnly()).isFalse();
@@ -569,8 +569,8 @@ abstract class ServerContract {
     void aReplicaGivesUpOnAHungPrimaryAfterItsNetTimeout() throws ServerException {
         replicaA.stopReplication("", BOTH);
         replicaA.resetReplication("");
-        servers.setNetTimeout(REPLICA_A, SECOND);
-        servers.replicate(REPLICA_A, PRIMARY_INDEX);
+        servers.setNetTimeout(REPLICA_A_INDEX, SECOND);
+        servers.replicate(REPLICA_A_INDEX, PRIMARY_INDEX);
         awaitConnected(replicaA);
 
         servers.hang(PRIMARY_INDEX);
@@ -588,7 +588,7 @@ abstract class ServerContract {
         servers.tasks().sleep(SHORT_TIMEOUT);
         softly.assertThat(channel(replicaA).ioThread()).isEqualTo(ThreadState.CONNECTING);
         softly.assertThat(channel(replicaA).ioError().isPresent()).isFalse();
-        ServerGateway secondConnection = connect(REPLICA_A);
+        ServerGateway secondConnection = connect(REPLICA_A_INDEX);
 
         CompletableFuture<Optional<ProbeFailure.Kind>> pendingStop =
                 servers.fork(() -> failureOf(() -> secondConnection.stopReplication("", IO)));
@@ -613,7 +613,7 @@ abstract class ServerContract {
         replicaA.startReplication("", IO);
         servers.tasks().sleep(SHORT_TIMEOUT);
 
-        ServerGateway secondConnection = connect(REPLICA_A);
+        ServerGateway secondConnection = connect(REPLICA_A_INDEX);
         CompletableFuture<Optional<ProbeFailure.Kind>> pendingStop =
                 servers.fork(() -> failureOf(() -> secondConnection.stopReplication("", IO)));
 
@@ -625,7 +625,7 @@ abstract class ServerContract {
 
     @Test
     void aHungServerExecutesAnAbandonedStatementWhenItResumes() throws ServerException {
-        servers.hang(REPLICA_A);
+        servers.hang(REPLICA_A_INDEX);
         CompletableFuture<Optional<ProbeFailure.Kind>> call =
                 servers.fork(() -> failureOf(() -> replicaA.setReadOnly(false, true)));
         await(
@@ -636,7 +636,7 @@ abstract class ServerContract {
         replicaA.close();
         softly.assertThat(servers.tasks().await(call)).contains(ProbeFailure.Kind.TIMEOUT);
 
-        servers.resume(REPLICA_A);
+        servers.resume(REPLICA_A_INDEX);
 
         await(
                 "the statement's effect",
@@ -647,7 +647,7 @@ abstract class ServerContract {
     // Semi-sync.
 
     @Test
-    void anAcknowledgementMeansThatTheCommitIsInARelayLog() throws ServerException {
+    void aSemiSyncAcknowledgementMeansThatTheCommitIsInARelayLog() throws ServerException {
         enableSemiSync(LONG_TIMEOUT);
         replicaA.stopReplication("", SQL);
 
@@ -658,7 +658,7 @@ abstract class ServerContract {
         softly.assertThat(state.sourceClients()).isEqualTo(1);
         softly.assertThat(replicaA.probe().semiSync().replicaActive()).isTrue();
         awaitReceived(replicaA, primary);
-        softly.assertThat(servers.rows(REPLICA_A)).containsExactly(1L);
+        softly.assertThat(servers.rows(REPLICA_A_INDEX)).containsExactly(1L);
     }
 
     @Test
@@ -668,7 +668,7 @@ abstract class ServerContract {
 
         await(
                 "the row on the asynchronous replica",
-                () -> servers.rows(REPLICA_B).contains(2L));
+                () -> servers.rows(REPLICA_B_INDEX).contains(2L));
         softly.assertThat(write.get()).isEqualTo(PENDING);
         softly.assertThat(servers.rows(PRIMARY_INDEX)).containsExactly(1L);
         softly.assertThat(executedGtids(primary).countNotIn(before)).isEqualTo(isMariaDb() ? 1 : 0);
@@ -681,7 +681,7 @@ abstract class ServerContract {
     }
 
     @Test
-    void aWaitingCommitBlocksReadOnlyAndIsAcknowledgedWhenSemiSyncIsDisabled() throws ServerException {
+    void aWaitingCommitBlocksSetReadOnlyAndSucceedsWhenSemiSyncIsDisabled() throws ServerException {
         Supplier<Write.State> write = startWaitingCommit(2);
 
         softly.assertThat(errorNumberOf(() -> primary.setReadOnly(true, true, SECOND)))
@@ -728,7 +728,7 @@ abstract class ServerContract {
         Supplier<Write.State> write = startWaitingCommit(2);
         await(
                 "the row on the asynchronous replica",
-                () -> servers.rows(REPLICA_B).contains(2L));
+                () -> servers.rows(REPLICA_B_INDEX).contains(2L));
 
         replicaB.setSemiSyncReplica(true);
         softly.assertThat(replicaB.probe().semiSync().replicaActive()).isFalse();
@@ -766,9 +766,9 @@ abstract class ServerContract {
                 "a waiting SQL thread",
                 () -> replicaA.clients().findBlockage(true).equals(Optional.of(Blockage.SEMI_SYNC_WAIT)));
         softly.assertThat(replicaA.probe().impairments().applierWaitState()).startsWith("Waiting for semi-sync ACK");
-        softly.assertThat(servers.rows(REPLICA_A)).containsExactly(1L);
+        softly.assertThat(servers.rows(REPLICA_A_INDEX)).containsExactly(1L);
         replicaA.setSemiSyncSource(false);
-        await("the row", () -> servers.rows(REPLICA_A).contains(2L));
+        await("the row", () -> servers.rows(REPLICA_A_INDEX).contains(2L));
     }
 
     /** Makes replica A the only semi-sync replica. */

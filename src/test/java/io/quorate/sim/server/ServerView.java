@@ -179,15 +179,15 @@ final class ServerView {
                 true,
                 commits.isSemiSyncEnabled,
                 commits.isSemiSyncActive,
-                commits.semiSync.timeout(),
-                commits.semiSync.waitForReplicas(),
-                commits.semiSync.waitsAlone(),
+                commits.semiSyncSettings.timeout(),
+                commits.semiSyncSettings.waitForReplicas(),
+                commits.semiSyncSettings.waitsAlone(),
                 commits.semiSyncClients(),
                 commits.waitingCount(),
                 server.channel.receiver.isSemiSyncEnabled,
                 server.channel.receiver.isSemiSyncActive,
                 0,
-                commits.semiSync.isLossless());
+                commits.semiSyncSettings.isLossless());
     }
 
     private ServerSettings settings() {

@@ -136,7 +136,7 @@ public final class SimGateway implements ServerGateway {
 
     @Override
     public void restoreNetTimeout() throws ServerException {
-        if (reconnectCalls.isLowered()) {
+        if (reconnectCalls.isTimeoutLowered()) {
             connection.run(reconnectCalls::restoreTimeout);
         }
     }
@@ -276,7 +276,7 @@ public final class SimGateway implements ServerGateway {
         connection.change(
                 Statement.Kind.SET_SEMI_SYNC, "SET GLOBAL rpl_semi_sync_source_* = " + settings.toTag(), server -> {
                     int count = server.isMariaDb() ? 1 : settings.waitForReplicas();
-                    server.commits.semiSync = new SemiSyncSettings(
+                    server.commits.semiSyncSettings = new SemiSyncSettings(
                             settings.timeout(), count, settings.waitsAlone(), settings.isLossless());
                 });
     }

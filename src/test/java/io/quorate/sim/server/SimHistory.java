@@ -22,7 +22,7 @@ record SimHistory(Connection connection, ReconnectCalls reconnectCalls) implemen
 
     private interface PositionReader {
         @Nullable
-        TransactionId of(SimServer server);
+        TransactionId read(SimServer server);
     }
 
     @Override
@@ -134,7 +134,7 @@ record SimHistory(Connection connection, ReconnectCalls reconnectCalls) implemen
     }
 
     private void changeSlavePos(PositionReader positionReader) throws ServerException {
-        if (connection.query(server -> !Objects.equals(positionReader.of(server), server.storage.slavePos()))) {
+        if (connection.query(server -> !Objects.equals(positionReader.read(server), server.storage.slavePos()))) {
             writeSlavePos(positionReader);
         }
     }
@@ -149,7 +149,7 @@ record SimHistory(Connection connection, ReconnectCalls reconnectCalls) implemen
         assignment.complete(() ->
                 connection.executeOnChannel(Statement.Kind.CHANGE_HISTORY, "SET GLOBAL gtid_slave_pos", server -> {
                     server.channel.requireStopped();
-                    TransactionId newPosition = positionReader.of(server);
+                    TransactionId newPosition = positionReader.read(server);
                     TransactionId binlogPos = server.storage.binlogPos();
                     boolean hasLaterLocalTransaction = binlogPos != null
                             && binlogPos.serverId() == server.serverId

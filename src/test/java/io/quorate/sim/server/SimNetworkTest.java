@@ -28,9 +28,9 @@ class SimNetworkTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
     private final EventLoop loop = new EventLoop(1);
-    private final SimTasks worldTasks = loop.environmentTasks();
+    private final SimTasks environmentTasks = loop.environmentTasks();
     private final SimTasks nodeTasks = loop.newProcess("node");
-    private final SimNetwork network = new SimNetwork(worldTasks, 1);
+    private final SimNetwork network = new SimNetwork(environmentTasks, 1);
     private final SimGateways gateways = network.gateways("node", nodeTasks);
     private final SimClient client = network.addClient("app");
 
@@ -47,17 +47,17 @@ class SimNetworkTest {
         network.cut("db1", "db2");
         Write write = client.write(primary);
 
-        worldTasks.sleep(Duration.ofSeconds(58));
+        environmentTasks.sleep(Duration.ofSeconds(58));
         assertThat(replica.isReplicating()).isTrue();
-        worldTasks.sleep(Duration.ofSeconds(2));
+        environmentTasks.sleep(Duration.ofSeconds(2));
         assertThat(channel(replica).ioThread()).isEqualTo(ThreadState.CONNECTING);
         assertThat(channel(replica).ioError().isPresent()).isFalse();
-        worldTasks.sleep(Duration.ofSeconds(60));
+        environmentTasks.sleep(Duration.ofSeconds(60));
         assertThat(channel(replica).ioError().number()).isEqualTo(2003);
         network.healAll();
-        worldTasks.sleep(Duration.ofSeconds(58));
+        environmentTasks.sleep(Duration.ofSeconds(58));
         assertThat(replica.hasRowOf(write)).isFalse();
-        worldTasks.sleep(Duration.ofSeconds(2));
+        environmentTasks.sleep(Duration.ofSeconds(2));
 
         assertThat(replica.hasRowOf(write)).isTrue();
     }
@@ -67,14 +67,14 @@ class SimNetworkTest {
         SimServer primary = network.addServer("db1", Flavor.MYSQL);
         primary.enableSemiSyncSource(HOUR);
         addReplica("db2", primary).enableSemiSyncReplica();
-        worldTasks.sleep(SECOND);
+        environmentTasks.sleep(SECOND);
         network.cut("db1", "db2");
         Write write = client.write(primary);
-        worldTasks.sleep(Duration.ofSeconds(5));
+        environmentTasks.sleep(Duration.ofSeconds(5));
         assertThat(write.state()).isEqualTo(Write.State.PENDING);
 
         network.heal("db1", "db2");
-        worldTasks.sleep(SECOND);
+        environmentTasks.sleep(SECOND);
 
         assertThat(write.wasAcknowledgedByReplicas()).isTrue();
         assertThat(write.receivers()).containsExactly("db2");
@@ -91,7 +91,7 @@ class SimNetworkTest {
         assertThat(gateway.probeNow().elapsed()).as("the read timeout").hasSeconds(10);
         assertThat(gateway.probeNow().elapsed()).as("the connect timeout").hasSeconds(2);
         assertThat(failureOf(gateway::probe)).isEqualTo(ProbeFailure.Kind.TIMEOUT);
-        assertThat(network.gateways("other", worldTasks)
+        assertThat(network.gateways("other", environmentTasks)
                         .forProbing(server.key())
                         .probe())
                 .isEqualTo(server.instance());
@@ -105,7 +105,7 @@ class SimNetworkTest {
         SimServer primary = network.addServer("db1", Flavor.MYSQL);
         SimServer replica = addReplica("db2", primary);
         Write lostWrite = client.write(primary);
-        worldTasks.sleep(SECOND);
+        environmentTasks.sleep(SECOND);
 
         primary.powerOff();
         assertThat(failureOf(() -> gateways.forProbing(primary.key()).ping(SECOND)))
@@ -113,11 +113,11 @@ class SimNetworkTest {
         primary.loseBinlogTail(1);
         primary.start(true);
         Write writeWithReusedGtid = client.write(primary);
-        worldTasks.sleep(SECOND);
+        environmentTasks.sleep(SECOND);
         assertThat(primary.instance().replicas())
                 .as("the replica has not reconnected yet")
                 .isEmpty();
-        worldTasks.sleep(Duration.ofSeconds(60));
+        environmentTasks.sleep(Duration.ofSeconds(60));
 
         assertThat(writeWithReusedGtid.gtid()).isEqualTo(lostWrite.gtid());
         assertThat(replica.isReplicating()).isTrue();
@@ -139,7 +139,7 @@ class SimNetworkTest {
         SimServer replica = addReplica("db2", primary);
         replica.setApplyTime(HOUR);
         Write write = client.write(primary);
-        worldTasks.sleep(Duration.ofSeconds(3));
+        environmentTasks.sleep(Duration.ofSeconds(3));
         assertThat(replica.hasReceived(write)).isTrue();
         assertThat(replica.instance().lag().seconds()).contains(3L);
 
@@ -191,7 +191,7 @@ class SimNetworkTest {
 
         nodeTasks.execute(() -> new StatementExecution()
                 .complete(() -> gateways.forOperations(replica.key()).reconnectReplication("", SECOND)));
-        worldTasks.sleep(Duration.ofMinutes(1));
+        environmentTasks.sleep(Duration.ofMinutes(1));
 
         assertThat(channel(replica).ioThread()).isEqualTo(ThreadState.STOPPED);
         assertThat(replica.netTimeoutSeconds()).isEqualTo(1);
@@ -202,11 +202,11 @@ class SimNetworkTest {
         SimServer primary = network.addServer("db1", Flavor.MYSQL);
         SimServer replica = addReplica("db2", primary);
         client.writeEvery(Duration.ofMillis(100));
-        worldTasks.sleep(SECOND);
+        environmentTasks.sleep(SECOND);
 
         primary.hang();
         replica.setReadOnly(false);
-        worldTasks.sleep(Duration.ofSeconds(10));
+        environmentTasks.sleep(Duration.ofSeconds(10));
 
         List<Write> writes = network.writes();
         assertThat(writes)
@@ -317,7 +317,7 @@ class SimNetworkTest {
         SimServer replica = network.addServer(host, source.flavor());
         replica.setReadOnly(true);
         replica.replicateFrom(source);
-        worldTasks.sleep(SECOND);
+        environmentTasks.sleep(SECOND);
         return replica;
     }
 

@@ -33,7 +33,7 @@ public final class SimServer {
     static final String REPLICATION_USER = "repl";
 
     private enum Status {
-        RUNNING,
+        UP,
         HUNG,
         KILLED,
         POWERED_OFF
@@ -53,7 +53,7 @@ public final class SimServer {
 
     private final InstanceKey key;
     private final Flavor flavor;
-    private Status status = Status.RUNNING;
+    private Status status = Status.UP;
     /** Increased when the process ends. */
     private int incarnation;
     /** Actions that became due while the server hung. */
@@ -90,7 +90,7 @@ public final class SimServer {
         this.commits = new Commits(this, storage);
         this.channel = new Channel(this);
         this.view = new ServerView(this);
-        this.configuredSemiSync = commits.semiSync;
+        this.configuredSemiSync = commits.semiSyncSettings;
     }
 
     public InstanceKey key() {
@@ -180,7 +180,7 @@ public final class SimServer {
     public void setSemiSyncTimeout(Duration timeout) {
         network.eventQueue.applyChange(() -> {
             configuredSemiSync = new SemiSyncSettings(timeout, 1, true, true);
-            commits.semiSync = configuredSemiSync;
+            commits.semiSyncSettings = configuredSemiSync;
         });
     }
 
@@ -300,7 +300,7 @@ public final class SimServer {
     public void resume() {
         network.changeReachability(() -> {
             if (isHung()) {
-                status = Status.RUNNING;
+                status = Status.UP;
                 deferredActions.forEach(action -> schedule(0, action));
                 deferredActions.clear();
             }
@@ -325,7 +325,7 @@ public final class SimServer {
 
     public void start(boolean writable) {
         changeWhileDown(() -> {
-            status = Status.RUNNING;
+            status = Status.UP;
             startedAt = now();
             storage.binlog.rotate();
             netTimeout = configuredNetTimeout;
@@ -333,7 +333,7 @@ public final class SimServer {
             commits.isReadOnly = !writable;
             commits.isSuperReadOnly = !writable && !isMariaDb();
             commits.isOffline = false;
-            commits.semiSync = configuredSemiSync;
+            commits.semiSyncSettings = configuredSemiSync;
             commits.isSemiSyncEnabled = startsAsSemiSyncSource;
             commits.isSemiSyncActive = startsAsSemiSyncSource;
             channel.receiver.isSemiSyncEnabled = startsAsSemiSyncReplica;
@@ -357,7 +357,7 @@ public final class SimServer {
 
     /** Whether the process exists and is not hung. */
     public boolean isUp() {
-        return status == Status.RUNNING;
+        return status == Status.UP;
     }
 
     public boolean isHung() {

@@ -49,7 +49,7 @@ final class Storage {
 
     /** Removes the last transactions from the binary log and the table. Returns whether any came from a source. */
     boolean loseLastTransactions(int count) {
-        boolean wasReplicated = false;
+        boolean hasLostReplicatedTransaction = false;
         for (int i = 0; i < count; i++) {
             Binlog.Entry lostEntry = binlog.removeLast().orElse(null);
             if (lostEntry == null) {
@@ -61,12 +61,12 @@ final class Storage {
             }
             committedGtids.remove(lostEntry.transaction().id());
             if (lostEntry.isReplicated()) {
-                wasReplicated = true;
+                hasLostReplicatedTransaction = true;
                 slavePos = binlogPos();
                 sequenceFloor = 0;
             }
         }
-        return wasReplicated;
+        return hasLostReplicatedTransaction;
     }
 
     void resetBinlog() {

@@ -73,7 +73,7 @@ public final class Write {
     }
 
     /** When the write reached the binary log. */
-    public long committedAtNanos() {
+    public long loggedAtNanos() {
         server.network.eventQueue.advance();
         return Objects.requireNonNull(transaction, "the write was not logged").loggedAt();
     }

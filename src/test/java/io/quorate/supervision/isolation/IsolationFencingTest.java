@@ -122,7 +122,7 @@ class IsolationFencingTest {
     @Test
     void aFailedFenceIsRetried() {
         primary().failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT);
-        IsolationGuard guard = isolate();
+        IsolationGuard guard = isolatePrimary();
         primary().stopFailing("setReadOnly");
         now = now.plusSeconds(2);
 
@@ -132,10 +132,10 @@ class IsolationFencingTest {
     }
 
     @Test
-    void theLeaderRestoresSemiSyncAndWritesEvenAfterTheNodeRestarted() {
-        isolate();
+    void theLeaderRestoresSemiSyncAndMakesThePrimaryWritableEvenAfterTheNodeRestarted() {
+        isolatePrimary();
 
-        healAndRestart();
+        endPartitionAndRestartNode();
 
         assertThat(primary().calls())
                 .containsSubsequence("setReadOnly true", "setSemiSyncSource true", "setReadOnly false");
@@ -148,7 +148,7 @@ class IsolationFencingTest {
         if (cause.equals("already read-only")) {
             servers.forOperations(PRIMARY).setReadOnly(true, true);
         }
-        isolate();
+        isolatePrimary();
         switch (cause) {
             case "failover" -> new PastRecoveries(log).addCompleted("db1", "db2");
             case "promotion by SQL" -> promoteBySql();
@@ -157,25 +157,25 @@ class IsolationFencingTest {
             default -> {}
         }
 
-        healAndRestart();
+        endPartitionAndRestartNode();
 
         assertThat(primary().isWritable()).isFalse();
     }
 
     @Test
-    void dropsAFenceRecordIfThePrimaryHasWrittenSince() throws ServerException {
+    void dropsAFenceRecordIfThePrimaryHasWrittenSinceItWasFenced() throws ServerException {
         servers.forOperations(PRIMARY).setReadOnly(true, true);
-        new UnreportedFences(fencesFile()).put(PRIMARY, new IsolationFence("older.000001:4", false));
+        new UncommittedFences(fencesFile()).put(PRIMARY, new IsolationFence("older.000001:4", false));
 
-        healAndRestart();
+        endPartitionAndRestartNode();
 
         assertThat(primary().isWritable()).isFalse();
         assertThat(log.state().metadata().tags()).isEmpty();
     }
 
     @Test
-    void thePrimaryIsLockedWhileItIsMadeWritable() {
-        isolate();
+    void thePrimaryIsUnderAMaintenanceLockWhileItIsMadeWritable() {
+        isolatePrimary();
         List<InstanceKey> lockedServers = new ArrayList<>();
         primary()
                 .beforeCall(
@@ -183,7 +183,7 @@ class IsolationFencingTest {
                         () -> lockedServers.addAll(
                                 log.state().metadata().maintenances().keySet()));
 
-        healAndRestart();
+        endPartitionAndRestartNode();
 
         assertThat(lockedServers).containsExactly(PRIMARY);
         assertThat(primary().isWritable()).isTrue();
@@ -192,14 +192,14 @@ class IsolationFencingTest {
 
     @Test
     void thePrimaryStaysReadOnlyIfAnOperationLocksItDuringTheReleaseCheck() {
-        isolate();
+        isolatePrimary();
         primary()
                 .beforeCall(
                         "probe",
                         () -> log.propose(new MetadataChange.LockServers(
                                 new TreeSet<>(List.of(PRIMARY)), "ann", "clone", now, now.plusSeconds(30))));
 
-        healAndRestart();
+        endPartitionAndRestartNode();
 
         assertThat(primary().isWritable()).isFalse();
         assertThat(log.state().metadata().tags()).containsKey(PRIMARY);
@@ -213,7 +213,7 @@ class IsolationFencingTest {
         replica.setReadOnly(false, false);
     }
 
-    private IsolationGuard isolate() {
+    private IsolationGuard isolatePrimary() {
         IsolationGuard guard = guard("east");
         guard.tick();
         hasQuorum = false;
@@ -222,7 +222,7 @@ class IsolationFencingTest {
         return guard;
     }
 
-    private void healAndRestart() {
+    private void endPartitionAndRestartNode() {
         hasQuorum = true;
         List.of("db2", "db3").forEach(name -> servers.server(name).makeReachable());
         guard("east").tick();

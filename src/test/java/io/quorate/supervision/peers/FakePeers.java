@@ -52,7 +52,7 @@ final class FakePeers {
         boolean isReachable = true;
         int leadershipTransferCount;
         Duration clockSkew;
-        Optional<Duration> clockShift = Optional.empty();
+        Optional<Duration> clockCorrection = Optional.empty();
         private final int number;
         private final Map<String, PeerChannel.Handler> handlers = new HashMap<>();
 
@@ -122,7 +122,7 @@ final class FakePeers {
 
         @Override
         public void shiftClock(Duration offset) {
-            clockShift = Optional.of(offset);
+            clockCorrection = Optional.of(offset);
         }
 
         @Override

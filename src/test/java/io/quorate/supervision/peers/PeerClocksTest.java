@@ -59,18 +59,18 @@ class PeerClocksTest {
         raftCluster.advanceSeconds(3);
         assertThat(raftCluster.nodes)
                 .as("no clock is shifted while only two nodes are up")
-                .allMatch(node -> node.clockShift.isEmpty());
+                .allMatch(node -> node.clockCorrection.isEmpty());
 
         raftCluster.nodes.get(2).isUp = true;
         raftCluster.advanceSeconds(3);
         assertThat(raftCluster.nodes)
-                .map(node -> node.clockShift)
+                .map(node -> node.clockCorrection)
                 .containsExactly(Optional.of(Duration.ofHours(-hours)), Optional.empty(), Optional.empty());
     }
 
     @Test
     void shiftsNoClockIfAllThreeClocksDiffer() {
-        assertThat(fakePeers.nodes).allMatch(node -> node.clockShift.isEmpty());
+        assertThat(fakePeers.nodes).allMatch(node -> node.clockCorrection.isEmpty());
         assertThat(firstNode.peers.report().nodes())
                 .map(NodesReport.Entry::hasNodeClockMismatch)
                 .containsExactly(false, true, true);

@@ -47,7 +47,7 @@ class PeersTest {
         return healthyObservation.failed(new ProbeFailure(kind, "error", false), leader.time(), leader.time());
     }
 
-    private Tally poll() {
+    private Tally pollVotes() {
         return leader.peers.agreement().openVote(failedObservation, () -> {}).orElseThrow();
     }
 
@@ -62,23 +62,23 @@ class PeersTest {
     void onlyAnUnreachableServerCountsAsFailed(ProbeFailure.Kind kind, Verdict expected) {
         secondNode.probeResult.complete(failure(kind));
         thirdNode.probeResult.complete(healthyObservation);
-        assertThat(poll().verdict()).isEqualTo(expected);
+        assertThat(pollVotes().verdict()).isEqualTo(expected);
     }
 
     @Test
     void aVoteExpires() {
         secondNode.probeResult.complete(failedObservation);
-        assertThat(poll().verdict()).isEqualTo(Verdict.CONFIRMED);
+        assertThat(pollVotes().verdict()).isEqualTo(Verdict.CONFIRMED);
         secondNode.probeResult = new CompletableFuture<>();
         fakePeers.advanceSeconds(3);
-        assertThat(poll().verdict()).isEqualTo(Verdict.OPEN);
+        assertThat(pollVotes().verdict()).isEqualTo(Verdict.OPEN);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aLateVoteDoesNotCountForAnotherFailureOrEpoch(boolean isNewEpoch) {
         CompletableFuture<Observation> lateVote = secondNode.probeResult;
-        poll();
+        pollVotes();
         secondNode.probeResult = new CompletableFuture<>();
         fakePeers.advanceSeconds(1);
         if (isNewEpoch) {
@@ -86,22 +86,22 @@ class PeersTest {
         } else {
             failedObservation = failure(ProbeFailure.Kind.TIMEOUT);
         }
-        poll();
+        pollVotes();
         lateVote.complete(failedObservation);
-        assertThat(poll().verdict()).isEqualTo(Verdict.OPEN);
+        assertThat(pollVotes().verdict()).isEqualTo(Verdict.OPEN);
     }
 
     @Test
     void aTiedVoteIsAuditedOnceAndReportedByFollowers() {
         secondNode.probeResult.complete(healthyObservation);
         thirdNode.isUp = false;
-        assertThat(poll().isOverdue()).isFalse();
-        for (int review = 0; review < 20; review++) {
+        assertThat(pollVotes().isOverdue()).isFalse();
+        for (int i = 0; i < 20; i++) {
             fakePeers.advanceSeconds(1);
-            poll();
+            pollVotes();
         }
         assertThat(fakePeers.auditEvents).containsExactly("no-agreement");
-        assertThat(secondNode.peers.report().tallies()).containsExactly(poll());
+        assertThat(secondNode.peers.report().tallies()).containsExactly(pollVotes());
     }
 
     private void failAllProbes(FakeNode node) {
@@ -111,11 +111,11 @@ class PeersTest {
     }
 
     @Test
-    void aLeaderThatAloneCannotReachMostServersLosesItsVoteAndTransfersLeadership() {
+    void theLeaderLosesItsVoteAndTransfersLeadershipIfItIsTheOnlyNodeThatCannotReachMostServers() {
         failAllProbes(leader);
         secondNode.probeResult.complete(failedObservation);
         fakePeers.advanceSeconds(30);
-        assertThat(poll().verdict()).isEqualTo(Verdict.OPEN);
+        assertThat(pollVotes().verdict()).isEqualTo(Verdict.OPEN);
         assertThat(leader.leadershipTransferCount).isEqualTo(1);
     }
 
@@ -124,7 +124,7 @@ class PeersTest {
         failAllProbes(leader);
         failAllProbes(secondNode);
         fakePeers.advanceSeconds(30);
-        assertThat(poll().verdict()).isEqualTo(Verdict.CONFIRMED);
+        assertThat(pollVotes().verdict()).isEqualTo(Verdict.CONFIRMED);
         assertThat(leader.leadershipTransferCount).isZero();
     }
 
@@ -149,7 +149,7 @@ class PeersTest {
     }
 
     @Test
-    void anUnreachableNodeGetsNoProbesAssignedUntilItIsStable() {
+    void aNodeThatWasUnreachableIsAssignedProbesOnlyAfterItHasStayedReachable() {
         assertThat(probeOwners()).containsExactly(thirdNode);
         thirdNode.isReachable = false;
         fakePeers.advanceSeconds(2);

@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 /** Health and leader checks for operators and load balancers, and the configuration reload. */
 public final class HealthRoutes {
 
-    private static final ApiResponse NOT_LEADER = ApiResponse.withStatus(404, Json.string("Not leader"));
+    private static final ApiResponse NOT_LEADER_RESPONSE = ApiResponse.withStatus(404, Json.string("Not leader"));
 
     private static final Pattern SECRET_HEADER = Pattern.compile(
             "authorization|cookie|token|secret|passw|api-?key|jwt|assertion|credential|session|oidc-data");
@@ -40,9 +40,9 @@ public final class HealthRoutes {
         table.readLocal("status", request -> health());
         table.constant("lb-check", () -> ApiResponse.withoutEnvelope(Json.string("OK")));
         table.constant("_ping", () -> ApiResponse.withoutEnvelope(Json.string("OK")));
-        table.readLocal("leader-check", request -> leaderCheck(NOT_LEADER));
+        table.readLocal("leader-check", request -> leaderCheck(NOT_LEADER_RESPONSE));
         table.readLocal("leader-check/:errorStatusCode", request -> leaderCheck(notLeaderResponse(request)));
-        table.readOnLeader("routed-leader-check", request -> leaderCheck(NOT_LEADER));
+        table.readOnLeader("routed-leader-check", request -> leaderCheck(NOT_LEADER_RESPONSE));
         table.readOnLeader("routed-leader-check/:errorStatusCode", request -> leaderCheck(notLeaderResponse(request)));
         table.readLocal("headers", HealthRoutes::headers);
         table.changeLocal("reload-configuration", request -> reload(request.query("config")));
@@ -79,7 +79,7 @@ public final class HealthRoutes {
                         .filter(localMember -> !localMember.isRaft())
                         .map(localMember -> localMember.nodeCluster().status().members())
                         .orElse(List.of()),
-                node.stores().stream().map(HealthRoutes::store).toList(),
+                node.stores().stream().map(HealthRoutes::storeStatus).toList(),
                 node.isObserveOnly(),
                 node.problems());
         return node.problem()
@@ -87,7 +87,7 @@ public final class HealthRoutes {
                 .orElseGet(() -> ApiResponse.ok("Application node is healthy", details));
     }
 
-    private static HealthJson.Store store(PublishingStatus publishingStatus) {
+    private static HealthJson.Store storeStatus(PublishingStatus publishingStatus) {
         return new HealthJson.Store(
                 publishingStatus.store(),
                 publishingStatus.pendingEntries(),
@@ -96,7 +96,7 @@ public final class HealthRoutes {
                 publishingStatus.error());
     }
 
-    private static final ApiResponse LEADER = ApiResponse.withoutEnvelope(Json.string("OK"));
+    private static final ApiResponse LEADER_RESPONSE = ApiResponse.withoutEnvelope(Json.string("OK"));
 
     /**
      * Checks the current leadership instead of using a cached view, because two nodes must never both claim to be the
@@ -106,7 +106,7 @@ public final class HealthRoutes {
         boolean isLeader = ports.localMember()
                 .map(localMember -> localMember.nodeCluster().holdsLeaderLease())
                 .orElseGet(() -> ports.readModel().leadership().isLeader());
-        return isLeader ? LEADER : notLeaderResponse;
+        return isLeader ? LEADER_RESPONSE : notLeaderResponse;
     }
 
     private static HealthJson.Membership membership(LocalMember localMember) {
@@ -123,9 +123,9 @@ public final class HealthRoutes {
 
     /** Responds with the status that the load balancer asked for, or with 404 if that is not a valid status. */
     private static ApiResponse notLeaderResponse(ApiRequest request) {
-        long status = request.asInteger(request.path("errorStatusCode")).orElse(404L);
+        long status = request.parseInteger(request.path("errorStatusCode")).orElse(404L);
         return status < 100 || status > 599
-                ? NOT_LEADER
+                ? NOT_LEADER_RESPONSE
                 : ApiResponse.withStatus((int) status, Json.string("Not leader"));
     }
 

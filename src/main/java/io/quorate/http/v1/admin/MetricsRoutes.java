@@ -94,7 +94,7 @@ public final class MetricsRoutes {
     }
 
     private ApiResponse aggregatedProbeMetrics(ApiRequest request) {
-        long seconds = Math.max(0, request.asInteger(request.path("seconds")).orElse(0L));
+        long seconds = Math.max(0, request.parseInteger(request.path("seconds")).orElse(0L));
         return ApiResponse.withoutEnvelope(ProbeMetricsJson.aggregated(seconds == 0 ? List.of() : samples(seconds)));
     }
 }

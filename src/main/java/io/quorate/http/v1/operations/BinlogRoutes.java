@@ -36,26 +36,26 @@ public record BinlogRoutes(PathLookup lookup, Ports ports) {
     public void addTo(EndpointTable table) {
         table.privilegedReadAsync(
                 "last-pseudo-gtid/:host/:port",
-                request -> lookup.keys(request)
+                request -> lookup.instanceAndTarget(request)
                         .thenCompose(keys -> logQueries().lastPseudoGtid(keys.instance()))
-                        .thenApply(renderOrRefuse(BinlogRoutes::entryResponse)));
+                        .thenApply(renderValueOrError(BinlogRoutes::entryResponse)));
         table.privilegedReadAsync(
                 "find-binlog-entry/:host/:port",
-                request -> lookup.keys(request)
-                        .thenCompose(keys -> logQueries().find(keys.instance(), requiredPattern(request)))
-                        .thenApply(renderOrRefuse(entry -> coordinatesResponse(entry.coordinates()))));
+                request -> lookup.instanceAndTarget(request)
+                        .thenCompose(keys -> logQueries().findEventByText(keys.instance(), requiredPattern(request)))
+                        .thenApply(renderValueOrError(entry -> coordinatesResponse(entry.coordinates()))));
         table.privilegedReadAsync(
                 "last-executed-relay-entry/:host/:port",
-                request -> lookup.keys(request)
+                request -> lookup.instanceAndTarget(request)
                         .thenCompose(keys -> logQueries().lastExecutedEvent(keys.instance()))
-                        .thenApply(renderOrRefuse(BinlogRoutes::executedEntryResponse)));
+                        .thenApply(renderValueOrError(BinlogRoutes::executedEntryResponse)));
         table.privilegedReadAsync(
                 "correlate-binlog-pos" + TWO_SERVERS_PATH,
-                request -> lookup.keys(request)
+                request -> lookup.instanceAndTarget(request)
                         .thenCompose(keys -> logQueries()
                                 .correlate(
                                         keys.instance(), keys.target(), coordinatesParameter(request, Kind.BINARY_LOG)))
-                        .thenApply(renderOrRefuse(BinlogRoutes::coordinatesResponse)));
+                        .thenApply(renderValueOrError(BinlogRoutes::coordinatesResponse)));
         table.privilegedReadAsync("correlate-relaylog-pos" + TWO_SERVERS_PATH, this::correlateRelayLogs);
         table.privilegedReadOnLeader("master-equivalent/:host/:port/:logFile/:logPos", this::findEquivalentCoordinates);
     }
@@ -63,7 +63,7 @@ public record BinlogRoutes(PathLookup lookup, Ports ports) {
     private CompletionStage<ApiResponse> findEquivalentCoordinates(ApiRequest request) {
         BinlogCoordinates coordinates =
                 BinlogCoordinates.binary(request.path("logFile"), request.integerPathParameter("logPos"));
-        return lookup.keys(request).thenApply(keys -> {
+        return lookup.instanceAndTarget(request).thenApply(keys -> {
             List<ServerCoordinates> equivalentCoordinates =
                     logQueries().equivalentCoordinates(keys.instance(), coordinates);
             return ApiResponse.ok(
@@ -78,11 +78,11 @@ public record BinlogRoutes(PathLookup lookup, Ports ports) {
     }
 
     private CompletionStage<ApiResponse> correlateRelayLogs(ApiRequest request) {
-        return lookup.keys(request)
+        return lookup.instanceAndTarget(request)
                 .thenCompose(keys -> logQueries()
                         .correlateRelayLogs(
                                 keys.instance(), keys.target(), coordinatesParameter(request, Kind.RELAY_LOG)))
-                .thenApply(renderOrRefuse(BinlogRoutes::coordinatesListResponse));
+                .thenApply(renderValueOrError(BinlogRoutes::coordinatesListResponse));
     }
 
     private static String requiredPattern(ApiRequest request) {
@@ -100,14 +100,14 @@ public record BinlogRoutes(PathLookup lookup, Ports ports) {
             return Optional.empty();
         }
         int colon = text.lastIndexOf(':');
-        Optional<Long> position = request.asInteger(text.substring(colon + 1));
+        Optional<Long> position = request.parseInteger(text.substring(colon + 1));
         if (colon < 1 || position.isEmpty() || position.get() < 0) {
             throw new BadRequest("Invalid binlog: '" + text + "' is not file:position");
         }
         return Optional.of(new BinlogCoordinates(text.substring(0, colon), position.get(), kind));
     }
 
-    static <T> Function<Checked<T>, ApiResponse> renderOrRefuse(Function<T, ApiResponse> render) {
+    static <T> Function<Checked<T>, ApiResponse> renderValueOrError(Function<T, ApiResponse> render) {
         return checkedResult -> checkedResult
                 .value()
                 .map(render)

@@ -35,7 +35,7 @@ public record CompatibilityRoutes(PathLookup lookup) {
     }
 
     private CompletionStage<ApiResponse> checkCanReplicate(ApiRequest request, boolean byGtid) {
-        return lookup.keys(request).thenApply(keys -> {
+        return lookup.instanceAndTarget(request).thenApply(keys -> {
             PlanContext planContext = lookup.fleet().planContext(keys.instance(), keys.target());
             Optional<Refusal> incompatibility =
                     Compatibility.check(planContext, keys.instance(), keys.target(), byGtid);

@@ -28,7 +28,7 @@ public record InstanceQueryRoutes(Ports ports, PathLookup lookup, HttpSettings s
     public void addTo(EndpointTable table) {
         table.readAsync("instance-status/:host/:port", this::status);
         table.readAsync("master-pos-wait/:host/:port/:logFile/:logPos", this::awaitPosition);
-        table.read("hostname-unresolve-names", this::listUnresolvedHostnames);
+        table.read("hostname-unresolve-names", this::listAdvertisedHostnames);
         table.readAsync("locate-gtid-errant/:host/:port", this::locateErrantTransactions);
         table.change("restart-replica-statements/:host/:port", this::restartStatements);
         table.change("restart-slave-statements/:host/:port", this::restartStatements);
@@ -56,17 +56,17 @@ public record InstanceQueryRoutes(Ports ports, PathLookup lookup, HttpSettings s
                 .thenCompose(key -> ports.operations()
                         .queries()
                         .awaitPosition(key, targetCoordinates, timeout)
-                        .thenApply(BinlogRoutes.renderOrRefuse(executedCoordinates ->
+                        .thenApply(BinlogRoutes.renderValueOrError(executedCoordinates ->
                                 ApiResponse.ok(key + " has executed up to " + executedCoordinates, KeyJson.of(key)))));
     }
 
-    private ApiResponse listUnresolvedHostnames(ApiRequest request) {
-        Map<InstanceKey, String> unresolvedHostnames =
+    private ApiResponse listAdvertisedHostnames(ApiRequest request) {
+        Map<InstanceKey, String> advertisedHostnames =
                 new TreeMap<>(ports.log().state().metadata().hostnameOverrides());
         return ApiResponse.ok(
-                "Advertised host names are registered for " + unresolvedHostnames.size() + " instances", json -> {
+                "Advertised host names are registered for " + advertisedHostnames.size() + " instances", json -> {
                     json.writeStartArray();
-                    for (Map.Entry<InstanceKey, String> entry : unresolvedHostnames.entrySet()) {
+                    for (Map.Entry<InstanceKey, String> entry : advertisedHostnames.entrySet()) {
                         json.writeStartObject();
                         json.writeStringField("Hostname", entry.getKey().host());
                         json.writeNumberField("Port", entry.getKey().port());
@@ -80,14 +80,14 @@ public record InstanceQueryRoutes(Ports ports, PathLookup lookup, HttpSettings s
     private CompletionStage<ApiResponse> locateErrantTransactions(ApiRequest request) {
         return lookup.key(request)
                 .thenCompose(key -> ports.operations().queries().logsWithErrantTransactions(key))
-                .thenApply(BinlogRoutes.renderOrRefuse(files -> ApiResponse.ok(
+                .thenApply(BinlogRoutes.renderValueOrError(files -> ApiResponse.ok(
                         "located errant GTID in " + files.size() + " binary logs", Json.strings(files))));
     }
 
     private CompletionStage<ApiResponse> restartStatements(ApiRequest request) {
         return lookup.key(request)
                 .thenCompose(key -> ports.operations().queries().restartStatements(key, request.query("q")))
-                .thenApply(BinlogRoutes.renderOrRefuse(sql -> ApiResponse.ok(
+                .thenApply(BinlogRoutes.renderValueOrError(sql -> ApiResponse.ok(
                         sql.size() + " statements", sql.isEmpty() ? Json.nullValue() : Json.strings(sql))));
     }
 }

@@ -66,7 +66,7 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
     }
 
     private CompletionStage<ApiResponse> run(ApiRequest request, OperationKind kind, Command command) {
-        return lookup.keys(request)
+        return lookup.instanceAndTarget(request)
                 .thenCompose(keys -> services.run(request, parse(request, kind, command, keys), request.planId())
                         .thenApply(report -> toResponse(report, command, keys)));
     }
@@ -94,7 +94,7 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
                                 .map(Duration::ofSeconds)
                                 .orElse(StopReplicaNicely.DEFAULT_TIMEOUT));
             case "delay-replication" -> new DelayReplication(key, delay(request));
-            case "forget-errant" -> resetErrantOperation(key, request.query("keep"));
+            case "forget-errant" -> forgetErrantOperation(key, request.query("keep"));
             case "inject-errant" ->
                 new InjectErrant(
                         key,
@@ -120,13 +120,13 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
 
     private static Duration delay(ApiRequest request) {
         String text = request.path("seconds").strip();
-        return request.asInteger(text)
+        return request.parseInteger(text)
                 .map(Duration::ofSeconds)
                 .orElseThrow(() ->
                         new BadRequest("Invalid value provided for seconds: '" + text + "' is not a whole number"));
     }
 
-    private static Operation resetErrantOperation(InstanceKey key, String gtidsToKeep) {
+    private static Operation forgetErrantOperation(InstanceKey key, String gtidsToKeep) {
         try {
             return gtidsToKeep.isEmpty()
                     ? new ForgetErrant(key)
@@ -152,8 +152,8 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
                             + previewed.preview().planId() + " in place of dryRun",
                     PreviewJson.of(previewed.preview()));
         }
-        return report instanceof RunResult concludedReport
-                ? concludedResponse(concludedReport, command, keys)
+        return report instanceof RunResult runResult
+                ? runResultResponse(runResult, command, keys)
                 : ApiResponse.error(((OperationReport.InterruptedRun) report).reason());
     }
 
@@ -161,18 +161,18 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
      * Builds the response for an operation that has run. An operation on several replicas counts as successful if it
      * moved at least one replica. An error response has no {@code Details}, because scripts would print them.
      */
-    private ApiResponse concludedResponse(
-            RunResult concludedReport, Command command, PathLookup.InstanceAndTarget keys) {
-        String errors = String.join("; ", concludedReport.errors());
+    private ApiResponse runResultResponse(
+            RunResult runResult, Command command, PathLookup.InstanceAndTarget keys) {
+        String errors = String.join("; ", runResult.errors());
         boolean succeeded = switch (command.result()) {
-            case INSTANCE, DELAY -> concludedReport.isDone();
+            case INSTANCE, DELAY -> runResult.isDone();
             case MOVED, NEW_SOURCE, PROMOTED ->
-                !concludedReport.moved().isEmpty() || concludedReport.errors().isEmpty();
+                !runResult.moved().isEmpty() || runResult.errors().isEmpty();
         };
         if (!succeeded) {
             String movedReplicas =
-                    concludedReport.moved().stream().map(InstanceKey::toString).collect(Collectors.joining(", "));
-            return ApiResponse.error("Not done: " + concludedReport.operation().describe() + ": " + errors
+                    runResult.moved().stream().map(InstanceKey::toString).collect(Collectors.joining(", "));
+            return ApiResponse.error("Not done: " + runResult.operation().describe() + ": " + errors
                     + (movedReplicas.isEmpty()
                             ? ""
                             : "; these replicas were already moved and were not moved back: " + movedReplicas));
@@ -182,8 +182,8 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
                 .formatted(
                         key,
                         keys.optionalTarget().orElse(key),
-                        concludedReport.moved().size());
-        String messageWithErrors = message + "; " + concludedReport.errors().size() + " errors: [" + errors + "]";
+                        runResult.moved().size());
+        String messageWithErrors = message + "; " + runResult.errors().size() + " errors: [" + errors + "]";
         return switch (command.result()) {
             case INSTANCE ->
                 ApiResponse.ok(
@@ -192,7 +192,7 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
                                 .map(server -> topologyRenderer.instanceBody(server.cluster(), server.member()))
                                 .orElseGet(() -> KeyJson.of(key)));
             case MOVED -> {
-                List<TopologyRenderer.ListedServer> movedReplicas = concludedReport.moved().stream()
+                List<TopologyRenderer.ListedServer> movedReplicas = runResult.moved().stream()
                         .flatMap(replica -> findProbedServer(replica).stream())
                         .toList();
                 yield ApiResponse.ok(messageWithErrors, Json.array(movedReplicas, topologyRenderer.serverWriter()));
@@ -201,18 +201,18 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
                 ApiResponse.ok(
                         messageWithErrors,
                         KeyJson.of(keys.optionalTarget()
-                                .or(concludedReport::selectedServer)
+                                .or(runResult::selectedServer)
                                 .orElse(key)));
             case PROMOTED ->
                 ApiResponse.ok(
-                        concludedReport
+                        runResult
                                         .selectedServer()
                                         .map(chosenServer -> chosenServer + " ")
                                         .orElse("")
                                 + messageWithErrors,
-                        KeyJson.of(concludedReport.selectedServer().orElse(key)));
+                        KeyJson.of(runResult.selectedServer().orElse(key)));
             case DELAY -> {
-                long seconds = concludedReport.operation() instanceof DelayReplication delayOperation
+                long seconds = runResult.operation() instanceof DelayReplication delayOperation
                         ? delayOperation.delay().toSeconds()
                         : 0;
                 yield ApiResponse.ok(message + " by " + seconds + " s", Json.number(seconds));

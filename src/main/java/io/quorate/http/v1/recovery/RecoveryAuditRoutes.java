@@ -146,12 +146,12 @@ public final class RecoveryAuditRoutes {
 
     /** Lists all recoveries if the ID is not a positive number, as orchestrator does. */
     private ApiResponse recoveryById(ApiRequest request) {
-        long id = request.asInteger(request.path("id")).orElse(0L);
+        long id = request.parseInteger(request.path("id")).orElse(0L);
         return recoveries(request, recovery -> id <= 0 || recovery.id() == id);
     }
 
     private ApiResponse detectionById(ApiRequest request) {
-        long id = request.asInteger(request.path("id")).orElse(0L);
+        long id = request.parseInteger(request.path("id")).orElse(0L);
         return detections(request, detection -> id <= 0 || detection.id() == id);
     }
 

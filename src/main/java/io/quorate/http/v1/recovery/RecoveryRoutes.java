@@ -22,10 +22,10 @@ import java.util.concurrent.CompletionStage;
 public record RecoveryRoutes(PathLookup lookup, Recoveries recoveries, HttpSettings settings) {
 
     public void addTo(EndpointTable table) {
-        table.changeWithDryRun("recover/:host/:port", request -> recover(request, skipsProcesses(request)));
+        table.changeWithDryRun("recover/:host/:port", request -> recover(request, shouldSkipHooks(request)));
         table.changeWithDryRun(
                 "recover/:host/:port/:candidateHost/:candidatePort",
-                request -> recover(request, skipsProcesses(request)));
+                request -> recover(request, shouldSkipHooks(request)));
         table.changeWithDryRun("recover-lite/:host/:port", request -> recover(request, true));
         table.changeWithDryRun(
                 "recover-lite/:host/:port/:candidateHost/:candidatePort", request -> recover(request, true));
@@ -35,7 +35,7 @@ public record RecoveryRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
         table.read("automated-recovery-filters", this::filters);
     }
 
-    private static boolean skipsProcesses(ApiRequest request) {
+    private static boolean shouldSkipHooks(ApiRequest request) {
         return request.query("skipProcesses").equals("true");
     }
 

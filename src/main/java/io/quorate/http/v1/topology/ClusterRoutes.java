@@ -72,7 +72,7 @@ public record ClusterRoutes(
 
     /** Draws the latest topology snapshot that was taken at or before {@code ?at=}, a time in Unix seconds. */
     private ApiResponse snapshotTree(ApiRequest request) {
-        Instant time = request.asInteger(request.query("at"))
+        Instant time = request.parseInteger(request.query("at"))
                 .filter(seconds -> Math.abs(seconds) < MAX_EPOCH_SECONDS)
                 .map(Instant::ofEpochSecond)
                 .map(WallTime::toNodeTime)

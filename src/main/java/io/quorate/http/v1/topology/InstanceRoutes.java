@@ -9,7 +9,7 @@ import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.PathLookup;
 import io.quorate.http.v1.SqlLike;
 import io.quorate.http.v1.TopologyRenderer;
-import io.quorate.model.Condition;
+import io.quorate.model.ServerCondition;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerVersion;
@@ -104,7 +104,7 @@ public final class InstanceRoutes {
                         && !settings.filters()
                                 .hidesProblem()
                                 .test(server.member().key())
-                        && !Condition.of(server.member(), settings.thresholds(), now)
+                        && !ServerCondition.of(server.member(), settings.thresholds(), now)
                                 .problems()
                                 .isEmpty(),
                 TopologyRenderer.BY_CLUSTER_AND_DEPTH);

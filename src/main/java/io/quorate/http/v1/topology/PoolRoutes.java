@@ -32,10 +32,10 @@ public record PoolRoutes(PathLookup lookup, TopologyRenderer topologyRenderer, P
     public void addTo(EndpointTable table) {
         table.change("submit-pool-instances/:pool", this::submit);
         table.privilegedRead("cluster-pool-instances", this::allMembers);
-        for (String pool : List.of("", "/:pool")) {
-            table.privilegedRead("cluster-pool-instances/:clusterName" + pool, this::membersByPool);
-            table.privilegedRead("heuristic-cluster-pool-instances/:clusterName" + pool, this::instances);
-            table.privilegedRead("heuristic-cluster-pool-lag/:clusterName" + pool, this::lag);
+        for (String poolPathSuffix : List.of("", "/:pool")) {
+            table.privilegedRead("cluster-pool-instances/:clusterName" + poolPathSuffix, this::membersByPool);
+            table.privilegedRead("heuristic-cluster-pool-instances/:clusterName" + poolPathSuffix, this::instances);
+            table.privilegedRead("heuristic-cluster-pool-lag/:clusterName" + poolPathSuffix, this::lag);
         }
     }
 

@@ -20,7 +20,7 @@ public record ProxyCheckRoutes(Ports ports, PathLookup lookup) {
         table.readAsync(
                 "primary-check/:clusterHint/:host/:port", request -> respond(request, ProxyCheck::checkPrimary));
         table.readAsync("replica-check/:clusterHint/:host/:port/:seconds", request -> {
-            long seconds = request.asInteger(request.path("seconds"))
+            long seconds = request.parseInteger(request.path("seconds"))
                     .filter(value -> value >= 0)
                     .orElseThrow(
                             () -> new BadRequest("Invalid lag limit: expected a non-negative whole number of seconds"));

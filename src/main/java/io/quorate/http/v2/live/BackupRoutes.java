@@ -20,7 +20,7 @@ import io.quorate.http.RequestIds;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.ExternalEndpoints;
+import io.quorate.http.v2.LiveEndpoints;
 import io.quorate.http.v2.Reply;
 import io.quorate.service.Rejected;
 import io.quorate.service.backup.Backup;
@@ -44,7 +44,7 @@ public final class BackupRoutes {
 
     private final ActorSystem<?> system;
     private final Ports ports;
-    private final String primaryKeyPrefix;
+    private final String keyValuePrefix;
 
     /** Allows one restore at a time, because each restore holds a second copy of the replicated state in memory. */
     private final Semaphore restorePermit = new Semaphore(1);
@@ -52,7 +52,7 @@ public final class BackupRoutes {
     public BackupRoutes(ActorSystem<?> system, Ports ports, HttpSettings settings) {
         this.system = system;
         this.ports = ports;
-        this.primaryKeyPrefix = settings.serviceOptions().keyPrefix();
+        this.keyValuePrefix = settings.serviceOptions().keyPrefix();
     }
 
     public void addTo(EndpointTable table) {
@@ -88,7 +88,7 @@ public final class BackupRoutes {
     }
 
     private CompletionStage<ApiResponse> backup(ApiRequest request) {
-        boolean mayBeStale = validatedCall(ExternalEndpoints.BACKUP, request).isSet("stale");
+        boolean mayBeStale = validatedCall(LiveEndpoints.BACKUP, request).isSet("stale");
         return (mayBeStale ? CompletableFuture.<Void>completedFuture(null) : awaitCatchUp()).thenApply(ignored -> {
             Backup backup = Backup.of(ports.log().state(), ports.clock().instant());
             Source<ByteString, ?> bytes = StreamConverters.asOutputStream(STALL_TIMEOUT)
@@ -119,7 +119,7 @@ public final class BackupRoutes {
                 if (!hasPermit) {
                     throw new Rejected(ProblemCode.REFUSED_BY_STATE, "another restore is running; wait for it to end");
                 }
-                return restore(validatedCall(ExternalEndpoints.RESTORE, request), Backup.read(body));
+                return restore(validatedCall(LiveEndpoints.RESTORE, request), Backup.read(body));
             } catch (Backup.UnreadableException | Rejected e) {
                 // Read the rest of the body first. Closing an unread body would reset the connection before the client
                 // has received the error.
@@ -141,7 +141,7 @@ public final class BackupRoutes {
     private ApiResponse restore(Call call, Backup backup) {
         awaitCatchUp().toCompletableFuture().join();
         Restore restore =
-                new Restore(ports.log(), ports.operations().queries()::probe, primaryKeyPrefix, ports.clock());
+                new Restore(ports.log(), ports.operations().queries()::probe, keyValuePrefix, ports.clock());
         RestoreDocument report = call.isDryRun()
                 ? restore.preview(backup, call.isSet("replace"))
                 : restore.run(backup, call.isSet("replace"));

@@ -87,13 +87,13 @@ public record MembershipRoutes(
     private void addChangeRoute(
             EndpointTable table, HttpMethod method, String pattern, EndpointTable.AsyncHandler handler) {
         table.addV2(method, pattern, EndpointTable.Effect.CHANGE, Routing.LOCAL, request -> {
-            refuseParameters(request);
+            rejectQueryParameters(request);
             return handler.handle(request);
         });
     }
 
     /** These changes have no dry run, so a request with {@code dryRun} must be refused rather than carried out. */
-    private void refuseParameters(ApiRequest request) {
+    private void rejectQueryParameters(ApiRequest request) {
         request.http()
                 .getUri()
                 .rawQueryString()

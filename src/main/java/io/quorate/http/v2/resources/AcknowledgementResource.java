@@ -5,10 +5,10 @@ import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 import static io.quorate.api.v2.ProblemCode.UNKNOWN_RECOVERY;
 
 import io.quorate.api.v2.RecoveryDocument;
-import io.quorate.api.v2.SettingRequests.AcknowledgedCount;
-import io.quorate.api.v2.SettingRequests.AcknowledgementRequest;
-import io.quorate.api.v2.SettingRequests.AcknowledgementsRequest;
-import io.quorate.api.v2.SettingRequests.RecoverySettings;
+import io.quorate.api.v2.ChangeRequestDocuments.AcknowledgedCount;
+import io.quorate.api.v2.ChangeRequestDocuments.AcknowledgementRequest;
+import io.quorate.api.v2.ChangeRequestDocuments.AcknowledgementsRequest;
+import io.quorate.api.v2.ChangeRequestDocuments.RecoverySettings;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Reply;
@@ -47,7 +47,7 @@ record AcknowledgementResource(FleetLookup fleet, Acknowledgements acknowledgeme
                         .returns(AcknowledgedCount.class)
                         .mayFailWith(UNKNOWN_CLUSTER)
                         .supportsDryRun()
-                        .handledAsyncBy(this::acknowledgeAll));
+                        .handledAsyncBy(this::acknowledgeSeveral));
     }
 
     private static RecoverySettings settings(ReplicatedState state) {
@@ -67,7 +67,7 @@ record AcknowledgementResource(FleetLookup fleet, Acknowledgements acknowledgeme
                 .thenApply(recovery -> Reply.of(RecoveryDocument.of(recovery)));
     }
 
-    private CompletionStage<Reply> acknowledgeAll(Call call) {
+    private CompletionStage<Reply> acknowledgeSeveral(Call call) {
         AcknowledgementsRequest request = call.body(AcknowledgementsRequest.class);
         boolean isAllSelected = request.all().orElse(false);
         long scopeCount = (isAllSelected ? 1 : 0)

@@ -4,7 +4,7 @@ import io.quorate.api.v2.AuditDocument;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
-import io.quorate.http.v2.Query;
+import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.AuditRecord;
@@ -16,8 +16,8 @@ import java.util.Optional;
 /** The audit log. */
 final class AuditResource {
 
-    private static final Query INSTANCE = Query.text("instance", "Only entries about this server.");
-    private static final Query TYPE = Query.text("type", "Only entries of this type.");
+    private static final QueryParameter INSTANCE = QueryParameter.text("instance", "Only entries about this server.");
+    private static final QueryParameter TYPE = QueryParameter.text("type", "Only entries of this type.");
 
     private final FleetLookup fleet;
     private final ReplicatedLog log;

@@ -8,7 +8,7 @@ import io.quorate.api.v2.QueryDocuments.LoggedEventDocument;
 import io.quorate.api.v2.QueryDocuments.QueryResultDocument;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Query;
+import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.BinlogCoordinates.Kind;
@@ -28,11 +28,11 @@ import java.util.function.Function;
 /** Finds events in binary and relay logs, and correlates coordinates between two servers. */
 final class BinlogResource {
 
-    private static final Query TEXT = Query.text("text", "The whole text of the event.");
-    private static final Query OTHER_SERVER = Query.text("with", "host:port of the other server.");
-    private static final Query FILE = Query.text("file", "The log file of the coordinates; if omitted, the end of the log is used.");
-    private static final Query POSITION = Query.number("position", "The position in the file given by 'file'.");
-    private static final Query RELAY = Query.flag("relay", "Correlates the relay logs of two replicas of one source.");
+    private static final QueryParameter TEXT = QueryParameter.text("text", "The whole text of the event.");
+    private static final QueryParameter OTHER_SERVER = QueryParameter.text("with", "host:port of the other server.");
+    private static final QueryParameter FILE = QueryParameter.text("file", "The log file of the coordinates; if omitted, the end of the log is used.");
+    private static final QueryParameter POSITION = QueryParameter.number("position", "The position in the file given by 'file'.");
+    private static final QueryParameter RELAY = QueryParameter.flag("relay", "Correlates the relay logs of two replicas of one source.");
 
     private final FleetLookup fleet;
     private final Ports ports;
@@ -55,7 +55,7 @@ final class BinlogResource {
                 eventEndpoint(
                                 "log-event",
                                 "The newest binlog event with exactly this text",
-                                (call, key) -> logQueries().find(key, required(call, TEXT)))
+                                (call, key) -> logQueries().findEventByText(key, required(call, TEXT)))
                         .takes(TEXT),
                 eventEndpoint(
                         "last-executed-event",
@@ -77,7 +77,7 @@ final class BinlogResource {
                 .mayFailWith(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
                 .handledAsyncBy(call -> fleet.instance(call.path("instance")).thenCompose(knownServer -> {
                     InstanceKey key = knownServer.member().key();
-                    return query.apply(call, key).thenApply(orReject(entry -> Reply.of(document(key, entry))));
+                    return query.apply(call, key).thenApply(renderOrReject(entry -> Reply.of(document(key, entry))));
                 }));
     }
 
@@ -90,7 +90,7 @@ final class BinlogResource {
                 entry.next().map(BinlogCoordinates::toString));
     }
 
-    private static String required(Call call, Query query) {
+    private static String required(Call call, QueryParameter query) {
         return call.query(query.name())
                 .orElseThrow(() -> Rejected.invalidParameter(query.name(), "", "a non-empty value"));
     }
@@ -113,7 +113,7 @@ final class BinlogResource {
                                             : logQueries()
                                                     .correlate(instance, otherKey, sourceCoordinates)
                                                     .thenApply(correlation -> correlation.map(List::of)))
-                                    .thenApply(orReject(coordinates -> Reply.of(new QueryResultDocument(
+                                    .thenApply(renderOrReject(coordinates -> Reply.of(new QueryResultDocument(
                                             otherKey.toString(),
                                             coordinates.stream()
                                                     .map(BinlogCoordinates::toString)
@@ -122,7 +122,7 @@ final class BinlogResource {
                 .thenCompose(replyStage -> replyStage);
     }
 
-    private static <T> Function<Checked<T>, Reply> orReject(Function<T, Reply> render) {
+    private static <T> Function<Checked<T>, Reply> renderOrReject(Function<T, Reply> render) {
         return result -> result.value()
                 .map(render)
                 .orElseThrow(() -> result.refusal()

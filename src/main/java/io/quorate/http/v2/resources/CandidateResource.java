@@ -7,15 +7,15 @@ import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
 import io.quorate.api.v2.InstanceDocument;
 import io.quorate.api.v2.OperationDocument.ServerReason;
-import io.quorate.api.v2.SettingRequests.AdvertisedHostDocument;
-import io.quorate.api.v2.SettingRequests.CandidateDocument;
-import io.quorate.api.v2.SubmissionDocuments.BestCandidate;
-import io.quorate.api.v2.SubmissionDocuments.ExecutedPosition;
+import io.quorate.api.v2.ChangeRequestDocuments.AdvertisedHostDocument;
+import io.quorate.api.v2.ChangeRequestDocuments.CandidateDocument;
+import io.quorate.api.v2.MiscDocuments.BestCandidate;
+import io.quorate.api.v2.MiscDocuments.ExecutedPosition;
 import io.quorate.http.HttpSettings;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
-import io.quorate.http.v2.Query;
+import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
@@ -38,14 +38,14 @@ import java.util.stream.Collectors;
  */
 final class CandidateResource {
 
-    private static final Query PURPOSE = Query.oneOf(
+    private static final QueryParameter PURPOSE = QueryParameter.oneOf(
             "purpose",
             "lag (the default): replicas for throttling an online schema change; rows: replicas to read row events from.",
             "lag",
             "rows");
-    private static final Query FILE = Query.text("file", "A binary log file of the replica's source.");
-    private static final Query POSITION = Query.number("position", "The position in the file given by 'file'.");
-    private static final Query SECONDS = Query.number("seconds", "The timeout; 60 by default, at most 600.");
+    private static final QueryParameter FILE = QueryParameter.text("file", "A binary log file of the replica's source.");
+    private static final QueryParameter POSITION = QueryParameter.number("position", "The position in the file given by 'file'.");
+    private static final QueryParameter SECONDS = QueryParameter.number("seconds", "The timeout; 60 by default, at most 600.");
 
     private static final long DEFAULT_TIMEOUT_SECONDS = 60;
     private static final long MAX_TIMEOUT_SECONDS = 600;
@@ -80,10 +80,10 @@ final class CandidateResource {
                         .handledBy(this::controlReplicas),
                 Endpoint.get("candidates", "All active promotion rules, by server")
                         .returnsPage(CandidateDocument.class)
-                        .handledBy(this::rules),
+                        .handledBy(this::promotionRules),
                 Endpoint.get("advertised-hosts", "All advertised host names, by server")
                         .returnsPage(AdvertisedHostDocument.class)
-                        .handledBy(this::hosts));
+                        .handledBy(this::advertisedHosts));
     }
 
     private CompletionStage<Reply> bestCandidate(Call call) {
@@ -119,8 +119,8 @@ final class CandidateResource {
         ClusterView cluster = fleet.cluster(call.path("cluster"));
         ControlReplicas replicas =
                 new ControlReplicas(cluster.topology(), settings.filters().hidesControlReplica());
-        boolean isForRows = call.query(PURPOSE.name()).filter("rows"::equals).isPresent();
-        List<InstanceKey> selectedKeys = (isForRows ? replicas.rowLoggingReplicas() : replicas.selectedReplicas())
+        boolean isForRowEvents = call.query(PURPOSE.name()).filter("rows"::equals).isPresent();
+        List<InstanceKey> selectedKeys = (isForRowEvents ? replicas.rowLoggingReplicas() : replicas.selectedReplicas())
                 .stream().map(Member::key).collect(Collectors.toUnmodifiableList());
         return InstanceResource.list(
                 call,
@@ -130,20 +130,20 @@ final class CandidateResource {
                 knownServer -> selectedKeys.contains(knownServer.member().key()));
     }
 
-    private Reply rules(Call call) {
+    private Reply promotionRules(Call call) {
         Instant now = fleet.now();
         Duration lifetime = settings.registration().candidateExpiry();
-        List<CandidateDocument> rules = ports.log().state().metadata().candidates().entrySet().stream()
+        List<CandidateDocument> promotionRules = ports.log().state().metadata().candidates().entrySet().stream()
                 .map(entry -> CandidateDocument.of(entry.getKey(), entry.getValue(), lifetime))
                 .filter(rule -> now.isBefore(rule.expiresAt()))
                 .toList();
-        return Paging.byName(call, rules, CandidateDocument::instance, rule -> rule);
+        return Paging.byName(call, promotionRules, CandidateDocument::instance, rule -> rule);
     }
 
-    private Reply hosts(Call call) {
-        List<AdvertisedHostDocument> hosts = ports.log().state().metadata().hostnameOverrides().entrySet().stream()
+    private Reply advertisedHosts(Call call) {
+        List<AdvertisedHostDocument> advertisedHosts = ports.log().state().metadata().hostnameOverrides().entrySet().stream()
                 .map(entry -> new AdvertisedHostDocument(entry.getKey().toString(), entry.getValue()))
                 .toList();
-        return Paging.byName(call, hosts, AdvertisedHostDocument::instance, host -> host);
+        return Paging.byName(call, advertisedHosts, AdvertisedHostDocument::instance, host -> host);
     }
 }

@@ -47,7 +47,7 @@ record ClusterDowntimeResource(FleetLookup fleet, Downtimes downtimes) {
 
     private Optional<ClusterDowntimeDocument> document(ReplicatedState state, ClusterView cluster) {
         return state.clusters()
-                .of(cluster.name())
+                .findByNameOrMember(cluster.name())
                 .flatMap(ClusterRegistry.Entry::downtime)
                 .filter(downtime -> downtime.isActiveAt(fleet.now()))
                 .map(ClusterDowntimeDocument::of);

@@ -16,7 +16,7 @@ import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.InstanceFilter;
 import io.quorate.http.v2.Paging;
-import io.quorate.http.v2.Query;
+import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.WallTime;
 import io.quorate.readmodel.ClusterView;
@@ -31,10 +31,10 @@ import java.util.function.Predicate;
 /** Replication clusters. */
 final class ClusterResource {
 
-    private static final Query HEALTH =
-            Query.oneOf("health", "Only clusters with this health.", "healthy", "degraded", "failing");
+    private static final QueryParameter HEALTH =
+            QueryParameter.oneOf("health", "Only clusters with this health.", "healthy", "degraded", "failing");
 
-    private static final Query SNAPSHOT_TIME = Query.text(
+    private static final QueryParameter SNAPSHOT_TIME = QueryParameter.text(
             "at",
             "Returns the latest snapshot up to this time, such as 2026-05-01T10:00:00Z, instead of the live topology.");
 

@@ -8,7 +8,7 @@ import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
 import io.quorate.api.v2.DiscoveredServerDocument;
 import io.quorate.api.v2.InstanceDocument;
-import io.quorate.api.v2.SettingRequests.DiscoveryRequest;
+import io.quorate.api.v2.ChangeRequestDocuments.DiscoveryRequest;
 import io.quorate.http.HttpSettings;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;

@@ -5,7 +5,7 @@ import io.quorate.api.v2.ImportRequest;
 import io.quorate.api.v2.ProblemCode;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Query;
+import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.service.Rejected;
@@ -32,7 +32,7 @@ final class ImportResource {
     List<Endpoint> endpoints() {
         return List.of(Endpoint.post("imports", "Imports the state of orchestrator or ham4db")
                 .takes(ImportRequest.class)
-                .takes(Query.flag("replace", "Overwrites stored entries that differ from the imported ones."))
+                .takes(QueryParameter.flag("replace", "Overwrites stored entries that differ from the imported ones."))
                 .returns(ImportReport.class)
                 .mayFailWith(ProblemCode.REFUSED_BY_STATE)
                 .supportsDryRun()

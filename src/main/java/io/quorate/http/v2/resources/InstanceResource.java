@@ -10,7 +10,7 @@ import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.InstanceFilter;
 import io.quorate.http.v2.Paging;
-import io.quorate.http.v2.Query;
+import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.InstanceKey;
 import io.quorate.readmodel.ClusterView;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /** Reads and lists the known servers. */
 final class InstanceResource {
 
-    private static final Query CLUSTER = Query.text("cluster", "Filters by cluster name, alias or member server.");
+    private static final QueryParameter CLUSTER = QueryParameter.text("cluster", "Filters by cluster name, alias or member server.");
 
     private final FleetLookup fleet;
     private final HttpSettings settings;

@@ -5,7 +5,7 @@ import io.quorate.api.v2.QueryDocuments.ProbeDocument;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
-import io.quorate.http.v2.Query;
+import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.port.Ports;
@@ -14,7 +14,7 @@ import java.util.List;
 /** The status and probe timings of the responding node. */
 final class NodeResource {
 
-    private static final Query SECONDS = Query.number("seconds", "The time window in seconds; 60 by default.");
+    private static final QueryParameter SECONDS = QueryParameter.number("seconds", "The time window in seconds; 60 by default.");
     private static final long DEFAULT_SECONDS = 60;
     private static final long MAX_SECONDS = 86_400;
 

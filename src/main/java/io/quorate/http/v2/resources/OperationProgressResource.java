@@ -29,7 +29,7 @@ record OperationProgressResource(OperationCommands operations) {
                 report.step().key().toString(),
                 report.step().describe(),
                 report.duration().toMillis(),
-                report.outcome().isDone()
+                report.outcome().isSuccessful()
                         ? Optional.empty()
                         : Optional.of(report.outcome().reason()));
     }

@@ -59,7 +59,7 @@ record PolicyResource(FleetLookup fleet, Clusters clusters) {
                 cluster,
                 clusters.configuredPolicy(),
                 state.clusters()
-                        .of(cluster.name())
+                        .findByNameOrMember(cluster.name())
                         .map(ClusterRegistry.Entry::settings)
                         .orElse(new TreeMap<>()));
     }

@@ -3,8 +3,8 @@ package io.quorate.http.v2.resources;
 import static io.quorate.api.v2.ProblemCode.REFUSED;
 import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 
-import io.quorate.api.v2.SubmissionDocuments.Published;
-import io.quorate.api.v2.SubmissionDocuments.PublishedPair;
+import io.quorate.api.v2.MiscDocuments.Published;
+import io.quorate.api.v2.MiscDocuments.PublishedPair;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Reply;

@@ -68,16 +68,16 @@ final class QuarantineResource {
                             .queries()
                             .transactions(knownServer.member().key(), errantGtids, from, limit)
                             .thenApply(Rejected::unwrap)
-                            .thenApply(scripts -> reply(call, scripts, errantGtids.count()));
+                            .thenApply(scriptPage -> reply(call, scriptPage, errantGtids.count()));
         });
     }
 
-    private static Reply reply(Call call, Scripts scripts, long total) {
+    private static Reply reply(Call call, Scripts scriptPage, long total) {
         return Paging.pageOf(
                 call,
-                scripts.scripts().stream().map(ErrantTransactionDocument::of).toList(),
+                scriptPage.scripts().stream().map(ErrantTransactionDocument::of).toList(),
                 total,
-                scripts.next().map(BinlogCoordinates::toString));
+                scriptPage.next().map(BinlogCoordinates::toString));
     }
 
     /**

@@ -10,12 +10,12 @@ import io.quorate.api.v2.RecoveryDocument;
 import io.quorate.api.v2.RecoveryDocument.BlockedDocument;
 import io.quorate.api.v2.RecoveryDocument.DetectionDocument;
 import io.quorate.api.v2.RecoveryDocument.StepDocument;
-import io.quorate.api.v2.SettingRequests.RecoveryRequest;
-import io.quorate.api.v2.SettingRequests.RecoveryResponse;
+import io.quorate.api.v2.ChangeRequestDocuments.RecoveryRequest;
+import io.quorate.api.v2.ChangeRequestDocuments.RecoveryResponse;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
-import io.quorate.http.v2.Query;
+import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.FailureSummary;
@@ -37,11 +37,11 @@ import java.util.function.Predicate;
 /** Lists detections and recoveries, newest first, and starts manual recoveries. */
 record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
 
-    private static final Query CLUSTER =
-            Query.text("cluster", "Filters by a cluster's current or former name or alias.");
-    private static final Query INSTANCE = Query.text("instance", "Filters by the failed or promoted server.");
-    private static final Query ACKNOWLEDGED = Query.flag("acknowledged", "Filters by whether the recovery is acknowledged.");
-    private static final Query STATE = Query.oneOf(
+    private static final QueryParameter CLUSTER =
+            QueryParameter.text("cluster", "Filters by a cluster's current or former name or alias.");
+    private static final QueryParameter INSTANCE = QueryParameter.text("instance", "Filters by the failed or promoted server.");
+    private static final QueryParameter ACKNOWLEDGED = QueryParameter.flag("acknowledged", "Filters by whether the recovery is acknowledged.");
+    private static final QueryParameter STATE = QueryParameter.oneOf(
             "state",
             "Filters by state. An active recovery is one that currently blocks other recoveries.",
             "running",

@@ -5,17 +5,17 @@ import static io.quorate.api.v2.ProblemCode.REFUSED;
 import static io.quorate.api.v2.ProblemCode.REFUSED_BY_STATE;
 import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 
-import io.quorate.api.v2.SubmissionDocuments.AccessTokenDocument;
-import io.quorate.api.v2.SubmissionDocuments.AccessTokenRequest;
-import io.quorate.api.v2.SubmissionDocuments.DomainInstance;
-import io.quorate.api.v2.SubmissionDocuments.HostAttributeDocument;
-import io.quorate.api.v2.SubmissionDocuments.HostAttributeRequest;
-import io.quorate.api.v2.SubmissionDocuments.TopologySnapshotDocument;
+import io.quorate.api.v2.MiscDocuments.AccessTokenDocument;
+import io.quorate.api.v2.MiscDocuments.AccessTokenRequest;
+import io.quorate.api.v2.MiscDocuments.DomainInstance;
+import io.quorate.api.v2.MiscDocuments.HostAttributeDocument;
+import io.quorate.api.v2.MiscDocuments.HostAttributeRequest;
+import io.quorate.api.v2.MiscDocuments.TopologySnapshotDocument;
 import io.quorate.http.auth.TokenGenerator;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
-import io.quorate.http.v2.Query;
+import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
 import io.quorate.http.v2.RequestFields;
 import io.quorate.readmodel.ClusterView;
@@ -34,8 +34,8 @@ import java.util.function.Predicate;
 /** Host attributes, cluster domains, access tokens and topology snapshots. */
 record RegistrationResource(FleetLookup fleet, Services services, TokenGenerator tokenGenerator) {
 
-    private static final Query NAME = Query.text("name", "Only attributes with this name.");
-    private static final Query CONTAINS = Query.text("contains", "Only attributes whose value contains this text.");
+    private static final QueryParameter NAME = QueryParameter.text("name", "Only attributes with this name.");
+    private static final QueryParameter CONTAINS = QueryParameter.text("contains", "Only attributes whose value contains this text.");
 
     List<Endpoint> endpoints() {
         String domainPath = "clusters/:cluster/domain-instance";

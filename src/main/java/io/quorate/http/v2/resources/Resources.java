@@ -3,7 +3,7 @@ package io.quorate.http.v2.resources;
 import io.quorate.http.HttpSettings;
 import io.quorate.http.auth.TokenGenerator;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.ExternalEndpoints;
+import io.quorate.http.v2.LiveEndpoints;
 import io.quorate.http.v2.SelfDescription;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Services;
@@ -17,7 +17,7 @@ public final class Resources {
 
     private Resources() {}
 
-    /** Includes the {@link ExternalEndpoints}, which have no handler here. */
+    /** Includes the {@link LiveEndpoints}, which have no handler here. */
     public static List<Endpoint> endpoints(Ports ports, HttpSettings settings) {
         Services services = new Services(ports, settings.serviceOptions());
         FleetLookup fleet = services.fleet();
@@ -29,7 +29,7 @@ public final class Resources {
         endpoints.addAll(new FenceResource(fleet, services.recoveries()).endpoints());
         endpoints.addAll(new DiscoveryResource(fleet, services.discovery(), settings).endpoints());
         endpoints.addAll(new InstanceDowntimeResource(fleet, services.downtimes()).endpoints());
-        endpoints.addAll(new NamingResource(
+        endpoints.addAll(new MetadataResource(
                         fleet,
                         services.instances(),
                         services.clusters(),
@@ -56,7 +56,7 @@ public final class Resources {
         endpoints.addAll(new SessionResource(settings.webUi(), ports).endpoints());
         endpoints.addAll(new OperationProgressResource(ports.operations()).endpoints());
         endpoints.addAll(new NodeResource(ports, fleet).endpoints());
-        endpoints.addAll(ExternalEndpoints.endpoints(
+        endpoints.addAll(LiveEndpoints.endpoints(
                 ports.localMember().filter(LocalMember::isRaft).isPresent()));
         endpoints.addAll(new SelfDescription(
                         endpoints, settings, ports.readModel().node().version())

@@ -8,7 +8,7 @@ import io.quorate.api.v2.QueryDocuments.CompatibilityDocument;
 import io.quorate.api.v2.QueryDocuments.QueryResultDocument;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Query;
+import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.Checked;
@@ -25,10 +25,10 @@ import java.util.concurrent.CompletionStage;
 /** Queries that help to prepare an operation, such as whether one server can replicate from another. */
 final class ServerQueryResource {
 
-    private static final Query SOURCE = Query.text("source", "host:port of the server to replicate from.");
-    private static final Query BY_GTID = Query.flag("byGtid", "Also checks that GTID auto-positioning is possible.");
-    private static final Query STATEMENT =
-            Query.text("statement", "The statement to run while replication is stopped.");
+    private static final QueryParameter SOURCE = QueryParameter.text("source", "host:port of the server to replicate from.");
+    private static final QueryParameter BY_GTID = QueryParameter.flag("byGtid", "Also checks that GTID auto-positioning is possible.");
+    private static final QueryParameter STATEMENT =
+            QueryParameter.text("statement", "The statement to run while replication is stopped.");
 
     private final FleetLookup fleet;
     private final Ports ports;

@@ -3,13 +3,13 @@ package io.quorate.http.v2.resources;
 import static io.quorate.api.v2.ProblemCode.NOT_SET;
 import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
-import io.quorate.api.v2.SettingRequests.AffectedServers;
-import io.quorate.api.v2.SettingRequests.TagDocument;
-import io.quorate.api.v2.SettingRequests.TagRequest;
+import io.quorate.api.v2.ChangeRequestDocuments.AffectedServers;
+import io.quorate.api.v2.ChangeRequestDocuments.TagDocument;
+import io.quorate.api.v2.ChangeRequestDocuments.TagRequest;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
-import io.quorate.http.v2.Query;
+import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.FleetLookup;
@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 /** Tags on servers. A tag can be set before its server is discovered. */
 record TagResource(FleetLookup fleet, Tags tags) {
 
-    private static final Query VALUE = Query.text("value", "Only tags with this value.");
+    private static final QueryParameter VALUE = QueryParameter.text("value", "Only tags with this value.");
 
     /** Excludes the characters that have a meaning in tag filters. */
     private static final Pattern NAME = Pattern.compile("[^\\s=,~!]{1,128}");

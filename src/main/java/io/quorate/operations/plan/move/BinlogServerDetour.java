@@ -48,9 +48,9 @@ record BinlogServerDetour(InstanceKey replica, InstanceKey binlogServerSource, I
     OperationScope scope(Topology knownTopology) {
         OperationScope firstMove = new Relocate(replica, binlogServerSource).scope(knownTopology);
         OperationScope secondMove = new Relocate(replica, target).scope(afterFirstMove(knownTopology));
-        List<InstanceKey> changed = new ArrayList<>(firstMove.serversToChange());
-        changed.addAll(secondMove.serversToChange());
-        return OperationScope.changing(changed)
+        List<InstanceKey> serversToChange = new ArrayList<>(firstMove.serversToChange());
+        serversToChange.addAll(secondMove.serversToChange());
+        return OperationScope.changing(serversToChange)
                 .alsoProbing(firstMove.serversToProbe())
                 .alsoProbing(secondMove.serversToProbe());
     }

@@ -82,7 +82,7 @@ record GtidMove(Replica replica, Instance source) {
         steps.add(replica.stopStep());
         if (mustNotBeAheadOfSource(replica)) {
             steps.add(new Step.ReadPositions(replica.key()));
-            steps.add(new Step.AwaitSource(replica.key(), source, policy.replicaTimeout()));
+            steps.add(new Step.AwaitSourceCatchUp(replica.key(), source, policy.replicaTimeout()));
         }
         steps.add(replica.changeSource(source, positioning));
         steps.addAll(replica.restartSteps());

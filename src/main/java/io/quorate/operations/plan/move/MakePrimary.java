@@ -115,21 +115,21 @@ public record MakePrimary(InstanceKey replica) implements Operation {
                 moveBatch.addByGtid(sibling.key(), probedReplica.instance());
             }
         }
-        Stage promotion = Stage.of(
+        Stage detachStage = Stage.of(
                 "Disconnect " + replica + " from " + probedReplica.source(),
                 ServerSteps.of(
                         replica,
                         FailurePolicy.ABORT,
                         probedReplica.stopStep(),
                         new Step.DetachSource(replica, probedReplica.channel().name(), probedReplica.source())));
-        Stage makeWritable = Stage.of(
+        Stage makeWritableStage = Stage.of(
                 "Make " + replica + " writable",
                 ServerSteps.of(
                         replica,
                         FailurePolicy.ABORT,
                         new Step.SetReadOnly(replica, false, false, Step.STATEMENT_TIMEOUT)));
         return new PlanningResult.Ready(
-                Plan.of(promotion, moveBatch.stage("Place the siblings of " + replica + " below it"), makeWritable),
+                Plan.of(detachStage, moveBatch.stage("Place the siblings of " + replica + " below it"), makeWritableStage),
                 moveBatch
                         .prediction()
                         .withoutSource(replica)

@@ -98,7 +98,7 @@ public record MoveBelow(InstanceKey replica, InstanceKey sibling) implements Ope
     private PlanningResult buildPlan(Siblings siblings, PlanContext planContext) {
         Replica movedReplica = siblings.replica();
         Replica targetSibling = siblings.sibling();
-        List<Step> finalSteps =
+        List<Step> repointSteps =
                 PositionMove.changeSource(movedReplica, sibling, new Position.EndOfLog(sibling), planContext.policy());
         Plan plan = Plan.of(
                         Stage.of(
@@ -119,7 +119,7 @@ public record MoveBelow(InstanceKey replica, InstanceKey sibling) implements Ope
                                         new ServerSteps(
                                                 replica,
                                                 FailurePolicy.ABORT,
-                                                finalSteps,
+                                                repointSteps,
                                                 PositionMove.rollback(movedReplica)),
                                         targetSibling)))
                 .finallySteps(PositionMove.restartSteps(movedReplica, targetSibling));
@@ -127,10 +127,10 @@ public record MoveBelow(InstanceKey replica, InstanceKey sibling) implements Ope
     }
 
     private static ServerSteps catchUpSteps(
-            Replica replica, Replica other, PlanContext planContext, List<Step> finalSteps) {
+            Replica replica, Replica other, PlanContext planContext, List<Step> followUpSteps) {
         List<Step> steps =
                 new ArrayList<>(PositionMove.runUntil(replica, other.executedPosition(), planContext.policy()));
-        steps.addAll(finalSteps);
+        steps.addAll(followUpSteps);
         return new ServerSteps(replica.key(), FailurePolicy.ABORT, steps);
     }
 

@@ -274,14 +274,14 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         steps.add(new Step.StopReplication(server, channel, Step.Threads.BOTH));
         List<ScheduledEvents.Name> events = eventsToDisable(pair, accountSource, planContext);
         if (!events.isEmpty()) {
-            steps.add(new SettingStep.SwitchEvents(server, events, false));
+            steps.add(new SettingStep.SetEventsEnabled(server, events, false));
         }
         steps.add(new Step.ReadPositions(server));
-        steps.add(new Step.AwaitSource(server, below, planContext.policy().replicaTimeout()));
+        steps.add(new Step.AwaitSourceCatchUp(server, below, planContext.policy().replicaTimeout()));
         accountSource.ifPresent(sibling -> steps.add(new Step.CopyAccount(
                 server, channel, sibling.key(), sibling.channel().name())));
         if (accountSource.isEmpty() && pair.rejoiningServer().replicationCredentialsAvailable()) {
-            steps.add(new ChannelStep.RenewAccount(server, channel, needsTlsOff(pair)));
+            steps.add(new ChannelStep.RenewAccount(server, channel, mustDisableTls(pair)));
         }
         if (pair.positioning() == Positioning.MARIADB_GTID) {
             steps.add(new BinlogStep.SetSlavePosFromBinlog(server));
@@ -322,7 +322,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
      * Whether a new channel must disable TLS because the successor does not offer it. From MariaDB 11.4 on, a new
      * channel requires TLS by default. An existing channel keeps its configured TLS setting.
      */
-    private static boolean needsTlsOff(RejoinServers pair) {
+    private static boolean mustDisableTls(RejoinServers pair) {
         return pair.rejoiningServer().channels().isEmpty()
                 && pair.successor()
                         .settings()
@@ -356,7 +356,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
     private boolean becomesSemiSyncReplica(RejoinServers pair, PlanContext planContext) {
         SemiSync serverSemiSync = pair.rejoiningServer().semiSync();
         SemiSync successorSemiSync = pair.successor().semiSync();
-        boolean isExcluded = successorSemiSync.priority() > 0 && serverSemiSync.priority() == 0;
+        boolean isExcludedByPriority = successorSemiSync.priority() > 0 && serverSemiSync.priority() == 0;
         boolean hasEnoughReplicas =
                 planContext.policy().semiSync() == SemiSyncRule.EXACT && !successorSemiSync.hasTooFewReplicas();
         // Semi-sync is not enabled after a clone. The clone restarts the server and replaces its plugin table, so the
@@ -365,7 +365,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
                 && successorSemiSync.sourceEnabled()
                 && serverSemiSync.isAvailable()
                 && !serverSemiSync.replicaEnabled()
-                && !isExcluded
+                && !isExcludedByPriority
                 && !hasEnoughReplicas;
     }
 

@@ -21,7 +21,7 @@ final class ReusedGtidCheck {
         return planContext
                 .member(server)
                 .flatMap(member ->
-                        LostTransactions.gtidsReusedByFormerPrimary(member, successor, planContext.failedAt()))
+                        LostTransactions.gtidsReusedByFormerPrimary(member, successor, planContext.failoverStartedAt()))
                 .map(reusedGtids -> new Refusal(
                         RefusalCode.ERRANT_TRANSACTIONS,
                         server + " lost transactions in a restart and reused their GTIDs for new transactions, which "

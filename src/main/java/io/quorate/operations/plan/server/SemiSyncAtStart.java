@@ -92,10 +92,10 @@ record SemiSyncAtStart(List<Step> steps, List<String> risks) {
         }
         SemiSync sourceSemiSync = source.get().semiSync();
         SemiSyncBalance balance = SemiSyncBalance.of(planContext.replicasOf(replica.source()), replica.key());
-        List<SemiSyncBalance.SemiSyncChange> switches = planContext.policy().semiSync() == SemiSyncRule.EXACT
+        List<SemiSyncBalance.SemiSyncChange> changes = planContext.policy().semiSync() == SemiSyncRule.EXACT
                 ? balance.changesToEnableExactly(sourceSemiSync.waitForReplicas())
                 : balance.changesToEnableAtLeast(sourceSemiSync.waitForReplicas(), sourceSemiSync.sourceClients());
-        return switches.stream()
+        return changes.stream()
                 .filter(change -> change.key().equals(replica.key()))
                 .map(SemiSyncBalance.SemiSyncChange::enable)
                 .findFirst();

@@ -39,8 +39,8 @@ public record StartReplica(InstanceKey key, boolean isRestart) implements Operat
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        return OperationScope.changing(namedServers()).alsoProbing(SemiSyncAtStart.serversToProbe(known, key));
+    public OperationScope scope(Topology knownTopology) {
+        return OperationScope.changing(namedServers()).alsoProbing(SemiSyncAtStart.serversToProbe(knownTopology, key));
     }
 
     @Override

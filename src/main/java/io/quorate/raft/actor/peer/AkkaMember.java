@@ -40,8 +40,8 @@ public record AkkaMember(String status, Optional<String> dataCenter, Optional<Bo
             return new AkkaMember(status, Optional.empty(), Optional.empty());
         }
         Optional<String> dataCenter = member.getRoles().stream()
-                .filter(role -> role.startsWith(AkkaSettings.ZONE_ROLE))
-                .map(role -> role.substring(AkkaSettings.ZONE_ROLE.length()))
+                .filter(role -> role.startsWith(AkkaSettings.DATA_CENTER_ROLE_PREFIX))
+                .map(role -> role.substring(AkkaSettings.DATA_CENTER_ROLE_PREFIX.length()))
                 .findFirst();
         return new AkkaMember(status, dataCenter, Optional.of(isReachable));
     }

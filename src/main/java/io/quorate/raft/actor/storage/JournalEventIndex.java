@@ -21,14 +21,14 @@ final class JournalEventIndex {
     void record(List<Write> writes, long sequenceNr, boolean isLogEmpty) {
         for (Write write : writes) {
             if (write instanceof Write.Splice splice) {
-                recordSplice(splice.from(), sequenceNr);
+                recordEntriesFrom(splice.from(), sequenceNr);
             } else if (write instanceof Write.Install && isLogEmpty) {
                 clear();
             }
         }
     }
 
-    void recordSplice(long from, long sequenceNr) {
+    void recordEntriesFrom(long from, long sequenceNr) {
         sequenceNrByFirstIndex.tailMap(from, true).clear();
         sequenceNrByFirstIndex.put(from, sequenceNr);
     }

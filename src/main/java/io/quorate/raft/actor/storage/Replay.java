@@ -78,7 +78,7 @@ final class Replay {
                     "expected entry " + (lastIndex() + 1) + " but found entry " + entry.index());
             entries.add(entry);
         }
-        eventIndex.recordSplice(splice.from(), sequenceNr);
+        eventIndex.recordEntriesFrom(splice.from(), sequenceNr);
     }
 
     private void install(SnapshotMeta newSnapshot) {

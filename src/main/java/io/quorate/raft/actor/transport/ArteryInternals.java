@@ -75,7 +75,7 @@ final class ArteryInternals {
     }
 
     /** Resets the message connection and discards its queue. The next message resolves the host name and connects. */
-    void reconnectMessages(Address peer) {
+    void resetMessageConnection(Address peer) {
         stopStream(transport.association(peer), Association.OrdinaryQueueIndex());
     }
 
@@ -83,7 +83,7 @@ final class ArteryInternals {
      * Resets the control connection without restarting its stream, because inbound handshakes can block while that
      * stream restarts.
      */
-    void reconnectControl(Address peer) {
+    void resetControlConnection(Address peer) {
         SharedKillSwitch connection =
                 transport.association(peer).associationState().controlIdleKillSwitch();
         if (connection != null) {

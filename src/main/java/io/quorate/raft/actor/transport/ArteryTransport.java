@@ -74,7 +74,7 @@ public final class ArteryTransport implements RaftTransport {
     }
 
     @Override
-    public void setReceiver(Consumer<WireMessage> newSink) {
-        sink.receiver = newSink;
+    public void setReceiver(Consumer<WireMessage> receiver) {
+        sink.receiver = receiver;
     }
 }

@@ -34,8 +34,8 @@ final class Destination {
 
     private static long dataBytes(Payload payload) {
         long bytes = 0;
-        if (payload instanceof Payload.ForwardedProposal forward) {
-            bytes = forward.data().size();
+        if (payload instanceof Payload.ForwardedProposal forwardedProposal) {
+            bytes = forwardedProposal.data().size();
         } else if (payload instanceof Payload.Protocol protocol) {
             if (protocol.message() instanceof SnapshotChunk chunk) {
                 bytes = chunk.data().size();

@@ -14,10 +14,10 @@ import java.util.Set;
 final class LinkMonitor {
 
     enum Action {
-        PING_MESSAGES,
-        PING_CONTROL,
-        RECONNECT_MESSAGES,
-        RECONNECT_CONTROL
+        PING_MESSAGE_CONNECTION,
+        PING_CONTROL_CONNECTION,
+        RESET_MESSAGE_CONNECTION,
+        RESET_CONTROL_CONNECTION
     }
 
     private static final int MESSAGE_PING_TICKS = 2;
@@ -72,24 +72,24 @@ final class LinkMonitor {
             ticksSinceControlReply = CONTROL_PING_TICKS - 1;
             deliveredBytes = sentBytes;
             repliedSinceReconnect = false;
-            return EnumSet.of(Action.RECONNECT_MESSAGES, Action.RECONNECT_CONTROL);
+            return EnumSet.of(Action.RESET_MESSAGE_CONNECTION, Action.RESET_CONTROL_CONNECTION);
         }
         Set<Action> actions = EnumSet.noneOf(Action.class);
         if (ticksSinceMessageReply >= MESSAGE_PING_TICKS) {
-            actions.add(Action.PING_MESSAGES);
+            actions.add(Action.PING_MESSAGE_CONNECTION);
         }
         boolean isMessagePingOverdue = ticksSinceMessageReply > MESSAGE_PING_TICKS;
         if (!repliedSinceReconnect) {
             // Control messages queue up while a node is down, so send only one control ping after each reconnect.
             ticksSinceControlReply--;
             if (ticksSinceMessageReply == MESSAGE_PING_TICKS + 1) {
-                actions.add(Action.PING_CONTROL);
+                actions.add(Action.PING_CONTROL_CONNECTION);
             }
         } else if (!isMessagePingOverdue && ticksSinceControlReply >= CONTROL_PING_TICKS + timeoutTicks) {
             ticksSinceControlReply = CONTROL_PING_TICKS - 1;
-            actions.add(Action.RECONNECT_CONTROL);
+            actions.add(Action.RESET_CONTROL_CONNECTION);
         } else if (isMessagePingOverdue || ticksSinceControlReply >= CONTROL_PING_TICKS) {
-            actions.add(Action.PING_CONTROL);
+            actions.add(Action.PING_CONTROL_CONNECTION);
         }
         return actions;
     }

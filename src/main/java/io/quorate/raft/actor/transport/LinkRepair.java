@@ -44,7 +44,7 @@ final class LinkRepair {
      * How long a peer's notice that it has quarantined this node stays valid. A peer that lifts the quarantine stops
      * sending notices at once, so only a recent notice shows that the quarantine persists.
      */
-    private static final int RECENT_NOTICE_TICKS = 2;
+    private static final int QUARANTINE_NOTICE_TTL_TICKS = 2;
 
     /** Artery uses the control connection for messages to this path. */
     private static final String CONTROL_PATH = "/system/cluster/heartbeatReceiver";
@@ -144,7 +144,7 @@ final class LinkRepair {
             LOG.info("Lifted the quarantine of {}; no restart is needed", peer.hostPort());
         } else if (message instanceof ThisActorSystemQuarantinedEvent notice) {
             linkTo(notice.remoteAddress().address())
-                    .ifPresent(link -> link.quarantineNoticeUntilTick = ticks + RECENT_NOTICE_TICKS);
+                    .ifPresent(link -> link.quarantineNoticeUntilTick = ticks + QUARANTINE_NOTICE_TTL_TICKS);
         } else if (message instanceof Logging.Warning warning) {
             mismatches.explain(String.valueOf(warning.message())).ifPresent(text -> LOG.warn("{}", text));
         }
@@ -197,24 +197,24 @@ final class LinkRepair {
         if (!artery.hasCompletedHandshake(peer)) {
             // Do not reconnect before the first handshake, because a node that is starting may be slow to read. Artery
             // itself abandons a first handshake after 20 s.
-            actions.removeAll(Set.of(Action.RECONNECT_MESSAGES, Action.RECONNECT_CONTROL));
+            actions.removeAll(Set.of(Action.RESET_MESSAGE_CONNECTION, Action.RESET_CONTROL_CONNECTION));
         }
-        if (actions.contains(Action.RECONNECT_MESSAGES) && ticks <= link.quarantineNoticeUntilTick) {
+        if (actions.contains(Action.RESET_MESSAGE_CONNECTION) && ticks <= link.quarantineNoticeUntilTick) {
             LOG.warn("The node at {} keeps this node in quarantine; reconnecting to all nodes with a new UID", address);
             artery.restartWithNewUid();
             return;
         }
-        if (actions.contains(Action.RECONNECT_MESSAGES) && hadReplied) {
+        if (actions.contains(Action.RESET_MESSAGE_CONNECTION) && hadReplied) {
             LOG.info("No reply from the node at {} for {} s; reconnecting", address, timeoutTicks);
             findActors(ArteryInternals.TCP_CONNECTIONS);
         }
         for (Action action : actions) {
             switch (action) {
-                case PING_MESSAGES -> link.messagePingTarget.tell(new Identify(sentBytes + " " + address), self);
-                case PING_CONTROL ->
+                case PING_MESSAGE_CONNECTION -> link.messagePingTarget.tell(new Identify(sentBytes + " " + address), self);
+                case PING_CONTROL_CONNECTION ->
                     link.controlPingTarget.tell(new Identify(CONTROL_PING_PREFIX + " " + address), self);
-                case RECONNECT_MESSAGES -> artery.reconnectMessages(peer);
-                case RECONNECT_CONTROL -> artery.reconnectControl(peer);
+                case RESET_MESSAGE_CONNECTION -> artery.resetMessageConnection(peer);
+                case RESET_CONTROL_CONNECTION -> artery.resetControlConnection(peer);
             }
         }
     }

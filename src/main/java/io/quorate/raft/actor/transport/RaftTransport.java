@@ -22,5 +22,5 @@ public interface RaftTransport {
     }
 
     /** Sets the consumer of incoming messages, which runs on the transport's threads. Call once. */
-    void setReceiver(Consumer<WireMessage> sink);
+    void setReceiver(Consumer<WireMessage> receiver);
 }

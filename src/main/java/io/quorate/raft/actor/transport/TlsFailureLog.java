@@ -23,7 +23,7 @@ final class TlsFailureLog {
     /** Logs a failed inbound connection. */
     void logRefusedConnection(SSLException failure) {
         String reason = describe(failure);
-        if (isNew(reason)) {
+        if (rememberIfNew(reason)) {
             LOG.warn("Refused a Raft peer connection (repeats are not logged): {}", reason);
         }
     }
@@ -33,12 +33,12 @@ final class TlsFailureLog {
      * nodes that reject this node.
      */
     void logInvalidOwnCertificate(X509Certificate certificate, String reason) {
-        if (isNew(certificate + reason)) {
+        if (rememberIfNew(certificate + reason)) {
             LOG.error("The certificate of this node is not valid, so other nodes refuse it: {}", reason);
         }
     }
 
-    private boolean isNew(String key) {
+    private boolean rememberIfNew(String key) {
         return loggedReasons.size() < MAX_REASONS && loggedReasons.add(key);
     }
 

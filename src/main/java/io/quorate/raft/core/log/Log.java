@@ -14,14 +14,14 @@ public final class Log {
 
     public static final Log EMPTY = startingAfter(0, 0);
 
-    private final Store store;
+    private final SharedArray sharedArray;
     private final int start;
     private final int size;
     private final long baseIndex;
     private final long baseTerm;
 
-    private Log(Store store, int start, int size, long baseIndex, long baseTerm) {
-        this.store = store;
+    private Log(SharedArray sharedArray, int start, int size, long baseIndex, long baseTerm) {
+        this.sharedArray = sharedArray;
         this.start = start;
         this.size = size;
         this.baseIndex = baseIndex;
@@ -30,7 +30,7 @@ public final class Log {
 
     /** An empty log whose first entry will be {@code index + 1}. */
     public static Log startingAfter(long index, long term) {
-        return new Log(new Store(0), 0, 0, index, term);
+        return new Log(new SharedArray(0), 0, 0, index, term);
     }
 
     /** The index just before the first entry; 0 if the log has never been compacted. */
@@ -49,7 +49,7 @@ public final class Log {
 
     /** The term of the entry at {@link #lastIndex}; 0 if the log has never had an entry. */
     public long lastTerm() {
-        return size == 0 ? baseTerm : store.entries[start + size - 1].term();
+        return size == 0 ? baseTerm : sharedArray.entries[start + size - 1].term();
     }
 
     public boolean isEmpty() {
@@ -79,7 +79,7 @@ public final class Log {
         if (!contains(index)) {
             throw new IndexOutOfBoundsException("no entry " + index + " in " + this);
         }
-        return store.entries[position(index)];
+        return sharedArray.entries[position(index)];
     }
 
     /** Both bounds are inclusive. Empty if {@code to} is before {@code from}. */
@@ -90,7 +90,7 @@ public final class Log {
         if (!contains(from) || !contains(to)) {
             throw new IndexOutOfBoundsException("no entries " + from + " to " + to + " in " + this);
         }
-        return List.of(Arrays.copyOfRange(store.entries, position(from), position(to) + 1));
+        return List.of(Arrays.copyOfRange(sharedArray.entries, position(from), position(to) + 1));
     }
 
     /**
@@ -99,17 +99,17 @@ public final class Log {
      */
     public List<Entry> batch(long from, int maxEntries, long maxBytes) {
         long to = Math.min(lastIndex(), from + maxEntries - 1);
-        while (to > from && bytes(from, to) > maxBytes) {
+        while (to > from && totalBytes(from, to) > maxBytes) {
             to = from + (to - from) / 2;
         }
         return slice(from, to);
     }
 
     /** The total size of the entries in the inclusive range, ignoring indexes outside the log. */
-    public long bytes(long from, long to) {
+    public long totalBytes(long from, long to) {
         long first = Math.max(from, firstIndex());
         long last = Math.min(to, lastIndex());
-        return last < first ? 0 : store.bytesBefore(position(last) + 1) - store.bytesBefore(position(first));
+        return last < first ? 0 : sharedArray.bytesBefore(position(last) + 1) - sharedArray.bytesBefore(position(first));
     }
 
     /**
@@ -117,14 +117,14 @@ public final class Log {
      * {@code maxBytes}.
      */
     public long firstIndexWithinByteLimit(long from, long to, long maxBytes) {
-        if (bytes(from, to) <= maxBytes) {
+        if (totalBytes(from, to) <= maxBytes) {
             return from;
         }
         long low = Math.max(from, firstIndex());
         long high = to + 1;
         while (low < high) {
             long middle = low + (high - low) / 2;
-            if (bytes(middle, to) <= maxBytes) {
+            if (totalBytes(middle, to) <= maxBytes) {
                 high = middle;
             } else {
                 low = middle + 1;
@@ -164,10 +164,10 @@ public final class Log {
             term = entry.term();
         }
         boolean canAppendInPlace =
-                start + size == store.usedSlots && store.usedSlots + entries.size() <= store.entries.length;
+                start + size == sharedArray.usedSlots && sharedArray.usedSlots + entries.size() <= sharedArray.entries.length;
         Log target = canAppendInPlace ? this : copyWithCapacity(2 * (size + entries.size()) + 16);
-        target.store.append(entries);
-        return new Log(target.store, target.start, size + entries.size(), baseIndex, baseTerm);
+        target.sharedArray.append(entries);
+        return new Log(target.sharedArray, target.start, size + entries.size(), baseIndex, baseTerm);
     }
 
     /** Drops the entries from {@code from} on. Throws if {@code from} is not after the base. */
@@ -176,7 +176,7 @@ public final class Log {
             throw new IllegalArgumentException(
                     "cannot truncate at index " + from + ": the log starts after index " + baseIndex);
         }
-        return from > lastIndex() ? this : new Log(store, start, (int) (from - firstIndex()), baseIndex, baseTerm);
+        return from > lastIndex() ? this : new Log(sharedArray, start, (int) (from - firstIndex()), baseIndex, baseTerm);
     }
 
     /** Drops the entries before the given index. Throws if that index exceeds {@code lastIndex() + 1}. */
@@ -189,7 +189,7 @@ public final class Log {
                 .orElseThrow(() -> new IllegalArgumentException(
                         "cannot drop the entries up to index " + newBaseIndex + " from the " + this));
         int droppedCount = (int) (newBaseIndex - baseIndex);
-        Log remainingLog = new Log(store, start + droppedCount, size - droppedCount, newBaseIndex, newBaseTerm);
+        Log remainingLog = new Log(sharedArray, start + droppedCount, size - droppedCount, newBaseIndex, newBaseTerm);
         return remainingLog.start > remainingLog.size + 64
                 ? remainingLog.copyWithCapacity(remainingLog.size + remainingLog.size / 2 + 16)
                 : remainingLog;
@@ -200,8 +200,8 @@ public final class Log {
     }
 
     private Log copyWithCapacity(int capacity) {
-        Store copy = new Store(capacity);
-        copy.append(Arrays.asList(store.entries).subList(start, start + size));
+        SharedArray copy = new SharedArray(capacity);
+        copy.append(Arrays.asList(sharedArray.entries).subList(start, start + size));
         return new Log(copy, 0, size, baseIndex, baseTerm);
     }
 
@@ -211,12 +211,12 @@ public final class Log {
     }
 
     /** The array that logs share. Only unused slots are written, and no existing log reads those. */
-    private static final class Store {
+    private static final class SharedArray {
         final Entry[] entries;
         private final long[] cumulativeBytes;
         int usedSlots;
 
-        Store(int capacity) {
+        SharedArray(int capacity) {
             entries = new Entry[capacity];
             cumulativeBytes = new long[capacity];
         }

@@ -61,7 +61,7 @@ public final class ChunkReceiver {
          * Whether this snapshot takes precedence over the chunk's snapshot. The snapshot that was sent in the later
          * term wins. Within the same term, the snapshot with the higher index wins.
          */
-        boolean isAheadOf(SnapshotChunk chunk) {
+        boolean takesPrecedenceOver(SnapshotChunk chunk) {
             return term > chunk.term()
                     || (term == chunk.term()
                             && snapshot.index() > chunk.snapshot().index());
@@ -127,7 +127,7 @@ public final class ChunkReceiver {
         }
         PartialSnapshot current = partialSnapshot.orElse(null);
         if (current == null || !current.matches(chunk)) {
-            if (current != null && current.isAheadOf(chunk)) {
+            if (current != null && current.takesPrecedenceOver(chunk)) {
                 return Optional.empty();
             }
             current = new PartialSnapshot(chunk);

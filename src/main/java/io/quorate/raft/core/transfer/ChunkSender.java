@@ -28,10 +28,10 @@ public final class ChunkSender {
     private final long resendNanos;
 
     /** All bytes before this offset have arrived. */
-    private long acknowledgedOffset;
+    private long highestAckOffset;
 
     /**
-     * The offset in the latest acknowledgement. It is below {@link #acknowledgedOffset} if the receiver restarted and lost
+     * The offset in the latest acknowledgement. It is below {@link #highestAckOffset} if the receiver restarted and lost
      * its chunks, but also if acknowledgements arrived out of order. The sender therefore goes back to this offset only
      * after progress has stopped.
      */
@@ -42,7 +42,7 @@ public final class ChunkSender {
 
     /** Whether a chunk was sent since the start or the last resend timeout. The offsets cannot show this for an empty
      * snapshot, which is sent as one empty chunk. */
-    private boolean hasStarted;
+    private boolean hasSentChunk;
 
     private long lastProgressNanos;
     private boolean done;
@@ -73,10 +73,10 @@ public final class ChunkSender {
      * @param round the leader's heartbeat round, which the receiver echoes
      */
     public List<SnapshotChunk> nextChunks(long nowNanos, long maxBytes, long term, long round) {
-        if (hasStarted && !done && nowNanos - lastProgressNanos >= resendNanos) {
-            acknowledgedOffset = lastAckOffset;
-            sentOffset = acknowledgedOffset;
-            hasStarted = false;
+        if (hasSentChunk && !done && nowNanos - lastProgressNanos >= resendNanos) {
+            highestAckOffset = lastAckOffset;
+            sentOffset = highestAckOffset;
+            hasSentChunk = false;
             lastProgressNanos = nowNanos;
         }
         List<SnapshotChunk> chunks = new ArrayList<>();
@@ -84,13 +84,13 @@ public final class ChunkSender {
         while (!done
                 && budget > 0
                 && hasChunkToSend()
-                && sentOffset - acknowledgedOffset < (long) MAX_UNACKNOWLEDGED_CHUNKS * chunkBytes) {
-            if (!hasStarted) {
+                && sentOffset - highestAckOffset < (long) MAX_UNACKNOWLEDGED_CHUNKS * chunkBytes) {
+            if (!hasSentChunk) {
                 lastProgressNanos = nowNanos;
             }
             SnapshotChunk chunk = nextChunk(term, round);
             chunks.add(chunk);
-            hasStarted = true;
+            hasSentChunk = true;
             sentOffset += chunk.data().size();
             budget -= Math.max(1, chunk.data().size());
         }
@@ -102,7 +102,7 @@ public final class ChunkSender {
      * not confirmed the installation.
      */
     private boolean hasChunkToSend() {
-        return sentOffset < content.size() || !hasStarted;
+        return sentOffset < content.size() || !hasSentChunk;
     }
 
     private SnapshotChunk nextChunk(long term, long round) {
@@ -123,9 +123,9 @@ public final class ChunkSender {
             done = true;
         } else if (ack.nextOffset() <= content.size()) {
             lastAckOffset = ack.nextOffset();
-            if (lastAckOffset > acknowledgedOffset) {
-                acknowledgedOffset = lastAckOffset;
-                sentOffset = Math.max(sentOffset, acknowledgedOffset);
+            if (lastAckOffset > highestAckOffset) {
+                highestAckOffset = lastAckOffset;
+                sentOffset = Math.max(sentOffset, highestAckOffset);
                 lastProgressNanos = nowNanos;
             }
         }

@@ -163,7 +163,7 @@ record Candidate(
 
     /** As {@link #progress()}; empty without GTIDs. */
     Optional<GtidSet> progressGtids() {
-        return receivedGtids().map(this::withoutErrant);
+        return receivedGtids().map(this::withoutErrantGtids);
     }
 
     /**
@@ -179,7 +179,7 @@ record Candidate(
      * GTIDs.
      */
     Optional<GtidSet> copyableGtids() {
-        return (leavesRelayLogsUnapplied() ? executed : receivedGtids()).map(this::withoutErrant);
+        return (leavesRelayLogsUnapplied() ? executed : receivedGtids()).map(this::withoutErrantGtids);
     }
 
     /** As {@link #copyableGtids()}, by GTID or by binlog coordinates. */
@@ -194,7 +194,7 @@ record Candidate(
      * returned unchanged: the errant GTIDs have replaced those of the primary, so the replica's real progress is
      * unknown.
      */
-    private GtidSet withoutErrant(GtidSet gtids) {
+    private GtidSet withoutErrantGtids(GtidSet gtids) {
         if (!hasErrantTransactions()) {
             return gtids;
         }
@@ -211,11 +211,11 @@ record Candidate(
     }
 
     /** Whether {@link #progress()} is free of errant transactions. */
-    boolean isProgressFreeOfErrant() {
+    boolean isProgressFreeOfErrantGtids() {
         return !hasErrantTransactions()
                 || receivedGtids()
                         .filter(gtids -> gtids instanceof OracleGtidSet
-                                || !withoutErrant(gtids).equals(gtids))
+                                || !withoutErrantGtids(gtids).equals(gtids))
                         .isPresent();
     }
 

@@ -37,7 +37,7 @@ final class CandidateSet {
     private CandidateSet(List<Candidate> candidates, Optional<InstanceKey> binlogOwner) {
         this.candidates = candidates;
         this.combinedProgress = candidates.stream()
-                .filter(c -> c.isProgressFreeOfErrant() && c.binlogOwner().equals(binlogOwner))
+                .filter(c -> c.isProgressFreeOfErrantGtids() && c.binlogOwner().equals(binlogOwner))
                 .flatMap(c -> c.progress().stream())
                 .reduce(ReplicationProgress::union);
     }

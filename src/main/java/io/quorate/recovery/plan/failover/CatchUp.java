@@ -34,9 +34,9 @@ record CatchUp(List<Candidate> donors, Optional<ReplicationProgress> reachedProg
     }
 
     static CatchUp of(Candidate candidate, CandidateSet candidateSet, RecoveryPolicy policy) {
-        boolean isMeasured = candidate.gtidPositioning().isPresent()
+        boolean isComparable = candidate.gtidPositioning().isPresent()
                 || candidate.binlogOwner().isPresent();
-        if (!isMeasured || candidate.receivedProgress().isEmpty()) {
+        if (!isComparable || candidate.receivedProgress().isEmpty()) {
             return NONE;
         }
         ReplicationProgress reachedProgress = candidate.receivedProgress().get();

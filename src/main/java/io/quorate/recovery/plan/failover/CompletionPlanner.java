@@ -76,7 +76,7 @@ public final class CompletionPlanner {
                 Plan.EMPTY,
                 Plan.EMPTY,
                 successor.isReadOnly() ? steps.makeWritable(successor.key()) : Plan.EMPTY,
-                planStartOfRepointedReplicas(successor.key(), repointedReplicas)
+                planToStartRepointedReplicas(successor.key(), repointedReplicas)
                         .then(steps.repoint(successor, repointPlan.moves())),
                 policy.promotion().isApplied() ? steps.fencing() : Plan.EMPTY,
                 repointPlan.lostReplicas(),
@@ -104,7 +104,7 @@ public final class CompletionPlanner {
         return remainingPositions;
     }
 
-    private Plan planStartOfRepointedReplicas(InstanceKey successor, List<Instance> repointedReplicas) {
+    private Plan planToStartRepointedReplicas(InstanceKey successor, List<Instance> repointedReplicas) {
         List<ServerSteps> serverSteps = new ArrayList<>();
         for (Instance replica : repointedReplicas) {
             replica.channel()

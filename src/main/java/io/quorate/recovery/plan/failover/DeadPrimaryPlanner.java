@@ -195,7 +195,7 @@ public final class DeadPrimaryPlanner {
             Measurement measurement,
             Selection selection,
             Selection.Winner winner,
-            List<String> lossNotes,
+            List<String> lossDescriptions,
             Optional<Loss> loss) {
         Candidate successor = winner.candidate();
         CatchUp catchUp = winner.catchUp();
@@ -217,7 +217,7 @@ public final class DeadPrimaryPlanner {
                 steps.repoint(successor.instance(), repointPlan.moves()),
                 policy.promotion().isApplied() ? steps.fencing() : Plan.EMPTY,
                 repointPlan.lostReplicas(),
-                lossNotes,
+                lossDescriptions,
                 selection.replicasAhead(winner).stream().map(Candidate::key).toList(),
                 loss,
                 selection.verdicts(winner),

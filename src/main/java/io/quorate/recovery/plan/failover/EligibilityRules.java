@@ -31,14 +31,14 @@ final class EligibilityRules {
     private final Optional<ReplicationProgress> combinedProgress;
     private final boolean hasServerWithCompleteData;
     private final boolean makesWritable;
-    private final boolean mayLagBeOverridden;
+    private final boolean isLagLimitOverridable;
 
     /** Creates the rules for one failure. {@code candidateSet} must not be empty. */
     EligibilityRules(PrimaryFailure failure, CandidateSet candidateSet, RecoveryPolicy policy) {
         this.failedPrimary = failure.failedMember();
         this.constraints = policy.constraints();
         this.makesWritable = policy.promotion().isApplied();
-        this.mayLagBeOverridden = !failure.isDesignatedByRule();
+        this.isLagLimitOverridable = !failure.isDesignatedByRule();
         this.combinedProgress = candidateSet.combinedProgress();
         List<Instance> candidates = candidateSet.candidates().stream()
                 .filter(candidate -> !candidate.hasPermanentGap())
@@ -69,7 +69,7 @@ final class EligibilityRules {
     /** The objections that do not depend on the relay logs, and so are known before any server is changed. */
     List<Objection> staticObjections(Candidate candidate) {
         List<Objection> objections = standaloneObjections(candidate);
-        addMinorityObjections(candidate.instance(), objections);
+        addVersionAndFormatObjections(candidate.instance(), objections);
         candidate.gap().map(this::gapObjection).ifPresent(objections::add);
         return objections;
     }
@@ -181,7 +181,7 @@ final class EligibilityRules {
         }
     }
 
-    private void addMinorityObjections(Instance instance, List<Objection> objections) {
+    private void addVersionAndFormatObjections(Instance instance, List<Objection> objections) {
         if (majority.version().isOlderSeriesThan(instance.version())) {
             objections.add(
                     minorFlawObjection("its version " + instance.version().series() + " is newer than version "
@@ -248,7 +248,7 @@ final class EligibilityRules {
                 objections.add(new Objection(
                         "its lag (" + candidate.member().lag() + ") is not below " + limit.toMinutes() + " min ("
                                 + constraints.describeSetting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES) + ")",
-                        mayLagBeOverridden ? Drawback.NEEDS_OPERATOR : Drawback.FORBIDDEN));
+                        isLagLimitOverridable ? Drawback.NEEDS_OPERATOR : Drawback.FORBIDDEN));
             }
         });
     }

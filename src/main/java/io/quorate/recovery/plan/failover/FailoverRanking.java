@@ -71,7 +71,7 @@ public record FailoverRanking(RecoveryPolicy policy) implements ReplicaRanking {
      */
     private RecoveryPolicy policyFor(Member source) {
         RecoveryPolicy.Constraints relaxedConstraints =
-                policy.constraints().withRelayLogs(RecoveryPolicy.RelayLogPolicy.WAIT);
+                policy.constraints().withRelayLogPolicy(RecoveryPolicy.RelayLogPolicy.WAIT);
         if (source.depth() == 0 || source.isCoPrimary()) {
             return source.isLastCheckValid() ? policy.with(relaxedConstraints) : policy;
         }

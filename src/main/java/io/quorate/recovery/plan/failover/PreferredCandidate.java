@@ -81,7 +81,7 @@ final class PreferredCandidate {
     }
 
     private static boolean isInLocation(ServerLocation location, Candidate candidate) {
-        return candidate.member().location().isSameAs(location);
+        return candidate.member().location().hasSameDataCenterAndEnvironment(location);
     }
 
     record Choice(Candidate candidate, String reason) {}

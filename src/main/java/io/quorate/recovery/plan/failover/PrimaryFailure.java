@@ -73,7 +73,7 @@ public record PrimaryFailure(
                 finalWrites);
     }
 
-    public PrimaryFailure withReprobed(Map<InstanceKey, ReplicaPosition> positions) {
+    public PrimaryFailure withReprobedPositions(Map<InstanceKey, ReplicaPosition> positions) {
         return new PrimaryFailure(
                 topology, failed, designatedSuccessor, positions, stoppedByRecovery, otherCoPrimary, finalWrites);
     }
@@ -82,11 +82,11 @@ public record PrimaryFailure(
      * A copy whose {@code reprobedPositions} are taken from the topology, so that the replicas count as probed after
      * the failure. Use this only for a real failure, not for a simulated one.
      */
-    public PrimaryFailure withTopologyAsReprobed() {
+    public PrimaryFailure withReprobedPositionsFromTopology() {
         Map<InstanceKey, ReplicaPosition> positions = new HashMap<>();
         OrphanedReplicas.reachable(topology, failed)
                 .forEach(member -> member.instance().ifPresent(i -> positions.put(i.key(), ReplicaPosition.of(i))));
-        return withReprobed(positions);
+        return withReprobedPositions(positions);
     }
 
     /** Adds what was read from the primary after it was set read-only. */
@@ -218,9 +218,9 @@ public record PrimaryFailure(
             return false;
         }
         ReplicationChannel currentChannel = latestPosition(replica).channel(channel);
-        boolean isNotForcedReconnect =
+        boolean isForcedReconnectRuledOut =
                 channel.isStoppedByOperator() || currentChannel.sqlThread() == ThreadState.STOPPED;
-        return currentChannel.isStoppedByOperator() && isNotForcedReconnect;
+        return currentChannel.isStoppedByOperator() && isForcedReconnectRuledOut;
     }
 
     /**

@@ -41,7 +41,7 @@ public final class ProbeSkew {
                                         .map(member -> ReplicationGaps.of(member, topology)
                                                         .isPresent()
                                                 ? member.observation()
-                                                : advancedObservation(member, liveSource, newestGtids))
+                                                : compensatedObservation(member, liveSource, newestGtids))
                                         .toList(),
                                 key -> topology.member(key)
                                         .map(Member::annotations)
@@ -68,7 +68,7 @@ public final class ProbeSkew {
                                 .reduce(sourceExecuted, GtidSet::union));
     }
 
-    private static Observation advancedObservation(Member member, Member source, GtidSet newestGtids) {
+    private static Observation compensatedObservation(Member member, Member source, GtidSet newestGtids) {
         Optional<GtidSet> executedGtids = executedGtids(member).filter(newestGtids.getClass()::isInstance);
         if (executedGtids.isEmpty() || !isConnected(member, source)) {
             return member.observation();

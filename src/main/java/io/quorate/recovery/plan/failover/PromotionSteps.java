@@ -61,8 +61,8 @@ final class PromotionSteps {
             steps.add(new Step.StopReplication(key, channel, Step.Threads.BOTH));
             steps.add(repointToFailedPrimary(coPrimary, catchUp));
         }
-        semiSyncSettings(coPrimary, moves).ifPresent(steps::add);
-        enableSemiSyncSource(coPrimary, moves).ifPresent(steps::add);
+        configureSemiSyncStep(coPrimary, moves).ifPresent(steps::add);
+        enableSemiSyncSourceStep(coPrimary, moves).ifPresent(steps::add);
         if (!coPrimary.wasStoppedByOperator()) {
             steps.add(new Step.StartReplication(key, channel, Step.Threads.BOTH));
         }
@@ -89,7 +89,7 @@ final class PromotionSteps {
                         coPrimary.gtidPositioning().orElseThrow()));
     }
 
-    private Optional<Step> semiSyncSettings(Candidate successor, List<Move> moves) {
+    private Optional<Step> configureSemiSyncStep(Candidate successor, List<Move> moves) {
         return PrimaryRole.withIntendedSemiSync(failure.failedMember())
                 .filter(oldPrimary -> policy.promotion().isApplied())
                 .flatMap(oldPrimary -> SemiSyncSettings.forNewPrimary(
@@ -97,7 +97,7 @@ final class PromotionSteps {
                 .map(settings -> new SettingStep.ConfigureSemiSync(successor.key(), settings));
     }
 
-    private Optional<Step> enableSemiSyncSource(Candidate successor, List<Move> moves) {
+    private Optional<Step> enableSemiSyncSourceStep(Candidate successor, List<Move> moves) {
         boolean shouldEnable =
                 successor.instance().semiSync().priority() > 0 || inheritsSemiSyncSource(successor, moves);
         return shouldEnable
@@ -151,8 +151,8 @@ final class PromotionSteps {
         }
         if (policy.promotion().isApplied()) {
             steps.add(new Step.ResetReplication(key, channel));
-            semiSyncSettings(successor, moves).ifPresent(steps::add);
-            enableSemiSyncSource(successor, moves).ifPresent(steps::add);
+            configureSemiSyncStep(successor, moves).ifPresent(steps::add);
+            enableSemiSyncSourceStep(successor, moves).ifPresent(steps::add);
         } else if (policy.promotion().detachesIfNotApplied()) {
             steps.add(new Step.DetachSource(key, channel, failedPrimary));
         }
@@ -220,7 +220,7 @@ final class PromotionSteps {
                 .member(server)
                 .flatMap(Member::instance)
                 .filter(oldPrimary -> policy.promotion().movesScheduledEvents())
-                .flatMap(EventHandover::fenceStep)
+                .flatMap(EventHandover::disableEventsStep)
                 .ifPresent(steps::add);
         return Plan.of(Stage.of("Try to fence " + server, new ServerSteps(server, FailurePolicy.REPORT_ONLY, steps)));
     }

@@ -78,7 +78,7 @@ final class RepointPlan {
     /** Whether the replica is listed as lost, and has received transactions that the new primary lacks. */
     boolean isAhead(Candidate replica) {
         return lostReplicas.containsKey(replica.key())
-                && replica.isProgressFreeOfErrant()
+                && replica.isProgressFreeOfErrantGtids()
                 && describeExtraTransactions(replica).isPresent();
     }
 
@@ -100,14 +100,14 @@ final class RepointPlan {
         }
         Optional<String> extraTransactions = describeExtraTransactions(replica);
         Optional<String> catchUpProblem = reasonCannotCatchUp(replica, replica.executed());
-        boolean isGapInRelayLogs = catchUpProblem.isPresent()
+        boolean canCloseGapFromRelayLogs = catchUpProblem.isPresent()
                 && replica.canApplyRelayLogs()
                 && reasonCannotCatchUp(replica, replica.receivedGtids()).isEmpty();
         addMoveOrMarkLost(
                 replica,
                 PositioningMethod.GTID,
-                extraTransactions.or(() -> isGapInRelayLogs ? Optional.empty() : catchUpProblem),
-                isGapInRelayLogs);
+                extraTransactions.or(() -> canCloseGapFromRelayLogs ? Optional.empty() : catchUpProblem),
+                canCloseGapFromRelayLogs);
     }
 
     /**

@@ -22,13 +22,13 @@ import java.util.stream.Collectors;
  * @param replicaKeys the restarted replicas that may have acknowledged commits
  * @param mayHaveLostCommits whether the restarted and the unreachable replicas together could have given all
  *     acknowledgements for a commit
- * @param areOnlyReachableSemiSyncReplicas whether no other semi-sync replica is reachable
+ * @param hasNoOtherReachableSemiSyncReplica whether no other semi-sync replica is reachable
  */
 public record RestartedReplicas(
         InstanceKey primary,
         List<InstanceKey> replicaKeys,
         boolean mayHaveLostCommits,
-        boolean areOnlyReachableSemiSyncReplicas) {
+        boolean hasNoOtherReachableSemiSyncReplica) {
 
     /**
      * The possible error of a start time computed from the uptime. The server and the probe both round the uptime to
@@ -125,7 +125,7 @@ public record RestartedReplicas(
      * only reachable servers that could have had the last commits.
      */
     public List<String> failures() {
-        return mayHaveLostCommits && areOnlyReachableSemiSyncReplicas ? List.of(describe()) : List.of();
+        return mayHaveLostCommits && hasNoOtherReachableSemiSyncReplica ? List.of(describe()) : List.of();
     }
 
     /**
@@ -133,7 +133,7 @@ public record RestartedReplicas(
      * probably received the same commits.
      */
     public List<String> warnings() {
-        return mayHaveLostCommits && !areOnlyReachableSemiSyncReplicas ? List.of(describe()) : List.of();
+        return mayHaveLostCommits && !hasNoOtherReachableSemiSyncReplica ? List.of(describe()) : List.of();
     }
 
     private String describe() {

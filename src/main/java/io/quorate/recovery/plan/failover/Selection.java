@@ -114,7 +114,7 @@ final class Selection {
         return winner.catchUp().unobtainableAmount() == 0
                 ? List.of()
                 : ranked.stream()
-                        .filter(other -> other.isProgressFreeOfErrant()
+                        .filter(other -> other.isProgressFreeOfErrantGtids()
                                 && !winner.catchUp().covers(other))
                         .toList();
     }

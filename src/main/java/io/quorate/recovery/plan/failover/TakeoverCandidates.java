@@ -74,7 +74,7 @@ public final class TakeoverCandidates {
         Comparator<Candidate> order = Comparator.<Candidate, Boolean>comparing(
                         c -> c.downtime().isPresent())
                 .thenComparing(Candidate::promotionRule)
-                .thenComparing(c -> !c.member().location().isSameAs(primaryLocation))
+                .thenComparing(c -> !c.member().location().hasSameDataCenterAndEnvironment(primaryLocation))
                 .thenComparing(TakeoverCandidates::isLagging)
                 .thenComparing(CandidateOrder.stableOrder(primaryLocation));
         return candidateSet.candidates().stream()

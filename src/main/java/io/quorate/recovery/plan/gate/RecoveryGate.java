@@ -149,7 +149,7 @@ public final class RecoveryGate {
 
     private Check checkRunningRecovery() {
         return gateState.recoveries().stream()
-                .filter(r -> r.isRunning() && (isBlocking(r) || isAffectedBy(r)))
+                .filter(r -> r.isRunning() && (isBlocking(r) || isFailedServerAffectedBy(r)))
                 .findFirst()
                 .map(r -> Check.fail(
                         Gate.RUNNING_RECOVERY,
@@ -271,9 +271,9 @@ public final class RecoveryGate {
         Optional<RecoveryRecord> lastFailover = gateState.recoveries().stream()
                 .filter(r -> kindRule.kind() == RecoveryKind.WRITABILITY && !isPrimaryAgain)
                 .filter(r -> r.kind().replacesPrimary() && r.successor().isPresent())
-                .filter(r -> r.failure().key().equals(failure.key()) || wasPromotedBy(r))
+                .filter(r -> r.failure().key().equals(failure.key()) || wasFailedServerPromotedBy(r))
                 .max(Comparator.comparingLong(RecoveryRecord::id))
-                .filter(r -> !wasPromotedBy(r));
+                .filter(r -> !wasFailedServerPromotedBy(r));
         return lastFailover
                 .map(r -> Check.fail(
                         Gate.REPLACED,
@@ -310,7 +310,7 @@ public final class RecoveryGate {
                 .findFirst()
                 .map(r -> Check.fail(
                         Gate.EARLIER_RECOVERY,
-                        r.kind().replacesPrimary() && wasPromotedBy(r)
+                        r.kind().replacesPrimary() && wasFailedServerPromotedBy(r)
                                 ? failure.key() + " was promoted by " + describe(r)
                                         + ", which blocks another failover until "
                                         + WallTime.text(r.activeUntil())
@@ -337,7 +337,7 @@ public final class RecoveryGate {
      * Whether the running failover may be changing the failed server. Comparing cluster names is not enough, because a
      * candidate whose replication is reset forms a cluster of its own with the replicas that already follow it.
      */
-    private boolean isAffectedBy(RecoveryRecord runningRecovery) {
+    private boolean isFailedServerAffectedBy(RecoveryRecord runningRecovery) {
         InstanceKey key = failure.key();
         return runningRecovery.kind().replacesPrimary()
                 && (runningRecovery.failure().replicas().contains(key)
@@ -348,7 +348,7 @@ public final class RecoveryGate {
                                 .isPresent());
     }
 
-    private boolean wasPromotedBy(RecoveryRecord recovery) {
+    private boolean wasFailedServerPromotedBy(RecoveryRecord recovery) {
         return recovery.successor().map(failure.key()::equals).orElse(false);
     }
 

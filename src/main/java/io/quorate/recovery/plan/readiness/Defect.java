@@ -75,7 +75,7 @@ public record Defect(String sentence, String remedy) {
                 .toList();
         return healthyCandidates.isEmpty()
                 ? ""
-                : "; a failover may promote " + ReadinessWarnings.joinNames(healthyCandidates) + " instead";
+                : "; a failover may promote " + ReadinessWarnings.joinWithOr(healthyCandidates) + " instead";
     }
 
     private static Optional<Defect> ofClientRejection(Instance server, String effect) {

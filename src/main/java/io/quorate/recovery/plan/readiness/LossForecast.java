@@ -20,9 +20,9 @@ record LossForecast(MaxLoss bound, String sentence) {
     static LossForecast of(ReadinessEvaluator.ClusterSnapshot snapshot, ReadinessForecast primaryForecast) {
         Topology topology = snapshot.topology();
         SemiSyncGuarantee semiSyncGuarantee = SemiSyncGuarantee.of(topology);
-        SemiSync primarySemiSync = semiSyncGuarantee.primary();
+        SemiSync primarySemiSync = semiSyncGuarantee.primarySettings();
         SuccessorForecast successorForecast = primaryForecast.successorForecast();
-        List<InstanceKey> nonDonors = successorForecast.inFlightRisk().unusableDonors();
+        List<InstanceKey> unusableDonors = successorForecast.inFlightRisk().unusableDonors();
         List<Instance> acknowledgingReplicas = acknowledgingReplicas(topology, primaryForecast);
         List<String> exclusions = new ArrayList<>();
         List<Instance> usableReplicas = usableReplicas(snapshot, primaryForecast, acknowledgingReplicas, exclusions);
@@ -36,7 +36,7 @@ record LossForecast(MaxLoss bound, String sentence) {
         if (semiSyncGuarantee.waitsForAcknowledgements() && hasEnoughUsableReplicas && unprotectedChanges.isEmpty()) {
             return new LossForecast(
                     semiSyncGuarantee.mayFallBack() ? MaxLoss.SEMI_SYNC_FALLBACK : MaxLoss.NONE,
-                    semiSyncGuarantee.risk() + restartCondition(usableReplicas));
+                    semiSyncGuarantee.risk() + restartCaveat(usableReplicas));
         }
         List<String> parts = new ArrayList<>();
         if (!semiSyncGuarantee.waitsForAcknowledgements()) {
@@ -49,12 +49,12 @@ record LossForecast(MaxLoss bound, String sentence) {
         }
         parts.addAll(unprotectedChanges);
         parts.addAll(successorForecast.losses());
-        if (!nonDonors.isEmpty()) {
-            parts.add("also transactions that only " + ReadinessWarnings.joinNames(nonDonors) + " received");
+        if (!unusableDonors.isEmpty()) {
+            parts.add("also transactions that only " + ReadinessWarnings.joinWithOr(unusableDonors) + " received");
         }
-        boolean areAllDonors = successorForecast.losses().isEmpty() && nonDonors.isEmpty();
+        boolean canCopyFromAllReplicas = successorForecast.losses().isEmpty() && unusableDonors.isEmpty();
         return new LossForecast(
-                areAllDonors ? MaxLoss.UNRECEIVED : MaxLoss.UNRECEIVED_BY_DONORS, String.join("; ", parts));
+                canCopyFromAllReplicas ? MaxLoss.UNRECEIVED : MaxLoss.UNRECEIVED_BY_DONORS, String.join("; ", parts));
     }
 
     private static List<Instance> acknowledgingReplicas(Topology topology, ReadinessForecast primaryForecast) {
@@ -137,7 +137,7 @@ record LossForecast(MaxLoss bound, String sentence) {
         return changes;
     }
 
-    private static String restartCondition(List<Instance> usableReplicas) {
+    private static String restartCaveat(List<Instance> usableReplicas) {
         String discardingSettings = usableReplicas.stream()
                 .flatMap(replica -> ApplierSettings.relayLogDiscardReason(replica).stream())
                 .distinct()

@@ -100,9 +100,9 @@ public record Readiness(
             return State.READY;
         }
         Instant now = readinessEvaluator.snapshot().now();
-        boolean isLostServer = topology.members().size() == 1
+        boolean isSingleDowntimedServer = topology.members().size() == 1
                 && topology.members().iterator().next().isDowntimedAt(now);
-        if (isLostServer || topology.downtimeAt(now).isPresent()) {
+        if (isSingleDowntimedServer || topology.downtimeAt(now).isPresent()) {
             return State.LEFT_ALONE;
         }
         return !hasDefect && obstacle.filter(check -> !check.hasFailed()).isPresent()

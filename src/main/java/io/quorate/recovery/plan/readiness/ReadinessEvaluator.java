@@ -143,7 +143,7 @@ public final class ReadinessEvaluator {
         checks.add(checkKind(diagnosis, isSimulated));
         checks.add(checkEvidence(diagnosis, isSimulated));
         checks.add(checkIgnoredHost(diagnosis));
-        checks.addAll(checkGates(diagnosis, topology));
+        checks.addAll(runRecoveryGateChecks(diagnosis, topology));
         checks.add(
                 recoveryKind(diagnosis).isPresent()
                         ? checkLeader()
@@ -161,7 +161,7 @@ public final class ReadinessEvaluator {
     private PrimaryFailure failure(RecoveryKind kind, InstanceKey failed, Topology topology, boolean isSimulated) {
         PrimaryFailure failure =
                 new PrimaryFailure(topologyForRecovery(kind, failed, topology), failed, Optional.empty());
-        return isSimulated ? failure : failure.withTopologyAsReprobed();
+        return isSimulated ? failure : failure.withReprobedPositionsFromTopology();
     }
 
     private Topology topologyForRecovery(RecoveryKind kind, InstanceKey failed, Topology topology) {
@@ -173,14 +173,14 @@ public final class ReadinessEvaluator {
      * if that is enabled.
      */
     private Optional<RecoveryKind> recoveryKind(Diagnosis diagnosis) {
-        boolean isReplaced = switch (diagnosis.code()) {
+        boolean shouldReplacePrimary = switch (diagnosis.code()) {
             case PRIMARY_CANNOT_WRITE -> rules.analysis().replacesPrimaryThatCannotWrite();
             case REFUSES_CLIENTS ->
                 diagnosis.facts().serverRole() == ServerRole.PRIMARY
                         && !rules.analysis().refusalTimeout().isZero();
             default -> false;
         };
-        return isReplaced ? Optional.of(RecoveryKind.PRIMARY) : diagnosis.code().recovery();
+        return shouldReplacePrimary ? Optional.of(RecoveryKind.PRIMARY) : diagnosis.code().recovery();
     }
 
     private Check checkKind(Diagnosis diagnosis, boolean isSimulated) {
@@ -284,7 +284,7 @@ public final class ReadinessEvaluator {
                 : Check.pass(Gate.IGNORED_HOST, "no ignore filter matches", key);
     }
 
-    private List<Check> checkGates(Diagnosis diagnosis, Topology topology) {
+    private List<Check> runRecoveryGateChecks(Diagnosis diagnosis, Topology topology) {
         Optional<RecoveryKind> kind = recoveryKind(diagnosis);
         if (kind.isEmpty()) {
             return List.of();
@@ -302,7 +302,7 @@ public final class ReadinessEvaluator {
                         ? replicasDowntimedCheck()
                         : check)
                 .map(check -> check.gate() == Gate.RUNNING_RECOVERY && isBeingRecovered(diagnosis)
-                        ? asInProgress(check)
+                        ? undecidedIfFailed(check)
                         : check)
                 .toList();
     }
@@ -316,7 +316,7 @@ public final class ReadinessEvaluator {
      * Turns a failed "running recovery" check into an undecided check. The running recovery handles this very failure,
      * so it is not an obstacle.
      */
-    private static Check asInProgress(Check check) {
+    private static Check undecidedIfFailed(Check check) {
         return check.hasFailed() ? Check.unknown(check.gate(), check.message(), check.controllingSetting()) : check;
     }
 

@@ -38,7 +38,7 @@ final class ReadinessWarnings {
     static List<Warning> of(
             Topology topology,
             Optional<ReadinessForecast> primaryForecast,
-            List<ReadinessForecast> sources,
+            List<ReadinessForecast> sourceForecasts,
             ReadinessEvaluator.Rules rules,
             NodesReport nodes) {
         ReadinessWarnings warnings = new ReadinessWarnings(topology);
@@ -57,7 +57,7 @@ final class ReadinessWarnings {
         SemiSyncGuarantee.of(topology)
                 .fallbackWarnings()
                 .forEach(sentence -> warnings.add(Kind.IMPATIENT_SEMI_SYNC, sentence));
-        sources.forEach(warnings::checkIntermediateSource);
+        sourceForecasts.forEach(warnings::checkIntermediateSource);
         topology.members().stream().filter(Member::isLastCheckValid).forEach(warnings::checkServer);
         return warnings.collectedWarnings;
     }
@@ -66,7 +66,7 @@ final class ReadinessWarnings {
         collectedWarnings.add(new Warning(kind, sentence));
     }
 
-    static String joinNames(List<InstanceKey> servers) {
+    static String joinWithOr(List<InstanceKey> servers) {
         return servers.stream().map(InstanceKey::toString).collect(Collectors.joining(" or "));
     }
 
@@ -137,7 +137,7 @@ final class ReadinessWarnings {
         if (!inFlight.alternativeSuccessors().isEmpty()) {
             add(
                     Kind.ALTERNATIVE_SUCCESSOR,
-                    joinNames(inFlight.alternativeSuccessors()) + " may be promoted instead, if " + successor
+                    joinWithOr(inFlight.alternativeSuccessors()) + " may be promoted instead, if " + successor
                             + " lacks the last transactions");
         }
         inFlight.donorsWithErrantTransactions()

@@ -16,10 +16,10 @@ import java.util.stream.Collectors;
 /**
  * Whether the semi-sync settings guarantee that every commit acknowledged to a client is on a replica.
  *
- * @param primary {@link SemiSync#NONE} if no primary was probed
+ * @param primarySettings {@link SemiSync#NONE} if no primary was probed
  * @param settingsByServer the settings of every server that has semi-sync, because each may become the primary
  */
-record SemiSyncGuarantee(SemiSync primary, SortedMap<InstanceKey, SemiSync> settingsByServer) {
+record SemiSyncGuarantee(SemiSync primarySettings, SortedMap<InstanceKey, SemiSync> settingsByServer) {
 
     /** Long enough for a failover or an operator to act before semi-sync falls back to asynchronous replication. */
     private static final Duration MIN_SAFE_TIMEOUT = Duration.ofHours(1);
@@ -39,14 +39,14 @@ record SemiSyncGuarantee(SemiSync primary, SortedMap<InstanceKey, SemiSync> sett
     }
 
     boolean waitsForAcknowledgements() {
-        return primary.sourceEnabled()
-                && primary.sourceActive()
-                && primary.waitForReplicas() > 0
-                && primary.sourceClients() >= primary.waitForReplicas();
+        return primarySettings.sourceEnabled()
+                && primarySettings.sourceActive()
+                && primarySettings.waitForReplicas() > 0
+                && primarySettings.sourceClients() >= primarySettings.waitForReplicas();
     }
 
     boolean mayFallBack() {
-        return hasShortTimeout(primary) || !primary.waitsWithoutReplicas();
+        return hasShortTimeout(primarySettings) || !primarySettings.waitsWithoutReplicas();
     }
 
     /** Describes which recent transactions would be lost with the primary. */
@@ -54,7 +54,7 @@ record SemiSyncGuarantee(SemiSync primary, SortedMap<InstanceKey, SemiSync> sett
         if (!waitsForAcknowledgements()) {
             return "transactions that no replica has received: replication is asynchronous";
         }
-        String waitDescription = "commits wait for " + primary.waitForReplicas() + " of " + primary.sourceClients()
+        String waitDescription = "commits wait for " + primarySettings.waitForReplicas() + " of " + primarySettings.sourceClients()
                 + " semi-synchronous replicas";
         return mayFallBack()
                 ? "no acknowledged commit would be lost while semi-sync is active, but it can fall back to asynchronous: " + waitDescription
@@ -67,7 +67,7 @@ record SemiSyncGuarantee(SemiSync primary, SortedMap<InstanceKey, SemiSync> sett
      */
     List<String> fallbackWarnings() {
         List<String> warnings = new ArrayList<>();
-        if (primary.sourceEnabled()) {
+        if (primarySettings.sourceEnabled()) {
             String serversWithShortTimeout = serversWhere(SemiSyncGuarantee::hasShortTimeout);
             String serversWithWaitNoReplicaOff = serversWhere(semiSync -> !semiSync.waitsWithoutReplicas());
             if (!serversWithShortTimeout.isEmpty()) {

@@ -34,7 +34,7 @@ final class SuccessorCheck {
 
     static Check forSimulatedFailure(
             RecoveryPlan plan, InFlightRisk inFlight, Topology topology, RecoveryPolicy policy) {
-        String refusal = "the failover is refused if only " + ReadinessWarnings.joinNames(inFlight.unusableDonors())
+        String refusal = "the failover is refused if only " + ReadinessWarnings.joinWithOr(inFlight.unusableDonors())
                 + " received the last commit, because no candidate can copy it from there";
         if (inFlight.canBlockFailover()) {
             return Check.fail(

@@ -37,7 +37,7 @@ public final class RepointSteps {
             if (steps.get(i) instanceof Step.ChangeSource change && canStopOnlyIoThread(change, channels)) {
                 List<Step> adaptedSteps = new ArrayList<>();
                 adaptedSteps.add(new Step.StopReplication(change.key(), change.channel(), Step.Threads.IO));
-                adaptedSteps.add(Step.ChangeSource.ofReceiver(change.key(), change.channel(), change.source()));
+                adaptedSteps.add(Step.ChangeSource.hostAndPortOnly(change.key(), change.channel(), change.source()));
                 adaptedSteps.addAll(steps.subList(i + 1, steps.size()));
                 return Optional.of(new ServerSteps(plannedSteps.key(), plannedSteps.failurePolicy(), adaptedSteps));
             }

@@ -46,7 +46,7 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
     public record Run(ServerSteps steps) implements Decision {}
 
     /** Whether the replica is started after repointing. False if an operator had stopped it before the failure. */
-    public boolean shouldRun(Instance replica) {
+    public boolean shouldStartReplication(Instance replica) {
         return recovery.intent()
                         .filter(intent -> intent.stoppedReplicas().contains(replica.key()))
                         .isPresent()
@@ -61,7 +61,7 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
      * @param target the new source, probed after the replica; empty if the recovery found none
      */
     public Decision decide(
-            Instance replica, Optional<Blockage> blockage, Optional<Instance> target, boolean shouldRun) {
+            Instance replica, Optional<Blockage> blockage, Optional<Instance> target, boolean shouldStartReplication) {
         Optional<ReplicationChannel> attachedChannel =
                 replica.channel().filter(channel -> !channel.source().isDetached());
         if (attachedChannel.isEmpty()) {
@@ -77,10 +77,10 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
             return new GiveUp("the recovery ended without a new primary");
         }
         if (target.isEmpty() || keepsItsSource(channel, target.get())) {
-            return resume(replica.key(), channel, shouldRun);
+            return resume(replica.key(), channel, shouldStartReplication);
         }
         return obstacle(new Replica(replica, channel), target.get())
-                .orElseGet(() -> repoint(new Replica(replica, channel), blockage, target.get(), shouldRun));
+                .orElseGet(() -> repoint(new Replica(replica, channel), blockage, target.get(), shouldStartReplication));
     }
 
     private InstanceKey failedServer() {
@@ -97,16 +97,16 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
             return channel.ioThread().isRunning()
                     && (!isPrimaryFailover || (target.isReplica() && target.isReadOnly()));
         }
-        boolean isStoppedAtCatchUpSource = isPrimaryFailover
+        boolean isStoppedWithDonorAsSource = isPrimaryFailover
                 && channel.ioThread() == ThreadState.STOPPED
                 && recovery.failure().replicas().contains(channel.source());
-        return channel.source().equals(target.key()) || !isStoppedAtCatchUpSource;
+        return channel.source().equals(target.key()) || !isStoppedWithDonorAsSource;
     }
 
-    private Decision resume(InstanceKey key, ReplicationChannel channel, boolean shouldRun) {
+    private Decision resume(InstanceKey key, ReplicationChannel channel, boolean shouldStartReplication) {
         boolean isStarted =
                 channel.ioThread() != ThreadState.STOPPED && channel.sqlThread().isRunning();
-        if (!shouldRun
+        if (!shouldStartReplication
                 || channel.isReplicating()
                 || (isStarted && channel.source().equals(failedServer()))) {
             return new Done();
@@ -155,12 +155,12 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
                 .filter(extraGtids -> !extraGtids.isEmpty());
     }
 
-    private Decision repoint(Replica replica, Optional<Blockage> blockage, Instance target, boolean shouldRun) {
+    private Decision repoint(Replica replica, Optional<Blockage> blockage, Instance target, boolean shouldStartReplication) {
         List<Step> steps = new ArrayList<>(repointSteps(replica, target));
         if (steps.isEmpty()) {
             return new GiveUp("without GTIDs or Pseudo-GTID its position on " + target.key() + " is not known");
         }
-        if (shouldRun) {
+        if (shouldStartReplication) {
             steps.add(Step.StartReplication.withShortNetTimeout(
                     replica.key(), replica.channel().name()));
         }

@@ -238,7 +238,7 @@ public final class InterruptedTakeover {
     private Plan enableEvents(InstanceKey server) {
         return reachableInstance(primary)
                 .filter(oldPrimary -> policy.recovery().promotion().movesScheduledEvents())
-                .map(oldPrimary -> EventHandover.switchPlan(
+                .map(oldPrimary -> EventHandover.setEnabledPlan(
                         server, oldPrimary.events().withStatus(ScheduledEvents.Status.HANDED_OVER), true))
                 .orElse(Plan.EMPTY);
     }
@@ -248,12 +248,12 @@ public final class InterruptedTakeover {
      * binlog coordinates at which the target began to take writes are no longer known.
      */
     public boolean leavesPrimaryDetached() {
-        boolean isByPosition = positioning().isEmpty()
+        boolean usesBinlogCoordinates = positioning().isEmpty()
                 || reachableInstance(target)
                         .flatMap(Instance::channel)
                         .filter(targetChannel -> targetChannel.source().equals(primary) && !targetChannel.usesGtid())
                         .isPresent();
-        return isByPosition
+        return usesBinlogCoordinates
                 && reachableInstance(primary)
                         .filter(oldPrimary -> !oldPrimary.upstream().equals(Optional.of(target)))
                         .isPresent();
@@ -271,7 +271,7 @@ public final class InterruptedTakeover {
                                 primary,
                                 FailurePolicy.REPORT_ONLY,
                                 new Step.ReadPositions(primary),
-                                new Step.AwaitSource(primary, target, STEP_TIMEOUT))))
+                                new Step.AwaitSourceCatchUp(primary, target, STEP_TIMEOUT))))
                 : Plan.EMPTY;
     }
 
@@ -302,7 +302,7 @@ public final class InterruptedTakeover {
             steps.add(new BinlogStep.SetSlavePosFromBinlog(primary));
         }
         steps.add(Step.ChangeSource.byGtid(primary, channel, target, positioning.get()));
-        steps.addAll(TakeoverSteps.demoteSemiSync(
+        steps.addAll(TakeoverSteps.semiSyncDemotionSteps(
                 reachableInstance(primary).orElseThrow(),
                 reachableInstance(target).orElseThrow()));
         // Start replication only if the two servers are compatible. A takeover between incompatible servers was allowed

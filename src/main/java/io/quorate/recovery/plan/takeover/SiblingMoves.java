@@ -34,9 +34,9 @@ final class SiblingMoves {
     private final List<ServerSteps> stepsBeforeSwitch = new ArrayList<>();
     private final List<ServerSteps> stepsAfterSwitch = new ArrayList<>();
     private final List<Plan> sequentialPlans = new ArrayList<>();
-    private final List<InstanceKey> movedBeforeSwitch = new ArrayList<>();
+    private final List<InstanceKey> replicasMovedBeforeSwitch = new ArrayList<>();
     private final List<InstanceKey> pausedReplicas = new ArrayList<>();
-    private final SortedMap<InstanceKey, String> leftBehind = new TreeMap<>();
+    private final SortedMap<InstanceKey, String> replicasLeftBehind = new TreeMap<>();
     private final List<Refusal> obstacles = new ArrayList<>();
     private Prediction prediction;
 
@@ -78,7 +78,7 @@ final class SiblingMoves {
             sequentialPlans.add(plan);
         }
         if (!(isByGtid && changesOnlySibling && isNeededForSemiSync(sibling))) {
-            movedBeforeSwitch.add(sibling.key());
+            replicasMovedBeforeSwitch.add(sibling.key());
         }
         if (sibling.instance()
                 .flatMap(Instance::channel)
@@ -108,7 +108,7 @@ final class SiblingMoves {
     }
 
     private void leaveBehind(Member sibling, Refusal refusal) {
-        leftBehind.put(sibling.key(), refusal.message());
+        replicasLeftBehind.put(sibling.key(), refusal.message());
         if (!sibling.hasOwnDowntimeAt(planContext.now())) {
             obstacles.add(new Refusal(
                             refusal.code() == RefusalCode.NO_MOVE_METHOD
@@ -146,16 +146,16 @@ final class SiblingMoves {
         return Plan.of(new Stage(purpose, stepsMarkingLost, planContext.policy().maxConcurrency()));
     }
 
-    List<InstanceKey> movedBeforeSwitch() {
-        return movedBeforeSwitch;
+    List<InstanceKey> replicasMovedBeforeSwitch() {
+        return replicasMovedBeforeSwitch;
     }
 
     List<InstanceKey> pausedReplicas() {
         return pausedReplicas;
     }
 
-    SortedMap<InstanceKey, String> leftBehind() {
-        return leftBehind;
+    SortedMap<InstanceKey, String> replicasLeftBehind() {
+        return replicasLeftBehind;
     }
 
     List<Refusal> obstacles() {
@@ -163,6 +163,6 @@ final class SiblingMoves {
     }
 
     Prediction prediction() {
-        return prediction.withSkipped(leftBehind);
+        return prediction.withSkipped(replicasLeftBehind);
     }
 }

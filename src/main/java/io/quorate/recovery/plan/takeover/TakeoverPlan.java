@@ -20,10 +20,10 @@ import java.util.function.Function;
  * is the time between those two steps, in which no server takes writes.
  *
  * @param movesBeforeSwitch independent, reversible plans that move other replicas below the target
- * @param movedBeforeSwitch the replicas that those plans move
+ * @param replicasMovedBeforeSwitch the replicas that those plans move
  * @param movesAfterSwitch the plan that moves the replicas whose semi-sync acknowledgements the primary needed
  * @param pausedReplicas the running replicas that are stopped while they move, before or after the switch
- * @param leftBehind replicas that stay below the old primary, each with the reason
+ * @param replicasLeftBehind replicas that stay below the old primary, each with the reason
  * @param notes why this target was chosen, and risks that the operator should know
  */
 public record TakeoverPlan(
@@ -31,19 +31,19 @@ public record TakeoverPlan(
         TakeoverRequest request,
         TakeoverSteps steps,
         List<Plan> movesBeforeSwitch,
-        List<InstanceKey> movedBeforeSwitch,
+        List<InstanceKey> replicasMovedBeforeSwitch,
         Plan movesAfterSwitch,
         List<InstanceKey> pausedReplicas,
-        SortedMap<InstanceKey, String> leftBehind,
+        SortedMap<InstanceKey, String> replicasLeftBehind,
         List<String> notes,
         Prediction prediction)
         implements TakeoverResult {
 
     public TakeoverPlan {
         movesBeforeSwitch = List.copyOf(movesBeforeSwitch);
-        movedBeforeSwitch = List.copyOf(movedBeforeSwitch);
+        replicasMovedBeforeSwitch = List.copyOf(replicasMovedBeforeSwitch);
         pausedReplicas = List.copyOf(pausedReplicas);
-        leftBehind = Collections.unmodifiableSortedMap(new TreeMap<>(leftBehind));
+        replicasLeftBehind = Collections.unmodifiableSortedMap(new TreeMap<>(replicasLeftBehind));
         notes = List.copyOf(notes);
     }
 

@@ -97,11 +97,11 @@ public final class TakeoverPlanner {
                     .because(Cause.PRIMARY_WITHOUT_REPLICAS.of(primary)));
         }
         Checked<TargetChoice> targetChoice;
-        if (request.designated().isPresent()) {
-            targetChoice = chooseDesignated(request.designated().get(), primary, replicas);
+        if (request.designatedTarget().isPresent()) {
+            targetChoice = chooseDesignated(request.designatedTarget().get(), primary, replicas);
         } else if (replicas.size() == 1) {
             targetChoice = chooseOnlyReplica(topology.replicasOf(primary).get(0));
-        } else if (request.mayChoose()) {
+        } else if (request.mayChooseTarget()) {
             targetChoice = chooseBest(topology, primary);
         } else {
             targetChoice = Checked.refused(new Refusal(
@@ -167,12 +167,12 @@ public final class TakeoverPlanner {
         List<Refusal> obstacles = new ArrayList<>(preFlight.obstacles());
         obstacles.addAll(siblingMoves.obstacles());
         RoleCheck roleCheck = new RoleCheck(
-                pair, request, takeoverProbe, policy, siblingMoves.leftBehind().keySet());
+                pair, request, takeoverProbe, policy, siblingMoves.replicasLeftBehind().keySet());
         obstacles.addAll(roleCheck.obstacles());
         obstacles.addAll(AccountCheck.checkReplicas(
                 takeoverProbe.topology(),
                 pair.primary().key(),
-                siblingMoves.leftBehind().keySet()));
+                siblingMoves.replicasLeftBehind().keySet()));
         if (!obstacles.isEmpty()) {
             return new TakeoverResult.Obstacles(obstacles);
         }
@@ -185,10 +185,10 @@ public final class TakeoverPlanner {
                 request,
                 new TakeoverSteps(pair, policy, roleCheck),
                 siblingMoves.movesBeforeSwitch(),
-                siblingMoves.movedBeforeSwitch(),
+                siblingMoves.replicasMovedBeforeSwitch(),
                 siblingMoves.movesAfterSwitch(),
                 siblingMoves.pausedReplicas(),
-                siblingMoves.leftBehind(),
+                siblingMoves.replicasLeftBehind(),
                 notes,
                 siblingMoves.prediction().withRisks(risks));
     }

@@ -82,7 +82,7 @@ public final class TakeoverSteps {
                 ? requiredPlan(
                         "Apply the remaining transactions on " + target.key(),
                         primary.key(),
-                        new Step.AwaitSource(primary.key(), target.key(), policy.window()))
+                        new Step.AwaitSourceCatchUp(primary.key(), target.key(), policy.window()))
                 : requiredPlan(
                         "Apply the remaining transactions on " + target.key(),
                         target.key(),
@@ -199,7 +199,7 @@ public final class TakeoverSteps {
                 targetChannel.usesGtid()
                         ? Step.ChangeSource.byGtid(key, channel, target.key(), targetChannel.gtidMode())
                         : Step.ChangeSource.at(key, channel, target.key(), startPosition.orElseThrow()));
-        steps.addAll(demoteSemiSync(primary, target));
+        steps.addAll(semiSyncDemotionSteps(primary, target));
         if (startsReplication) {
             steps.add(new Step.StartReplication(key, channel, Step.Threads.BOTH));
             steps.add(
@@ -213,7 +213,7 @@ public final class TakeoverSteps {
      * Disables the source side of semi-sync on the old primary. Also enables the replica side if the old primary has a
      * semi-sync priority or the target was a semi-sync replica.
      */
-    static List<Step> demoteSemiSync(Instance primary, Instance target) {
+    static List<Step> semiSyncDemotionSteps(Instance primary, Instance target) {
         List<Step> steps = new ArrayList<>();
         if (primary.semiSync().sourceEnabled()) {
             steps.add(new Step.SetSemiSync(primary.key(), Side.SOURCE, false));

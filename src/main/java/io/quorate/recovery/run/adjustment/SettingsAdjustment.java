@@ -31,7 +31,7 @@ import java.util.TreeMap;
  */
 public final class SettingsAdjustment implements Procedure {
 
-    private static final Duration PROBE_LIMIT = Duration.ofSeconds(2);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private final RecoveryContext context;
     private final Adjustment adjustment;
@@ -83,7 +83,7 @@ public final class SettingsAdjustment implements Procedure {
         List<InstanceKey> replicas = adjustment.serversToProbe(knownTopology).stream()
                 .filter(key -> !key.equals(primary))
                 .toList();
-        return context.refresh(context.refresh(knownTopology, replicas, PROBE_LIMIT), List.of(primary), PROBE_LIMIT);
+        return context.refresh(context.refresh(knownTopology, replicas, PROBE_TIMEOUT), List.of(primary), PROBE_TIMEOUT);
     }
 
     /**
@@ -131,13 +131,13 @@ public final class SettingsAdjustment implements Procedure {
 
     private ProcedureResult apply(Plan plan, Topology probedTopology) {
         PlanReport report = context.run(plan);
-        progress.add(report);
+        progress.addParticipants(report);
         report.failures().forEach(failedSteps -> progress.addError(failedSteps.describeState()));
-        if (report.interruption().isPresent()) {
+        if (report.guardRejection().isPresent()) {
             return new ProcedureResult(
-                    failed("interrupted: " + report.interruption().get()), report.interruption());
+                    failed("interrupted: " + report.guardRejection().get()), report.guardRejection());
         }
-        if (!report.isDone()) {
+        if (!report.ranToCompletion()) {
             return unsuccessful("some steps failed; " + primary + " may be unchanged");
         }
         Optional<Instance> server = probedTopology.member(primary).flatMap(Member::instance);

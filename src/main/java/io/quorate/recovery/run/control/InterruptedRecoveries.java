@@ -76,8 +76,8 @@ public final class InterruptedRecoveries {
 
     // These collections are keyed by recovery UID, and are cleared when this node becomes the leader again.
     private final Map<String, Instant> firstSeenAt = new HashMap<>();
-    private final Map<String, Instant> closeProposedAt = new HashMap<>();
-    private final Set<String> hooksStarted = new HashSet<>();
+    private final Map<String, Instant> endProposedAt = new HashMap<>();
+    private final Set<String> uidsWithStartedHooks = new HashSet<>();
 
     private long epoch = -1;
     private Instant leaderSince = Instant.MIN;
@@ -122,20 +122,20 @@ public final class InterruptedRecoveries {
         if (history == lastIdleHistory) {
             return;
         }
-        List<RecoveryRecord> openRecoveries = history.recoveries().stream()
+        List<RecoveryRecord> unfinishedRecoveries = history.recoveries().stream()
                 .filter(recovery -> recovery.isRunning() || (recovery.hasPendingHooks() && recovery.epoch() != epoch))
                 .toList();
-        Set<String> uids = openRecoveries.stream().map(RecoveryRecord::uid).collect(Collectors.toSet());
+        Set<String> uids = unfinishedRecoveries.stream().map(RecoveryRecord::uid).collect(Collectors.toSet());
         firstSeenAt.keySet().retainAll(uids);
-        closeProposedAt.keySet().retainAll(uids);
-        lastIdleHistory = openRecoveries.isEmpty() ? history : null;
-        for (RecoveryRecord openRecovery : openRecoveries) {
-            if (runner.isRunning(openRecovery.uid()) || isBeingClosed(openRecovery, now)) {
+        endProposedAt.keySet().retainAll(uids);
+        lastIdleHistory = unfinishedRecoveries.isEmpty() ? history : null;
+        for (RecoveryRecord unfinishedRecovery : unfinishedRecoveries) {
+            if (runner.isRunning(unfinishedRecovery.uid()) || wasEndProposedRecently(unfinishedRecovery, now)) {
                 continue;
             }
             // Read the record again, because the recovery may have ended since the history was read.
             RecoveryHistory latestHistory = log.state().recoveries();
-            latestHistory.recovery(openRecovery.uid()).ifPresent(recovery -> {
+            latestHistory.recovery(unfinishedRecovery.uid()).ifPresent(recovery -> {
                 if (recovery.isRunning()) {
                     resumeOrAbandon(latestHistory.withInheritedIntent(recovery), observations, now);
                 } else if (recovery.hasPendingHooks() && recovery.epoch() != epoch) {
@@ -150,13 +150,13 @@ public final class InterruptedRecoveries {
         leaderSince = now;
         lastIdleHistory = null;
         firstSeenAt.clear();
-        closeProposedAt.clear();
-        hooksStarted.clear();
+        endProposedAt.clear();
+        uidsWithStartedHooks.clear();
     }
 
-    private boolean isBeingClosed(RecoveryRecord recovery, Instant now) {
+    private boolean wasEndProposedRecently(RecoveryRecord recovery, Instant now) {
         return now.isBefore(
-                closeProposedAt.getOrDefault(recovery.uid(), Instant.MIN).plus(RETRY_DELAY));
+                endProposedAt.getOrDefault(recovery.uid(), Instant.MIN).plus(RETRY_DELAY));
     }
 
     private void resumeOrAbandon(RecoveryRecord recovery, Map<InstanceKey, Observation> observations, Instant now) {
@@ -190,7 +190,7 @@ public final class InterruptedRecoveries {
     private void abandon(RecoveryRecord recovery, List<String> steps, Instant now) {
         AbandonRecovery change = Abandonment.of(recovery, now);
         LOG.warn("Recovery {} was interrupted and will not be resumed: {}", recovery.id(), change.reason());
-        close(recovery, steps, change, now);
+        proposeEnd(recovery, steps, change, now);
     }
 
     private void runOrSkipHooks(RecoveryRecord recovery, Instant now) {
@@ -198,18 +198,18 @@ public final class InterruptedRecoveries {
             String message = "the post-recovery hooks may not have run: node " + recovery.node()
                     + " stopped, and there was no other leader within " + MAX_PENDING_HOOK_AGE.toMinutes() + " minutes";
             LOG.warn("Recovery {}: {}", recovery.id(), message);
-            close(recovery, List.of(message), new CompleteHooks(recovery.uid()), now);
+            proposeEnd(recovery, List.of(message), new CompleteHooks(recovery.uid()), now);
             return;
         }
         Duration delay = isNodeAlive.test(recovery.node()) ? HOOK_DELAY_IF_NODE_ALIVE : HOOK_DELAY_IF_NODE_DEAD;
-        if (!now.isBefore(leaderSince.plus(delay)) && hooksStarted.add(recovery.uid())) {
+        if (!now.isBefore(leaderSince.plus(delay)) && uidsWithStartedHooks.add(recovery.uid())) {
             runner.runPendingHooks(recovery);
         }
     }
 
     /** Proposes the change that ends the recovery or its hooks. If the proposal is lost, a later check repeats it. */
-    private void close(RecoveryRecord recovery, List<String> steps, Change change, Instant now) {
-        if (closeProposedAt.put(recovery.uid(), now) == null && !steps.isEmpty()) {
+    private void proposeEnd(RecoveryRecord recovery, List<String> steps, Change change, Instant now) {
+        if (endProposedAt.put(recovery.uid(), now) == null && !steps.isEmpty()) {
             var unused = log.propose(new RecordSteps(
                     recovery.uid(),
                     steps.stream().map(step -> new RecordSteps.Step(now, step)).toList()));

@@ -99,7 +99,7 @@ final class RecoveryLifecycle {
             return refusal.get();
         }
         Procedure.ProcedureResult procedureResult = runProcedure(procedureFactory.apply(context));
-        if (procedureResult.interruption().isPresent() && !isCancelled()) {
+        if (procedureResult.interruption().isPresent() && !isCancelledWhileStillLeader()) {
             return new RecoveryOutcome.Interrupted(
                     request.uid(), procedureResult.interruption().get());
         }
@@ -133,7 +133,7 @@ final class RecoveryLifecycle {
         // Start writing the timeline only now, so that the registration does not queue in the Raft log behind the
         // detection's timeline messages.
         if (isNewFailure || refusal.isEmpty()) {
-            context.openJournal();
+            context.startWritingTimeline();
         }
         return refusal;
     }
@@ -205,7 +205,7 @@ final class RecoveryLifecycle {
                         values,
                         event -> event.timelineStep().ifPresent(step -> {
                             context.record(step);
-                            context.openJournal();
+                            context.startWritingTimeline();
                         }));
     }
 
@@ -213,7 +213,7 @@ final class RecoveryLifecycle {
      * Whether the recovery was cancelled and this node is still the leader, and so can record the result. Any other
      * interrupted recovery stays marked as running, so that it is resumed.
      */
-    private boolean isCancelled() {
+    private boolean isCancelledWhileStillLeader() {
         return cancellation.isDone()
                 && lease.and(shutdownGuard).rejectionReason().isEmpty();
     }

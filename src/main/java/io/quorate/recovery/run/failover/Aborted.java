@@ -14,17 +14,17 @@ final class Aborted extends Exception {
         /** Every server stays as it is. */
         NOTHING,
         /** The replicas return to the old primary, and their I/O threads are restarted. */
-        FREEZE,
+        RESTART_REPLICAS,
         /** Writes are re-enabled on a running primary that the failover set read-only; see {@link LivePrimary}. */
-        READ_ONLY,
-        FREEZE_AND_READ_ONLY;
+        RESTORE_WRITES,
+        RESTART_REPLICAS_AND_RESTORE_WRITES;
 
         boolean restartsReplicas() {
-            return this == FREEZE || this == FREEZE_AND_READ_ONLY;
+            return this == RESTART_REPLICAS || this == RESTART_REPLICAS_AND_RESTORE_WRITES;
         }
 
         boolean restoresWrites() {
-            return this == READ_ONLY || this == FREEZE_AND_READ_ONLY;
+            return this == RESTORE_WRITES || this == RESTART_REPLICAS_AND_RESTORE_WRITES;
         }
     }
 

@@ -60,7 +60,7 @@ final class BlockedCandidates {
      * over.
      */
     List<ReplicaPosition> replicasWorthAwaiting(PrimaryFailure failure, RecoveryPlan plan, Measurement measurement) {
-        if (!isSuccessorBlocked(plan, measurement) || isOverdue()) {
+        if (!isSuccessorBlocked(plan, measurement) || hasDeadlinePassed()) {
             return List.of();
         }
         List<ReplicaPosition> candidates = measurement.positions().values().stream()
@@ -108,14 +108,14 @@ final class BlockedCandidates {
             Map<InstanceKey, Blockage> blockages = Blockages.find(candidates, context);
             List<InstanceKey> unblockedKeys =
                     keys.stream().filter(key -> !blockages.containsKey(key)).toList();
-            if (!unblockedKeys.isEmpty() || isOverdue() || returnPoll.evidence().isPresent() || context.mustStop()) {
+            if (!unblockedKeys.isEmpty() || hasDeadlinePassed() || returnPoll.evidence().isPresent() || context.mustStop()) {
                 return unblockedKeys;
             }
             context.tasks().sleep(CHECK_INTERVAL);
         }
     }
 
-    private boolean isOverdue() {
+    private boolean hasDeadlinePassed() {
         return !context.tasks().instant().isBefore(deadline);
     }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
 final class Candidate {
     RecoveryPlan plan;
 
-    /** Describes transactions that this candidate can no longer get; see {@link WithdrawnTransactions}. */
+    /** Describes transactions that this candidate can no longer get; see {@link UnavailableTransactions}. */
     Optional<String> lossDescription = Optional.empty();
 
     /** The candidate's GTIDs after the catch-up; empty before that, and without GTIDs. */

@@ -22,22 +22,22 @@ final class CandidateSteps {
     }
 
     boolean run(Candidate candidate, Plan steps) throws Aborted {
-        return check(candidate, context.run(steps));
+        return evaluateReport(candidate, context.run(steps));
     }
 
     /** Returns whether the steps succeeded. If they did not, the server on which they failed is ruled out. */
-    boolean check(Candidate candidate, PlanReport report) throws Aborted {
-        state.progress.add(report);
+    boolean evaluateReport(Candidate candidate, PlanReport report) throws Aborted {
+        state.progress.addParticipants(report);
         state.catchUpUndo.record(report);
         candidate.stepsReport = candidate.stepsReport.then(report);
-        if (report.isDone()) {
+        if (report.ranToCompletion()) {
             return true;
         }
         ServerStepsReport failedSteps = report.abortingFailure().orElseThrow();
         recordNotPromoted(failedSteps.describeState());
-        Aborted.throwIfInterrupted(candidate.stepsReport.interruption());
+        Aborted.throwIfInterrupted(candidate.stepsReport.guardRejection());
         if (mayBeWritable(failedSteps)) {
-            fenceHalfPromoted(failedSteps.key());
+            fencePossiblyWritableCandidate(failedSteps.key());
         }
         state.measurement = Measurements.withoutCandidate(state.measurement, failedSteps, candidate.stepsReport);
         if (failedSteps.key().equals(candidate.key())
@@ -59,7 +59,7 @@ final class CandidateSteps {
      * Fences a candidate that may have become writable before it failed. The fence is applied in the background, so
      * that a hung server cannot delay the recovery.
      */
-    void fenceHalfPromoted(InstanceKey candidate) {
+    void fencePossiblyWritableCandidate(InstanceKey candidate) {
         state.lostCandidates.add(candidate);
         state.progress.addLostReplica(candidate, "it is unreachable");
         context.services()

@@ -22,7 +22,7 @@ final class CatchUpUndo {
 
     private final Topology originalTopology;
     private final Map<InstanceKey, ServerSteps> undoStepsByServer = new TreeMap<>();
-    private boolean isComplete = true;
+    private boolean coversAllChanges = true;
 
     CatchUpUndo(Topology originalTopology) {
         this.originalTopology = originalTopology;
@@ -35,18 +35,18 @@ final class CatchUpUndo {
                 .allMatch(server -> undoStepsByServer.containsKey(server.key())
                         && server.hasCompleted(Step.AwaitExecuted.class)
                         && server.failure().isEmpty());
-        isComplete &= isReversible || Progress.changedServers(report).isEmpty();
+        coversAllChanges &= isReversible || Progress.changedServers(report).isEmpty();
     }
 
     /** Records a catch-up whose wait was ended early because the primary is back. */
     void recordAbandoned(PlanReport report) {
         planUndoSteps(report);
-        isComplete &= undoStepsByServer.keySet().containsAll(Progress.changedServers(report));
+        coversAllChanges &= undoStepsByServer.keySet().containsAll(Progress.changedServers(report));
     }
 
     /** Whether {@link #plan()} undoes all the recorded changes. */
-    boolean isComplete() {
-        return isComplete;
+    boolean coversAllChanges() {
+        return coversAllChanges;
     }
 
     /**
@@ -66,7 +66,7 @@ final class CatchUpUndo {
                 undoStepsByServer.remove(server.key());
             }
             for (StepReport step : server.steps()) {
-                if (step.outcome().isDone()
+                if (step.outcome().isSuccessful()
                         && step.step() instanceof Step.ChangeSource change
                         && change.position().isEmpty()) {
                     originalTopology

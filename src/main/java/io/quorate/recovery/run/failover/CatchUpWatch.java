@@ -112,7 +112,7 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
     private boolean recordProgress(Map<InstanceKey, ReplicaPosition> latestPositions) {
         boolean hasMoved = false;
         for (ReplicaPosition position : latestPositions.values()) {
-            List<BinlogCoordinates> coordinates = channels(position).stream()
+            List<BinlogCoordinates> coordinates = channelsInCluster(position).stream()
                     .flatMap(channel -> List.of(channel.readCoordinates(), channel.executedCoordinates()).stream())
                     .toList();
             hasMoved |= !coordinates.equals(lastCoordinates.put(position.key(), coordinates));
@@ -124,7 +124,7 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
      * The replica's channels within this cluster. Channels from other clusters are ignored, because their progress
      * would hide a stall.
      */
-    private List<ReplicationChannel> channels(ReplicaPosition position) {
+    private List<ReplicationChannel> channelsInCluster(ReplicaPosition position) {
         return position.channels().stream()
                 .filter(channel ->
                         channel.source().equals(stallEvaluator.failure().failed())
@@ -173,7 +173,7 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
     }
 
     private String describe(ReplicaPosition position) {
-        return channels(position).stream()
+        return channelsInCluster(position).stream()
                         .map(channel -> describe("SQL", channel.sqlThread(), channel.sqlState(), channel.sqlError())
                                 + ", " + describe("I/O", channel.ioThread(), channel.ioState(), channel.ioError()))
                         .collect(Collectors.joining("; "))

@@ -22,7 +22,7 @@ final class CommitCheck {
      * MySQL's default semi-sync timeout. With a timeout no longer than this, missing acknowledgements are tolerated:
      * they delay only the first commit, and replication then falls back to asynchronous.
      */
-    private static final Duration TOLERATED_FALLBACK = Duration.ofSeconds(10);
+    private static final Duration MAX_TOLERATED_SEMI_SYNC_TIMEOUT = Duration.ofSeconds(10);
 
     /**
      * How long to wait for the primary to count its new semi-sync replicas. A replica reports its I/O thread as running
@@ -70,7 +70,7 @@ final class CommitCheck {
             SemiSync semiSync = server.get().semiSync();
             if (!semiSync.hasTooFewReplicas()
                     || !semiSync.waitsWithoutReplicas()
-                    || semiSync.sourceTimeout().compareTo(TOLERATED_FALLBACK) <= 0) {
+                    || semiSync.sourceTimeout().compareTo(MAX_TOLERATED_SEMI_SYNC_TIMEOUT) <= 0) {
                 return Optional.empty();
             }
             if (deadline.isExpired()) {

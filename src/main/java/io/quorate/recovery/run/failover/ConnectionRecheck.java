@@ -71,8 +71,8 @@ final class ConnectionRecheck {
         }
         // A reconnect stops the I/O thread, so commit the intent first. If this node then dies, the next leader
         // restarts the thread.
-        Optional<String> objection = context.tasks().await(intent.committed());
-        return objection.isPresent() ? Optional.empty() : forceReconnects(replicas);
+        Optional<String> commitError = context.tasks().await(intent.committed());
+        return commitError.isPresent() ? Optional.empty() : forceReconnects(replicas);
     }
 
     /** The replicas that fail to connect to the primary, lowest latency first. */

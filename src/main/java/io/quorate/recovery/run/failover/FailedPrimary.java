@@ -48,7 +48,7 @@ final class FailedPrimary {
     private final Tasks tasks;
     private final InstanceKey key;
     private final long startedNanos;
-    private final AtomicBoolean isOtherServerReported = new AtomicBoolean();
+    private final AtomicBoolean isMissingDataReported = new AtomicBoolean();
     private boolean haveHooksRun;
 
     FailedPrimary(RecoveryContext context) {
@@ -74,7 +74,7 @@ final class FailedPrimary {
      * to this node's ping. A wiped or restored server at the same address does not count.
      */
     Optional<String> evidenceOfReturn() {
-        Optional<String> votes = context.services().failureRefutation().apply(request.failure());
+        Optional<String> votes = context.services().votesAgainstFailure().apply(request.failure());
         if (votes.isPresent() && !request.isForced() && !request.primaryMayBeRunning()) {
             return evidenceIfSameServer(votes.get());
         }
@@ -110,12 +110,12 @@ final class FailedPrimary {
                 request.topology().member(key).flatMap(Member::instance).map(ServerIdentity::of);
         Optional<Instance> currentInstance = context.probe(key, IDENTITY_PROBE_LIMIT);
         boolean hasSameIdentity = previousIdentity
-                .flatMap(identity -> currentInstance.map(identity::hasSameDataIn))
+                .flatMap(identity -> currentInstance.map(identity::matches))
                 .orElse(true);
         if (hasSameIdentity && currentInstance.filter(this::hasLostTransactions).isEmpty()) {
             return Optional.of(evidence);
         }
-        if (!isOtherServerReported.getAndSet(true)) {
+        if (!isMissingDataReported.getAndSet(true)) {
             context.record("the server at " + key + " lacks the failed primary's data; the failover continues");
         }
         return Optional.empty();

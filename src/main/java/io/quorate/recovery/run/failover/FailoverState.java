@@ -59,7 +59,7 @@ final class FailoverState {
     private static PrimaryFailure diagnosedFailure(RecoveryContext context) {
         RecoveryRequest request = context.request();
         PrimaryFailure failure = new PrimaryFailure(
-                        request.topology(), request.failure().key(), request.designated())
+                        request.topology(), request.failure().key(), request.designatedSuccessor())
                 .withStoppedByRecovery(stoppedByQuorate(context));
         return request.kind().equals(Optional.of(RecoveryKind.CO_PRIMARY))
                 ? failure.asCoPrimaryFailure(

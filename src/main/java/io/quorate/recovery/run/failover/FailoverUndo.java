@@ -36,15 +36,15 @@ final class FailoverUndo {
      */
     Procedure.ProcedureResult run(Aborted aborted) {
         aborted.reasons().forEach(state::recordError);
-        state.lostCandidates.forEach(this::reportReplicasOf);
+        state.lostCandidates.forEach(this::reportReplicasOfLostCandidate);
         Optional<String> interruption = aborted.interruption();
         if (aborted.undo().restartsReplicas()) {
             PlanReport report = context.run(state.catchUpUndo.plan().then(state.freeze.undoPlan()));
-            interruption = report.interruption();
+            interruption = report.guardRejection();
             // During INSPECT, the replicas were stopped by the interrupted recovery that is being resumed. They are
             // restarted here, but that recovery's other changes are not undone.
             boolean isFullyUndone = report.failures().isEmpty()
-                    && state.catchUpUndo.isComplete()
+                    && state.catchUpUndo.coversAllChanges()
                     && !state.hasAbandonedPromotion
                     && !request.primaryMayBeRunning()
                     && phaseTimer.current() != FailoverPhase.INSPECT;
@@ -59,7 +59,7 @@ final class FailoverUndo {
         return new Procedure.ProcedureResult(state.progress.failureResult(), interruption);
     }
 
-    private void reportReplicasOf(InstanceKey candidate) {
+    private void reportReplicasOfLostCandidate(InstanceKey candidate) {
         state.failure.topology().replicasOf(candidate).stream()
                 .map(Member::key)
                 .filter(replica -> !replica.equals(state.failure.failed())
@@ -81,8 +81,8 @@ final class FailoverUndo {
         LOG.error("Recovery {} failed unexpectedly", request.uid(), error);
         return switch (phaseTimer.current()) {
             case INSPECT ->
-                new Aborted(request.inheritedIntent().isEmpty() ? Undo.READ_ONLY : Undo.FREEZE_AND_READ_ONLY, reason);
-            case FREEZE, SELECT, CATCH_UP, FENCE -> new Aborted(Undo.FREEZE_AND_READ_ONLY, reason);
+                new Aborted(request.inheritedIntent().isEmpty() ? Undo.RESTORE_WRITES : Undo.RESTART_REPLICAS_AND_RESTORE_WRITES, reason);
+            case FREEZE, SELECT, CATCH_UP, FENCE -> new Aborted(Undo.RESTART_REPLICAS_AND_RESTORE_WRITES, reason);
             case RESUME, PROMOTE, MAKE_WRITABLE, REPOINT ->
                 request.inheritedIntent().isEmpty() ? Aborted.interrupted(reason) : new Aborted(Undo.NOTHING, reason);
         };

@@ -45,7 +45,7 @@ final class LateReturnWatch implements AutoCloseable {
             return;
         }
         try {
-            if (isWritable() && tryBeginIntervention()) {
+            if (isOldPrimaryWritable() && tryBeginIntervention()) {
                 context.record("the primary came back too late: " + key + " is reachable again");
                 // A failed attempt is repeated by the next check.
                 var unused =
@@ -57,7 +57,7 @@ final class LateReturnWatch implements AutoCloseable {
         context.tasks().schedule(INTERVAL, this::check);
     }
 
-    private boolean isWritable() {
+    private boolean isOldPrimaryWritable() {
         return oldPrimary.isReachable()
                 && context.probe(key, PROBE_TIMEOUT)
                         .filter(server -> !server.isReadOnly())

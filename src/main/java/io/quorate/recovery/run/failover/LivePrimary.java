@@ -60,8 +60,8 @@ final class LivePrimary {
         mayBeReadOnly = true;
         PlanReport report =
                 context.run(cannotCommit ? planner.setReadOnlyQuickly(failure) : planner.setReadOnly(failure));
-        if (report.interruption().isPresent()) {
-            throw Aborted.interrupted(report.interruption().get());
+        if (report.guardRejection().isPresent()) {
+            throw Aborted.interrupted(report.guardRejection().get());
         }
         if (report.failures().isEmpty()) {
             hasStoppedWrites = true;
@@ -70,7 +70,7 @@ final class LivePrimary {
             enableOfflineMode(failure);
         } else if (refusesClients) {
             throw new Aborted(
-                    Undo.READ_ONLY,
+                    Undo.RESTORE_WRITES,
                     failure.failed() + " refuses new connections but still serves existing ones, and could not be set"
                             + " read-only; no replica is promoted");
         } else {
@@ -89,7 +89,7 @@ final class LivePrimary {
                 context.run(planner.enableOfflineMode(failure)).failures().isEmpty();
         if (!hasStoppedWrites) {
             throw new Aborted(
-                    Undo.READ_ONLY,
+                    Undo.RESTORE_WRITES,
                     failure.failed() + " is reachable but cannot commit, and neither read_only nor"
                             + " offline_mode could be set; no replica is promoted");
         }
@@ -107,7 +107,7 @@ final class LivePrimary {
         }
         if (outcome instanceof Outcome.Refused refused) {
             throw new Aborted(
-                    Undo.READ_ONLY,
+                    Undo.RESTORE_WRITES,
                     primary + " is reachable but cannot commit, read_only could not be set, and offline_mode was not"
                             + " enabled because " + refused.reason() + "; no replica is promoted");
         }
@@ -131,7 +131,7 @@ final class LivePrimary {
                         + " release-fence and set-writeable on it");
                 return Optional.empty();
             }
-            return context.run(planner.restoreWrites(failure, mayBeOffline)).interruption();
+            return context.run(planner.restoreWrites(failure, mayBeOffline)).guardRejection();
         }
         return Optional.empty();
     }

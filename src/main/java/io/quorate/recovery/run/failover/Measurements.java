@@ -54,7 +54,7 @@ final class Measurements {
         Set<String> appliedChannels = report.servers().stream()
                 .filter(server -> server.key().equals(key))
                 .flatMap(server -> server.steps().stream())
-                .filter(step -> step.outcome().isDone())
+                .filter(step -> step.outcome().isSuccessful())
                 .flatMap(step -> step.step() instanceof Step.AwaitRelayLogsApplied await
                         ? Stream.of(await.channel())
                         : Stream.empty())

@@ -58,7 +58,7 @@ public final class PrimaryFailover implements Procedure {
     private final FailedPrimary oldPrimary;
     private final LivePrimary livePrimary;
     private final BlockedCandidates blockedCandidates;
-    private final WithdrawnTransactions withdrawnTransactions;
+    private final UnavailableTransactions unavailableTransactions;
     private final PhaseTimer phaseTimer;
     private final FailoverState state;
     private final CandidateSteps steps;
@@ -75,7 +75,7 @@ public final class PrimaryFailover implements Procedure {
         this.oldPrimary = new FailedPrimary(context);
         this.livePrimary = new LivePrimary(context, planner, state.progress);
         this.blockedCandidates = new BlockedCandidates(context, planner);
-        this.withdrawnTransactions = new WithdrawnTransactions(planner);
+        this.unavailableTransactions = new UnavailableTransactions(planner);
         this.phaseTimer = new PhaseTimer(context);
         this.steps = new CandidateSteps(context, planner, state);
         this.resumption = new Resumption(context, planner, intent, state, steps);
@@ -146,13 +146,13 @@ public final class PrimaryFailover implements Procedure {
         }
 
         Measurement measurement = new ReplicaReader(context, planner).read(state.failure);
-        state.failure = state.failure.withReprobed(measurement.positions());
+        state.failure = state.failure.withReprobedPositions(measurement.positions());
         Optional<InstanceKey> reconnectedReplica = state.failure.reconnectedReplica();
         CompletionStage<Optional<String>> returnCheck =
                 tasks.fork(() -> oldPrimary.evidenceOfReturn(reconnectedReplica));
         state.blockedReplicas.putAll(
                 Blockages.findAndRecord(measurement.positions().values(), context));
-        state.failure = state.failure.withReprobed(
+        state.failure = state.failure.withReprobedPositions(
                 measurement.withBlockages(state.blockedReplicas).positions());
         Optional<String> evidence = tasks.await(returnCheck).or(() -> oldPrimary.recheckReplicas(measurement, intent));
 
@@ -164,7 +164,7 @@ public final class PrimaryFailover implements Procedure {
             throw primaryBackBeforeFreeze(evidence.get());
         }
         if (preparation instanceof Refusal refusal) {
-            throw new Aborted(request.inheritedIntent().isEmpty() ? Undo.NOTHING : Undo.FREEZE_AND_READ_ONLY, refusal);
+            throw new Aborted(request.inheritedIntent().isEmpty() ? Undo.NOTHING : Undo.RESTART_REPLICAS_AND_RESTORE_WRITES, refusal);
         }
         // Only the failures are kept: a position is not final until the freeze.
         Map<InstanceKey, String> failures = new TreeMap<>(state.measurement.failures());
@@ -208,8 +208,8 @@ public final class PrimaryFailover implements Procedure {
             PlanReport report = context.run(state.freeze
                     .withoutRelayLogWait(notApplyingReplicas)
                     .planWithout(state.measurement.failures().keySet()));
-            state.progress.add(report);
-            Aborted.throwIfInterrupted(report.interruption());
+            state.progress.addParticipants(report);
+            Aborted.throwIfInterrupted(report.guardRejection());
             state.measurement =
                     state.measurement.refreshedWith(Measurements.of(report)).withBlockages(state.blockedReplicas);
         } while (oldPrimary.waitIfOnlyStalled(state.measurement));
@@ -227,7 +227,7 @@ public final class PrimaryFailover implements Procedure {
             PlanResult decision = planner.decide(state.failure, state.measurement);
             if (decision instanceof Refusal refusal) {
                 if (!canAwaitIoThreads()) {
-                    throw new Aborted(Undo.FREEZE_AND_READ_ONLY, refusal);
+                    throw new Aborted(Undo.RESTART_REPLICAS_AND_RESTORE_WRITES, refusal);
                 }
                 awaitIoThreadsInNextFreeze("no other replica may be promoted");
             } else if (decision instanceof RecoveryPlan plan && !waitForBetterCandidate(plan)) {
@@ -277,7 +277,7 @@ public final class PrimaryFailover implements Procedure {
     /** The candidate applies its relay logs and fetches the transactions that only other replicas have. */
     private boolean catchUp(Candidate candidate) throws Aborted {
         phaseTimer.enter(FailoverPhase.CATCH_UP);
-        withdrawnTransactions.remember(state.measurement);
+        unavailableTransactions.remember(state.measurement);
         // Propose the intent now; its commit is awaited just before the promotion.
         intent.proposePromotion(state.freeze.stoppedReplicas(), candidate.key());
         context.recordAll(describeChoice(candidate.plan));
@@ -292,22 +292,22 @@ public final class PrimaryFailover implements Procedure {
         }
 
         Optional<String> evidence = poll.evidence();
-        if (!report.isDone() && report.interruption().isEmpty() && evidence.isPresent()) {
-            state.progress.add(report);
+        if (!report.ranToCompletion() && report.guardRejection().isEmpty() && evidence.isPresent()) {
+            state.progress.addParticipants(report);
             state.catchUpUndo.recordAbandoned(report);
             throw primaryBackAfterFreeze(evidence.get());
         }
-        Optional<Measurement> afterStall = watch.alternativeMeasurement();
-        if (!report.isDone() && afterStall.isPresent()) {
-            state.progress.add(report);
+        Optional<Measurement> measurementAfterStall = watch.alternativeMeasurement();
+        if (!report.ranToCompletion() && measurementAfterStall.isPresent()) {
+            state.progress.addParticipants(report);
             state.catchUpUndo.record(report);
-            state.continueFrom(afterStall.get());
+            state.continueFrom(measurementAfterStall.get());
             return false;
         }
-        if (!steps.check(candidate, report)) {
+        if (!steps.evaluateReport(candidate, report)) {
             return false;
         }
-        new AppliedPosition(context, planner)
+        new AppliedPositionReplanner(context, planner)
                 .correct(state.failure, candidate.plan, state.measurement, report)
                 .ifPresent(correction -> {
                     candidate.plan = correction.plan();
@@ -342,7 +342,7 @@ public final class PrimaryFailover implements Procedure {
         Optional<String> veto = oldPrimary.runFencingHooks(candidate.key());
         if (veto.isPresent()) {
             throw new Aborted(
-                    Undo.FREEZE_AND_READ_ONLY,
+                    Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
                     state.failure.failed() + " is not fenced and may accept writes: vetoed by " + veto.get()
                             + "; restarting the replicas' I/O threads; no replica is promoted");
         }
@@ -372,11 +372,11 @@ public final class PrimaryFailover implements Procedure {
             return false;
         }
         candidate.executedGtids = status.executed();
-        candidate.lossDescription = withdrawnTransactions.describe(state.failure, state.measurement, position);
+        candidate.lossDescription = unavailableTransactions.describe(state.failure, state.measurement, position);
         if (candidate.lossDescription.isPresent()
                 && context.policy().constraints().refusesKnownLoss()) {
             throw new Aborted(
-                    Undo.FREEZE_AND_READ_ONLY,
+                    Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
                     candidate.lossDescription.get() + " (FailMasterPromotionOnKnownLoss); no replica is promoted");
         }
         awaitIntent();
@@ -397,7 +397,7 @@ public final class PrimaryFailover implements Procedure {
         if (oldPrimary.isReachable()) {
             context.record("the primary came back too late: " + state.failure.failed() + " is reachable again");
             PlanReport report = context.run(planner.setReturnedPrimaryReadOnly(state.failure));
-            Aborted.throwIfInterrupted(report.interruption());
+            Aborted.throwIfInterrupted(report.guardRejection());
             if (!report.failures().isEmpty()) {
                 state.recordError("replication stays stopped on "
                         + state.measurement.positions().keySet());
@@ -414,12 +414,12 @@ public final class PrimaryFailover implements Procedure {
         try (watch) {
             report = context.run(candidate.plan.makeWritable());
         }
-        if (!report.isDone() && watch.hasIntervened()) {
+        if (!report.ranToCompletion() && watch.hasIntervened()) {
             state.recordError(
                     state.failure.failed() + " came back while " + candidate.key()
                             + " may have been writable, so Quorate tried to set it read-only. If no replica is promoted, compare the two servers and run set-writeable on one of them");
         }
-        return steps.check(candidate, report);
+        return steps.evaluateReport(candidate, report);
     }
 
     // Repoint
@@ -434,7 +434,7 @@ public final class PrimaryFailover implements Procedure {
                 .run();
         List<String> lossMessages = new ArrayList<>(tasks.await(unmeasuredServerCheck));
         if (candidate.lossDescription.isPresent()) {
-            lossMessages.addAll(withdrawnTransactions.possibleHolders(state.failure, state.measurement));
+            lossMessages.addAll(unavailableTransactions.describePossibleHolders(state.failure, state.measurement));
         }
         return new ProcedureResult(repointResult.result().withFailure(lossMessages), repointResult.interruption());
     }
@@ -450,7 +450,7 @@ public final class PrimaryFailover implements Procedure {
     /** Aborts the failover, because continuing would lose what the primary has committed since its return. */
     private static Aborted primaryBackAfterFreeze(String evidence) {
         return new Aborted(
-                Undo.FREEZE,
+                Undo.RESTART_REPLICAS,
                 "the primary came back while the replicas' I/O threads were stopped: " + evidence
                         + "; restarting the I/O threads; no replica is promoted");
     }
@@ -465,7 +465,7 @@ public final class PrimaryFailover implements Procedure {
                         Undo.NOTHING,
                         "the primary came back before anything was done: " + evidence + "; nothing was changed")
                 : new Aborted(
-                        Undo.FREEZE,
+                        Undo.RESTART_REPLICAS,
                         "the primary came back: " + evidence
                                 + "; restarting the replicas' I/O threads; no replica is promoted");
     }

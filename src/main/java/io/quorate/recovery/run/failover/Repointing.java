@@ -94,12 +94,12 @@ final class Repointing {
         context.services().activity().fences().fence(context, plan.fencing());
         recordPlannedLosses();
         deferSemiSync();
-        context.propose(changes.ofPromotion(successor, context.services()));
+        context.propose(changes.forFailover(successor, context.services()));
         CompletionStage<BinlogCoordinates> binlogEnd = context.readBinlogEnd(successor);
 
         ReplicaMoves.MoveOutcome moveOutcome = moves.run(plan.repointing(), measurement.positions());
-        progress.add(moveOutcome.report());
-        Optional<String> interruption = moveOutcome.report().interruption();
+        progress.addParticipants(moveOutcome.report());
+        Optional<String> interruption = moveOutcome.report().guardRejection();
         if (interruption.isPresent()) {
             progress.addError("not all replicas were repointed: " + interruption.get());
             return new ProcedureResult(result(tasks.await(binlogEnd)), interruption);
@@ -300,7 +300,7 @@ final class Repointing {
         ReplicaMoves.MoveOutcome detachOutcome =
                 moves.run(planner.detach(failure, replicasToDetach), measurement.positions());
         detachOutcome.deferred().forEach((key, reason) -> context.record(key + " is not detached: " + reason));
-        return detachOutcome.report().interruption();
+        return detachOutcome.report().guardRejection();
     }
 
     /** Enables on the successor the scheduled events that ran on the old primary. */
@@ -313,7 +313,7 @@ final class Repointing {
                 .member(failure.failed())
                 .map(PrimaryRole::intendedEvents)
                 .filter(events -> !events.isEmpty())
-                .ifPresent(events -> context.run(EventHandover.switchPlan(successor, events, true))
+                .ifPresent(events -> context.run(EventHandover.setEnabledPlan(successor, events, true))
                         .failures()
                         .forEach(failedSteps -> progress.addError(failedSteps.describeState())));
     }
@@ -322,7 +322,7 @@ final class Repointing {
     private RecoveryRecord.Result result(BinlogCoordinates binlogEnd) {
         String alias = HookContexts.aliasOf(failure.topology().member(successor));
         return progress.successResult(successor, alias, plan.method(), binlogEnd)
-                .withFailure(missingCommits())
+                .withFailure(describeMissingCommits())
                 .withFailure(RestartedReplicas.of(failure).failures());
     }
 
@@ -330,7 +330,7 @@ final class Repointing {
      * Describes transactions that the successor lacks and a replica has or may have. Empty if none are known, or if
      * semi-sync guarantees that no client saw them commit.
      */
-    private List<String> missingCommits() {
+    private List<String> describeMissingCommits() {
         List<InstanceKey> restartedReplicas = RestartedReplicas.of(failure).replicaKeys();
         Predicate<Member> isAccountedFor = replica -> replica.isLastCheckValid()
                 && !plan.lostReplicas().containsKey(replica.key())

@@ -107,7 +107,7 @@ final class Resumption {
         state.hasAbandonedPromotion = true;
         abortIfCandidateHasReplicas(candidate, inheritedIntent);
         state.progress.addError(FenceAttempts.candidateFenceMessage(candidate));
-        steps.fenceHalfPromoted(candidate);
+        steps.fencePossiblyWritableCandidate(candidate);
     }
 
     /**
@@ -120,7 +120,7 @@ final class Resumption {
         if (!state.progress.lostReplicas().containsKey(candidate)) {
             state.freeze = planner.freezeOfInterruptedRecovery(state.failure);
             throw new Aborted(
-                    Undo.FREEZE,
+                    Undo.RESTART_REPLICAS,
                     candidate
                             + " stays read-only with replication reset, and may have transactions that the other replicas"
                             + " lack; no replica is promoted. Run set-writeable on it, and relocate the other replicas below it");

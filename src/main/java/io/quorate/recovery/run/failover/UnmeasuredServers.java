@@ -88,13 +88,13 @@ final class UnmeasuredServers {
 
     private List<String> check(List<InstanceKey> keys) {
         Map<InstanceKey, Instance> servers = context.probeAll(keys, PROBE_TIMEOUT);
-        List<Instance> writers = new ArrayList<>(servers.values());
+        List<Instance> otherServers = new ArrayList<>(servers.values());
         if (oldPrimary().isEmpty()) {
-            failure.topology().members().forEach(member -> member.instance().ifPresent(writers::add));
-            context.probe(successor.key(), PROBE_TIMEOUT).ifPresent(writers::add);
+            failure.topology().members().forEach(member -> member.instance().ifPresent(otherServers::add));
+            context.probe(successor.key(), PROBE_TIMEOUT).ifPresent(otherServers::add);
         }
         List<String> messages = new ArrayList<>();
-        servers.forEach((key, server) -> missingFromSuccessor(server, writers)
+        servers.forEach((key, server) -> missingFromSuccessor(server, otherServers)
                 .ifPresent(missingGtids -> messages.add(successor.key() + " is promoted but lacks transactions that "
                         + key
                         + " holds: " + missingGtids.toLine() + ". Save them from there before repointing or rebuilding"

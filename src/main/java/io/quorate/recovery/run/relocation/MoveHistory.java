@@ -44,7 +44,7 @@ final class MoveHistory {
     /** The replicas whose steps all succeeded. They have the new source, even if they do not replicate yet. */
     static List<InstanceKey> movedReplicas(PlanReport report) {
         return report.servers().stream()
-                .filter(ServerStepsReport::isDone)
+                .filter(ServerStepsReport::isSuccessful)
                 .map(ServerStepsReport::key)
                 .toList();
     }

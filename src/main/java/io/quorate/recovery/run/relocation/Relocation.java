@@ -99,7 +99,7 @@ public final class Relocation implements Procedure {
                 .runningReplicas()));
 
         CompletionStage<Boolean> isBack =
-                tasks.fork(() -> !wasReachable() && context.failedServerPing().isReachable());
+                tasks.fork(() -> !wasReachableAtDiagnosis() && context.failedServerPing().isReachable());
         RelocationState probedState = probe();
         Optional<String> evidence = tasks.await(isBack)
                 ? Optional.of(diagnosedState.failed() + " is reachable again")
@@ -112,20 +112,20 @@ public final class Relocation implements Procedure {
         }
         RelocationState state =
                 probedState.withRestartableReplicas(diagnosedState, inheritedReplicas.orElse(List.of()));
-        findBlocked(probedState);
-        Optional<String> objection = tasks.await(intent.committed());
-        if (objection.isPresent()) {
-            return interrupted(objection.get());
+        recordBlockedReplicas(probedState);
+        Optional<String> commitError = tasks.await(intent.committed());
+        if (commitError.isPresent()) {
+            return interrupted(commitError.get());
         }
         finishInheritedMoves(state, inheritedReplicas.orElse(List.of()));
 
         for (Optional<Round> round = nextRound(state); round.isPresent(); round = nextRound(state)) {
             PlanReport report = move(round.get());
-            if (report.interruption().isPresent()) {
+            if (report.guardRejection().isPresent()) {
                 // Restart the replicas that this round stopped, because no other recovery does so after a cancellation.
                 // If this node has lost its lease, the next leader restarts them instead.
                 context.run(StoppedReplicas.restartPlan(report), context.lease());
-                return interrupted(report.interruption().get());
+                return interrupted(report.guardRejection().get());
             }
             state = afterRound(round.get(), report, state);
         }
@@ -137,7 +137,7 @@ public final class Relocation implements Procedure {
      * Whether the server was reachable from this node at the diagnosis, and only its replicas could not connect. A
      * reply then does not mean that the failure is over.
      */
-    private boolean wasReachable() {
+    private boolean wasReachableAtDiagnosis() {
         return diagnosedState
                 .topology()
                 .member(diagnosedState.failed())
@@ -151,7 +151,7 @@ public final class Relocation implements Procedure {
         return diagnosedState.withTopology(topology, tasks.instant());
     }
 
-    private void findBlocked(RelocationState probedState) {
+    private void recordBlockedReplicas(RelocationState probedState) {
         List<ReplicaPosition> positions = probedState.pendingReplicas().stream()
                 .flatMap(key -> probedState.topology().member(key).flatMap(Member::instance).stream())
                 .map(ReplicaPosition::of)
@@ -171,7 +171,7 @@ public final class Relocation implements Procedure {
         inheritedMoves.alreadyReplicating(replicas).forEach(key -> history.addInherited(key, state.topology()));
         PlanReport report =
                 context.run(inheritedMoves.restartPlan(replicas, state.policy().replicaTimeout()));
-        progress.add(report);
+        progress.addParticipants(report);
         MoveHistory.movedReplicas(report).forEach(key -> history.addInherited(key, state.topology()));
     }
 
@@ -185,7 +185,7 @@ public final class Relocation implements Procedure {
         ReplicaMoves.MoveOutcome moveOutcome = moves.run(round.plan(), blockedReplicas);
         pendingRetries.putAll(moveOutcome.deferred());
         moveOutcome.deferred().forEach((key, reason) -> progress.addError(key + " is not moved yet: " + reason));
-        progress.add(moveOutcome.report());
+        progress.addParticipants(moveOutcome.report());
         history.add(round, moveOutcome.report());
         return moveOutcome.report();
     }

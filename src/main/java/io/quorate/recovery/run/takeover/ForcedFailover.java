@@ -46,7 +46,7 @@ final class ForcedFailover {
         this.primary = TakeoverPlanner.primaryOf(topology)
                 .check(member -> TakeoverPlanner.refuseIfGroupMember(member, topology))
                 .check(this::refuseIfReadOnly)
-                .check(this::refuseIfTargetIsIndirect);
+                .check(this::refuseIfTargetIsNotDirectReplica);
     }
 
     private Optional<Refusal> refuseIfReadOnly(Member member) {
@@ -60,7 +60,7 @@ final class ForcedFailover {
                 : Optional.empty();
     }
 
-    private Optional<Refusal> refuseIfTargetIsIndirect(Member member) {
+    private Optional<Refusal> refuseIfTargetIsNotDirectReplica(Member member) {
         return command.designated()
                 .filter(target -> topology.replicasOf(member.key()).stream()
                         .noneMatch(replica -> replica.key().equals(target)))
@@ -83,7 +83,7 @@ final class ForcedFailover {
 
     /** The preview, or a refusal if no replica can be promoted. */
     RecoveryOutcome dryRun() {
-        PrimaryFailure failure = new PrimaryFailure(topology, primary(), command.designated()).withTopologyAsReprobed();
+        PrimaryFailure failure = new PrimaryFailure(topology, primary(), command.designated()).withReprobedPositionsFromTopology();
         return new DeadPrimaryPlanner(policy)
                 .preview(failure)
                 .fold(

@@ -132,7 +132,7 @@ final class PlannedTakeover implements Procedure {
         try {
             storeIntent();
             moveReplicasBelowTarget();
-            checkTargetKeepsUp();
+            recheckBeforeWriteOutage();
             disableEvents();
 
             Deadline outage = beginWriteOutage();
@@ -169,14 +169,14 @@ final class PlannedTakeover implements Procedure {
     private void moveReplicasBelowTarget() throws Aborted {
         for (Plan move : plan.movesBeforeSwitch()) {
             PlanReport report = run(move);
-            abortIfInterrupted(report.interruption());
+            abortIfInterrupted(report.guardRejection());
             if (!report.failures().isEmpty()) {
                 throw new Aborted("not all replicas could be moved: " + String.join("; ", failures(report)));
             }
         }
     }
 
-    private void checkTargetKeepsUp() throws Aborted {
+    private void recheckBeforeWriteOutage() throws Aborted {
         Optional<String> obstacle = preflight.recheck(context, plan);
         if (obstacle.isPresent()) {
             throw new Aborted("writes were not stopped: " + obstacle.get());
@@ -187,7 +187,7 @@ final class PlannedTakeover implements Procedure {
     private void disableEvents() throws Aborted {
         hasDisabledEvents = true;
         PlanReport report = runAndReport(plan.events().disablePlan());
-        abortIfInterrupted(report.interruption());
+        abortIfInterrupted(report.guardRejection());
         if (!report.failures().isEmpty()) {
             throw new Aborted("writes were not stopped: scheduled events could not be disabled");
         }
@@ -207,7 +207,7 @@ final class PlannedTakeover implements Procedure {
     private Optional<GtidSet> setPrimaryReadOnly() throws Aborted {
         PlanReport report = run(plan.setPrimaryReadOnly(policy.window()));
         // If the step was interrupted, the statement was never sent, so there are no writes to restore.
-        abortIfInterrupted(report.interruption());
+        abortIfInterrupted(report.guardRejection());
         abortIfFailed(report);
         return Optional.ofNullable(report.statuses().get(plan.primary())).flatMap(ReplicationStatus::executed);
     }
@@ -252,12 +252,12 @@ final class PlannedTakeover implements Procedure {
                 outage.isExpired() ? Optional.of("the time limit for stopping writes has expired") : Optional.empty();
         PlanReport report =
                 context.run(plan.makeTargetWritable(), context.lease().and(deadlineGuard));
-        progress.addWithFinalSteps(report);
+        progress.addParticipantsIncludingFinalSteps(report);
         Optional<ServerStepsReport> failedSteps =
                 report.abortingFailure().filter(PlannedTakeover::mayHaveChangedReadOnly);
         if (failedSteps.isPresent()) {
             boolean isWritable = new TargetChecks(context, plan)
-                    .isWritable()
+                    .probeTargetWritability()
                     .orElseThrow(() -> new Aborted(
                             Aborted.Kind.TARGET_MAY_BE_WRITABLE,
                             failedSteps.get().describeState() + "; cannot determine whether " + plan.target()
@@ -281,7 +281,7 @@ final class PlannedTakeover implements Procedure {
 
     private ProcedureResult finish(Cutover cutover) {
         context.propose(new PromotionChanges(context.request(), context.policy())
-                .ofRoleSwap(plan.target(), context.services()));
+                .forTakeover(plan.target(), context.services()));
         CompletionStage<BinlogCoordinates> coordinates = context.readBinlogEnd(plan.target());
         applyLateTransactions(cutover);
         runAndReport(plan.detachTarget());
@@ -348,12 +348,12 @@ final class PlannedTakeover implements Procedure {
 
     /** Moves back the replicas that this takeover has moved below the target. */
     private void moveReplicasBack() {
-        if (plan.movedBeforeSwitch().isEmpty()) {
+        if (plan.replicasMovedBeforeSwitch().isEmpty()) {
             return;
         }
         Topology currentTopology = preflight.probe(context.request().topology());
         PlanContext planContext = new PlanContext(currentTopology, policy.operations(), tasks.instant());
-        List<Plan> moves = plan.movedBeforeSwitch().stream()
+        List<Plan> moves = plan.replicasMovedBeforeSwitch().stream()
                 .filter(replica ->
                         currentTopology.sourceOf(replica).map(Member::key).equals(Optional.of(plan.target())))
                 .flatMap(replica -> planMoveBack(replica, planContext).stream())
@@ -379,7 +379,7 @@ final class PlannedTakeover implements Procedure {
     /** Runs the steps and leaves their failures to the caller. */
     private PlanReport run(Plan steps) {
         PlanReport report = context.run(steps);
-        progress.addWithFinalSteps(report);
+        progress.addParticipantsIncludingFinalSteps(report);
         return report;
     }
 
@@ -391,10 +391,10 @@ final class PlannedTakeover implements Procedure {
     }
 
     private void addToProgress(PlanReport report) {
-        progress.addWithFinalSteps(report);
+        progress.addParticipantsIncludingFinalSteps(report);
         failures(report).forEach(progress::addError);
-        if (report.interruption().isPresent()) {
-            interruption = report.interruption();
+        if (report.guardRejection().isPresent()) {
+            interruption = report.guardRejection();
         }
     }
 

@@ -210,7 +210,7 @@ public final class ResumedTakeover implements Procedure {
             context.record(message);
         }
         context.propose(
-                new PromotionChanges(context.request(), context.policy()).ofRoleSwap(target, context.services()));
+                new PromotionChanges(context.request(), context.policy()).forTakeover(target, context.services()));
         if (takeover.leavesPrimaryDetached()) {
             progress.addError(
                     takeover.primary() + " does not replicate: without GTIDs its position in the binary log of "
@@ -220,7 +220,7 @@ public final class ResumedTakeover implements Procedure {
         String alias = HookContexts.aliasOf(context.request().topology().member(target));
         return new ProcedureResult(
                 progress.takeoverResult(target, alias, takeover.recoveryMethodName(), BinlogCoordinates.NONE),
-                report.interruption());
+                report.guardRejection());
     }
 
     private ProcedureResult rollBack(InterruptedTakeover takeover) {
@@ -234,7 +234,7 @@ public final class ResumedTakeover implements Procedure {
         String state = report.failures().isEmpty() ? primaryState : "the rollback is incomplete";
         return new ProcedureResult(
                 failed("the takeover was interrupted before " + takeover.target() + " became writable; " + state),
-                report.interruption());
+                report.guardRejection());
     }
 
     private ProcedureResult leaveUnchanged(InterruptedTakeover takeover) {
@@ -242,7 +242,7 @@ public final class ResumedTakeover implements Procedure {
         return new ProcedureResult(
                 failed("cannot determine whether " + takeover.target() + " is writable, so " + takeover.primary()
                         + " is left unchanged: check both, and run set-writeable on one of them"),
-                report.interruption());
+                report.guardRejection());
     }
 
     private PlanReport restartPausedReplicas(InterruptedTakeover takeover) {
@@ -252,7 +252,7 @@ public final class ResumedTakeover implements Procedure {
 
     private PlanReport runAndReport(Plan steps) {
         PlanReport report = context.run(steps);
-        progress.addWithFinalSteps(report);
+        progress.addParticipantsIncludingFinalSteps(report);
         report.failures().stream().map(ServerStepsReport::describeState).forEach(progress::addError);
         return report;
     }

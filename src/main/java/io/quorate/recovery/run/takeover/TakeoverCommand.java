@@ -60,18 +60,18 @@ public sealed interface TakeoverCommand {
             implements TakeoverCommand {}
 
     /** The entry for the recovery history and the hooks. As in orchestrator, its analysis is always {@code DeadMaster}. */
-    default FailureSummary summary(InstanceKey primary, Topology current, String description, List<String> evidence) {
+    default FailureSummary summary(InstanceKey primary, Topology currentTopology, String description, List<String> evidence) {
         return new FailureSummary(
                 primary,
                 "DeadMaster",
                 description,
                 evidence,
-                current.name(),
+                currentTopology.name(),
                 clusterAlias(),
                 clusterDomain(),
                 true,
                 false,
-                current.replicasOf(primary).stream().map(Member::key).toList(),
+                currentTopology.replicasOf(primary).stream().map(Member::key).toList(),
                 command());
     }
 }

@@ -131,13 +131,13 @@ final class TakeoverPreflight {
         Tasks tasks = services.tasks();
         CompletionStage<List<BusyClient>> busyClientsFuture =
                 tasks.fork(() -> busyClients(pair.primary().key()));
-        Optional<Boolean> mayReplicate =
-                mayReplicate(pair.target().key(), pair.targetChannel().user());
+        Optional<Boolean> hasReplicationPrivilege =
+                hasReplicationPrivilege(pair.target().key(), pair.targetChannel().user());
         List<BusyClient> clients = tasks.await(busyClientsFuture);
         return new TakeoverProbe(
                 PurgedGtids.addTo(currentTopology, List.of(pair.target().key()), connections),
                 clients,
-                mayReplicate,
+                hasReplicationPrivilege,
                 runningRecovery(currentTopology),
                 readTargetChannel(pair),
                 tasks.instant());
@@ -184,7 +184,7 @@ final class TakeoverPreflight {
                 .toList();
     }
 
-    private Optional<Boolean> mayReplicate(InstanceKey target, String user) {
+    private Optional<Boolean> hasReplicationPrivilege(InstanceKey target, String user) {
         try {
             return user.isEmpty()
                     ? Optional.empty()

@@ -68,7 +68,7 @@ final class TargetChecks {
         }
         GtidSet missing =
                 MissingTransactions.of(applied.get(), executed, plan.pair().targetChannel());
-        return Optional.of(plan.isByGtid() ? missing : MissingTransactions.behindPosition(applied.get(), missing))
+        return Optional.of(plan.isByGtid() ? missing : MissingTransactions.beforeReplicaPosition(applied.get(), missing))
                 .filter(set -> !set.isEmpty())
                 .map(set -> plan.target() + " lacks transactions of " + plan.primary() + ": " + set.toLine()
                         + "; restore it from a new backup, or choose another target");
@@ -120,7 +120,7 @@ final class TargetChecks {
     }
 
     /** Whether the target is writable. Retries on new connections; empty if the target stays unreachable. */
-    Optional<Boolean> isWritable() {
+    Optional<Boolean> probeTargetWritability() {
         Deadline deadline = context.tasks().deadline(PROBE_RETRY_TIMEOUT);
         while (!deadline.isExpired()) {
             try (ServerGateway target = context.services().gateways().withTimeout(plan.target(), PROBE_TIMEOUT)) {

@@ -73,7 +73,7 @@ final class WriteRestore {
     static PlanReport retry(Tasks tasks, Supplier<PlanReport> attempt) {
         Deadline deadline = tasks.deadline(RETRY_TIMEOUT);
         PlanReport report = attempt.get();
-        while (!report.failures().isEmpty() && report.interruption().isEmpty() && !deadline.isExpired()) {
+        while (!report.failures().isEmpty() && report.guardRejection().isEmpty() && !deadline.isExpired()) {
             tasks.sleep(RETRY_INTERVAL);
             report = attempt.get();
         }
@@ -84,7 +84,7 @@ final class WriteRestore {
         Duration timeLimit = outage.limit().plus(GRACE_WITHOUT_LEASE);
         return context.lease()
                 .rejectionReason()
-                .filter(leaseLost -> outage.elapsed().compareTo(timeLimit) >= 0 || !areRolesUnchanged());
+                .filter(leaseLossReason -> outage.elapsed().compareTo(timeLimit) >= 0 || !areRolesUnchanged());
     }
 
     /** Whether the target is still a read-only replica of the primary, and the primary does not replicate. */

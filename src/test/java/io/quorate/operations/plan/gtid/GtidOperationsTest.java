@@ -57,7 +57,7 @@ class GtidOperationsTest {
     }
 
     @Test
-    void refusesToRepairErrantGtidsIfThereAreNoneOrOnMariaDb() {
+    void refusesToRepairErrantGtidsOnMariaDbOrIfThereAreNone() {
         PlanningResult planningResult = plan("db1 gtid=1-1000\n+ db2 gtid=1-1010", new ForgetErrant(key("db2")));
         assertThat(refusalCode(planningResult)).isEqualTo(RefusalCode.WRONG_STATE);
         assertThat(steps(planningResult).get(0)).contains("no errant transactions");
@@ -180,7 +180,7 @@ class GtidOperationsTest {
     }
 
     @Test
-    void refusesToEnableGtidIfTheSourcePurgedMissingTransactions() {
+    void refusesToEnableGtidIfTheSourcePurgedTransactionsThatTheReplicaLacks() {
         String purgedTopology = "* gtid-mode=ON\ndb1 no-gtid gtid=1-1000 purged=1-500\n+ db2 no-gtid gtid=1-400";
         assertThat(refusalCode(plan(purgedTopology, new EnableGtid(key("db2")))))
                 .isEqualTo(RefusalCode.PURGED);

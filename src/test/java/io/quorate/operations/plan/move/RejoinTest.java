@@ -55,8 +55,8 @@ class RejoinTest {
 
     @Test
     void refusesErrantTransactionsAndSuggestsExportingThem() {
-        PlanningResult plan = PlanFixtures.plan(rejoin, TOPOLOGY.replace("1-900", "1-907"));
-        PlanningResult.Refusal refusal = plan.fold(
+        PlanningResult planningResult = PlanFixtures.plan(rejoin, TOPOLOGY.replace("1-900", "1-907"));
+        PlanningResult.Refusal refusal = planningResult.fold(
                 ready -> {
                     throw new AssertionError("expected a refusal, but got this plan:\n" + ready.plan());
                 },
@@ -155,7 +155,7 @@ class RejoinTest {
     }
 
     @Test
-    void refusesWhenTheSuccessorPurgedMissingTransactions() {
+    void refusesIfTheSuccessorPurgedTransactionsThatTheServerLacks() {
         assertThat(refusal(rejoin, TOPOLOGY.replace("gtid=1-905\n+", "gtid=1-905 purged=1-902\n+")))
                 .startsWith("purged: ");
     }
@@ -202,7 +202,7 @@ class RejoinTest {
                         .get(0)
                         .steps())
                 .containsSubsequence(
-                        new SettingStep.SwitchEvents(
+                        new SettingStep.SetEventsEnabled(
                                 key("db1"), List.of(new ScheduledEvents.Name("app", "job")), false),
                         new Step.ReadPositions(key("db1")),
                         new Step.SetSemiSync(key("db1"), Step.SetSemiSync.Side.SOURCE, false),

@@ -209,7 +209,7 @@ class RelocateTest {
     }
 
     @Test
-    void refusesASourceThatPurgedMissingTransactions() {
+    void refusesASourceThatPurgedTransactionsThatTheReplicaLacks() {
         assertThat(refusal(move, """
                 db1 primary
                 + db2 gtid=1-900

@@ -40,14 +40,14 @@ class ReplayTest {
     }
 
     @Test
-    void aTrimmedJournalIsRebuiltFromTheBaseStateInItsCompactionEvent() {
+    void theStateOfATrimmedJournalIsRebuiltFromItsCheckpoint() {
         SnapshotMeta snapshot = snapshot(4);
-        JournalEvent.Checkpoint base =
+        JournalEvent.Checkpoint checkpoint =
                 new JournalEvent.Checkpoint(IDENTITY, 2, Optional.of(IDENTITY.node()), Optional.of(snapshot), 4, 1, 6);
         List<JournalEvent> retainedEvents = List.of(
                 event(splice(3, 1, 1)),
                 event(splice(5, 2, 2)),
-                new JournalEvent(Optional.empty(), List.of(new Write.Compact(snapshot, 4)), Optional.of(base)),
+                new JournalEvent(Optional.empty(), List.of(new Write.Compact(snapshot, 4)), Optional.of(checkpoint)),
                 event(splice(7, 2)));
         DurableState state = replayEvents(retainedEvents, 20).result();
         assertThat(state.log().firstIndex()).isEqualTo(4);
@@ -86,7 +86,7 @@ class ReplayTest {
 
     @Test
     void eventsRoundTripAndCorruptionIsDetected() {
-        JournalEvent.Checkpoint base =
+        JournalEvent.Checkpoint checkpoint =
                 new JournalEvent.Checkpoint(IDENTITY, 2, Optional.empty(), Optional.of(snapshot(4)), 4, 1, 6);
         JournalEvent event = new JournalEvent(
                 Optional.of(IDENTITY),
@@ -95,7 +95,7 @@ class ReplayTest {
                         splice(5, 2, 2),
                         new Write.Compact(snapshot(4), 4),
                         new Write.Install(snapshot(9))),
-                Optional.of(base));
+                Optional.of(checkpoint));
         byte[] bytes = JournalEventCodec.encode(event);
         assertThat(JournalEventCodec.decode(bytes)).isEqualTo(event);
         for (int offset = 0; offset < bytes.length; offset++) {

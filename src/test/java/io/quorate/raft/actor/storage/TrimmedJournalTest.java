@@ -40,22 +40,22 @@ class TrimmedJournalTest {
 
     /** Appends and trims as {@link LogWriter} does. */
     private void append(List<Write> writes, boolean trimsJournal) {
-        boolean needsBase = writes.stream().anyMatch(w -> w instanceof Write.Compact || w instanceof Write.Install);
+        boolean needsCheckpoint = writes.stream().anyMatch(w -> w instanceof Write.Compact || w instanceof Write.Install);
         writes.forEach(write -> durableState = durableState.with(write));
-        Optional<JournalEvent.Checkpoint> base = needsBase ? Optional.of(base()) : Optional.empty();
+        Optional<JournalEvent.Checkpoint> checkpoint = needsCheckpoint ? Optional.of(checkpoint()) : Optional.empty();
         journal.put(
                 ++sequenceNr,
-                new JournalEvent(sequenceNr == 1 ? Optional.of(IDENTITY) : Optional.empty(), writes, base));
+                new JournalEvent(sequenceNr == 1 ? Optional.of(IDENTITY) : Optional.empty(), writes, checkpoint));
         journalEventIndex.record(writes, sequenceNr, durableState.log().isEmpty());
-        base.ifPresent(baseState -> {
-            long firstNeededSequenceNr = journalEventIndex.firstNeededSequenceNr(baseState, sequenceNr);
+        checkpoint.ifPresent(writtenCheckpoint -> {
+            long firstNeededSequenceNr = journalEventIndex.firstNeededSequenceNr(writtenCheckpoint, sequenceNr);
             if (trimsJournal) {
                 journal.keySet().removeIf(eventSequenceNr -> eventSequenceNr < firstNeededSequenceNr);
             }
         });
     }
 
-    private JournalEvent.Checkpoint base() {
+    private JournalEvent.Checkpoint checkpoint() {
         Log log = durableState.log();
         return new JournalEvent.Checkpoint(
                 IDENTITY,
@@ -87,7 +87,7 @@ class TrimmedJournalTest {
     }
 
     @Test
-    void replaysAfterTwoSnapshotsWithinTheRetainedTail() {
+    void replaysATrimmedJournalThatStillContainsTwoCompactions() {
         append(List.of(splice(1, 10)), true);
         append(List.of(splice(11, 10)), true);
         append(List.of(new Write.Compact(snapshot(20), 5)), true);

@@ -1,9 +1,9 @@
 package io.quorate.raft.actor.transport;
 
-import static io.quorate.raft.actor.transport.LinkMonitor.Action.PING_CONTROL;
-import static io.quorate.raft.actor.transport.LinkMonitor.Action.PING_MESSAGES;
-import static io.quorate.raft.actor.transport.LinkMonitor.Action.RECONNECT_CONTROL;
-import static io.quorate.raft.actor.transport.LinkMonitor.Action.RECONNECT_MESSAGES;
+import static io.quorate.raft.actor.transport.LinkMonitor.Action.PING_CONTROL_CONNECTION;
+import static io.quorate.raft.actor.transport.LinkMonitor.Action.PING_MESSAGE_CONNECTION;
+import static io.quorate.raft.actor.transport.LinkMonitor.Action.RESET_CONTROL_CONNECTION;
+import static io.quorate.raft.actor.transport.LinkMonitor.Action.RESET_MESSAGE_CONNECTION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.TestSeed;
@@ -27,10 +27,10 @@ class LinkMonitorTest {
         List<Action> allActions = new ArrayList<>();
         for (int i = 0; i < ticks; i++) {
             Set<Action> actions = monitor.tick(sentBytes);
-            if (messageConnectionWorks && actions.contains(PING_MESSAGES)) {
+            if (messageConnectionWorks && actions.contains(PING_MESSAGE_CONNECTION)) {
                 monitor.onMessageReply(sentBytes);
             }
-            if (controlConnectionWorks && actions.contains(PING_CONTROL)) {
+            if (controlConnectionWorks && actions.contains(PING_CONTROL_CONNECTION)) {
                 monitor.onControlReply();
             }
             allActions.addAll(actions);
@@ -41,14 +41,14 @@ class LinkMonitorTest {
     @Test
     void aWorkingLinkGetsLessThanOnePingPerTickAndIsNeverReconnected() {
         assertThat(runTicks(1000, true, true))
-                .containsOnly(PING_MESSAGES, PING_CONTROL)
+                .containsOnly(PING_MESSAGE_CONNECTION, PING_CONTROL_CONNECTION)
                 .hasSizeLessThanOrEqualTo(750);
     }
 
     @Test
     void repliesThatAreLateButWithinTheTimeoutCauseNoReconnect() {
         for (int round = 0; round < 20; round++) {
-            assertThat(runTicks(TIMEOUT_TICKS, false, false)).doesNotContain(RECONNECT_MESSAGES, RECONNECT_CONTROL);
+            assertThat(runTicks(TIMEOUT_TICKS, false, false)).doesNotContain(RESET_MESSAGE_CONNECTION, RESET_CONTROL_CONNECTION);
             monitor.onMessageReply(0);
             monitor.onControlReply();
         }
@@ -61,7 +61,7 @@ class LinkMonitorTest {
             sentBytes += random.nextBoolean() ? random.nextInt(MEBIBYTE) : 0;
             runTicks(random.nextInt(random.nextBoolean() ? 8 : 300), random.nextBoolean(), random.nextBoolean());
             if (random.nextInt(3) == 0) {
-                assertThat(runTicks(6, false, false)).contains(RECONNECT_MESSAGES, RECONNECT_CONTROL);
+                assertThat(runTicks(6, false, false)).contains(RESET_MESSAGE_CONNECTION, RESET_CONTROL_CONNECTION);
             }
         }
     }
@@ -69,33 +69,33 @@ class LinkMonitorTest {
     @Test
     void aFailedControlConnectionIsReplacedAndTheMessageConnectionIsKept() {
         runTicks(10, true, true);
-        assertThat(runTicks(9, true, false)).contains(RECONNECT_CONTROL);
-        assertThat(runTicks(100, true, false)).doesNotContain(RECONNECT_MESSAGES);
+        assertThat(runTicks(9, true, false)).contains(RESET_CONTROL_CONNECTION);
+        assertThat(runTicks(100, true, false)).doesNotContain(RESET_MESSAGE_CONNECTION);
     }
 
     @Test
     void aFailedMessageConnectionIsReplacedThoughControlPingsAreAnswered() {
         sentBytes = 100L * MEBIBYTE;
         runTicks(10, true, true);
-        assertThat(runTicks(6, false, true)).contains(RECONNECT_MESSAGES);
+        assertThat(runTicks(6, false, true)).contains(RESET_MESSAGE_CONNECTION);
     }
 
     @Test
     void aLargeTransferDelaysAReconnectOnlyWhileControlPingsAreAnswered() {
         runTicks(10, true, true);
         sentBytes += MEBIBYTE;
-        assertThat(runTicks(60, false, true)).doesNotContain(RECONNECT_MESSAGES, RECONNECT_CONTROL);
-        assertThat(runTicks(TIMEOUT_TICKS, false, false)).contains(RECONNECT_MESSAGES);
+        assertThat(runTicks(60, false, true)).doesNotContain(RESET_MESSAGE_CONNECTION, RESET_CONTROL_CONNECTION);
+        assertThat(runTicks(TIMEOUT_TICKS, false, false)).contains(RESET_MESSAGE_CONNECTION);
 
         sentBytes += MEBIBYTE;
-        assertThat(runTicks(60, false, true)).as("actions while the transfer is resent").doesNotContain(RECONNECT_MESSAGES);
-        assertThat(runTicks(15, false, true)).contains(RECONNECT_MESSAGES);
+        assertThat(runTicks(60, false, true)).as("actions while the transfer is resent").doesNotContain(RESET_MESSAGE_CONNECTION);
+        assertThat(runTicks(15, false, true)).contains(RESET_MESSAGE_CONNECTION);
     }
 
     @Test
     void aDeadNodeGetsFewControlPings() {
         assertThat(runTicks(1000, false, false))
-                .filteredOn(PING_CONTROL::equals)
+                .filteredOn(PING_CONTROL_CONNECTION::equals)
                 .hasSizeLessThanOrEqualTo(200);
     }
 }

@@ -59,15 +59,15 @@ class LinkRepairIT {
     @Test
     void aNodeQuarantinedByAnOlderReleaseReconnectsWithANewUid() throws IOException {
         TransportEndpoint node = start(true);
-        TransportEndpoint olderRelease = start(false);
-        TransportEndpoint third = start(true);
-        awaitExchange(node, olderRelease);
-        awaitExchange(node, third);
+        TransportEndpoint olderReleaseNode = start(false);
+        TransportEndpoint thirdNode = start(true);
+        awaitExchange(node, olderReleaseNode);
+        awaitExchange(node, thirdNode);
 
-        olderRelease.quarantine(node, false);
+        olderReleaseNode.quarantine(node, false);
 
-        awaitExchange(node, olderRelease);
-        awaitExchange(node, third);
+        awaitExchange(node, olderReleaseNode);
+        awaitExchange(node, thirdNode);
     }
 
     @Test
@@ -76,7 +76,7 @@ class LinkRepairIT {
         certificates.createAuthority("ca");
         Certificates.IssuedCertificate issuedCertificate = certificates.issue("ca", "node", "IP:127.0.0.1");
         RaftNodeSettings.Tls tls = new RaftNodeSettings.Tls(
-                issuedCertificate.chain(), issuedCertificate.key(), issuedCertificate.authority());
+                issuedCertificate.certificate(), issuedCertificate.key(), issuedCertificate.authority());
         TransportEndpoint a = start(true, settings -> settings.withTls(tls));
         TransportEndpoint b = start(false, settings -> settings.withTls(tls));
         awaitExchange(a, b);
@@ -131,13 +131,13 @@ class LinkRepairIT {
         deadPeer.close();
         await("a round trip is recorded")
                 .until(() -> a.transport.lastReplyAtNanos(slowPeer.address()).isPresent());
-        long connections = slowPeer.faultyTcpProxy.connectionCount(MESSAGE_STREAM);
+        long connectionsBefore = slowPeer.faultyTcpProxy.connectionCount(MESSAGE_STREAM);
 
         slowPeer.faultyTcpProxy.limitBandwidthPerConnection(64 * 1024);
         long largeMessageNumber = a.send(slowPeer, 1024 * 1024);
 
         await("the large message arrives").until(() -> slowPeer.hasReceived(largeMessageNumber));
-        assertThat(slowPeer.faultyTcpProxy.connectionCount(MESSAGE_STREAM)).isEqualTo(connections);
+        assertThat(slowPeer.faultyTcpProxy.connectionCount(MESSAGE_STREAM)).isEqualTo(connectionsBefore);
     }
 
     private TransportEndpoint start(boolean hasLinkRepair) throws IOException {

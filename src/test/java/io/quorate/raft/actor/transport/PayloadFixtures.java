@@ -10,7 +10,7 @@ public final class PayloadFixtures {
     private PayloadFixtures() {}
 
     public static Payload.Hello hello(
-            boolean wantsAnswer, boolean member, List<String> nodes, Map<String, String> labels) {
-        return new Payload.Hello(wantsAnswer, member, nodes, labels, Optional.empty());
+            boolean wantsAnswer, boolean isClusterMember, List<String> nodes, Map<String, String> labels) {
+        return new Payload.Hello(wantsAnswer, isClusterMember, nodes, labels, Optional.empty());
     }
 }

@@ -90,7 +90,7 @@ class TlsFailureLogTest {
     private PemTlsEngines engines(String authority, String name) throws Exception {
         Certificates.IssuedCertificate issuedCertificate = certificates.issue(authority, name, "IP:127.0.0.1");
         return new PemTlsEngines(ConfigFactory.parseMap(Map.of(
-                "certificate", issuedCertificate.chain().toString(),
+                "certificate", issuedCertificate.certificate().toString(),
                 "private-key", issuedCertificate.key().toString(),
                 "authority", folder.resolve("ca.crt").toString())));
     }

@@ -54,7 +54,7 @@ class LogTest {
         assertThat(compactedLog.termAt(3)).hasValue(2);
         assertThat(compactedLog.termAt(2)).isEmpty();
         assertThat(compactedLog.matches(3, 2)).isTrue();
-        assertThat(compactedLog.bytes(1, 4)).isEqualTo(Entry.OVERHEAD_BYTES);
+        assertThat(compactedLog.totalBytes(1, 4)).isEqualTo(Entry.OVERHEAD_BYTES);
         assertThat(log(1).dropBefore(2).isEmpty()).isTrue();
     }
 
@@ -101,7 +101,7 @@ class LogTest {
 
     @ParameterizedTest
     @CsvSource({"8, 9, 8", "8, 6, 8", "8, 5, 6", "8, 4, 5", "3, 9, 3", "8, 1, 3", "8, 0, 0", "99, 9, 8"})
-    void findsTheLastIndexThatMayMatch(long index, long term, long expected) {
+    void findsTheLastEntryWithAtMostTheGivenIndexAndTerm(long index, long term, long expected) {
         assertThat(log(1, 1, 1, 4, 4, 5, 6, 6).lastWithTermAtMost(index, term)).isEqualTo(expected);
     }
 }

@@ -1,7 +1,7 @@
 package io.quorate.recovery.plan.failover;
 
+import static io.quorate.recovery.plan.LastResortFixtures.withFilteredReplicasAllowed;
 import static io.quorate.model.Topologies.key;
-import static io.quorate.recovery.plan.LastResortFixtures.withFilteredAllowed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Blockage;
@@ -63,9 +63,9 @@ class CompleteSuccessorTest {
     }
 
     @Test
-    void acceptsAGapOnlyInADesignatedReplicaWhenNoCandidateHasCompleteData() {
+    void promotesAReplicaWithAGapOnlyIfItIsDesignatedAndNoCandidateHasCompleteData() {
         RecoveryPolicy allowFiltered = RecoveryPolicy.DEFAULT.with(
-                RecoveryPolicy.DEFAULT.constraints().with(withFilteredAllowed(LastResort.DEFAULT, true)));
+                RecoveryPolicy.DEFAULT.constraints().with(withFilteredReplicasAllowed(LastResort.DEFAULT, true)));
 
         assertThat(new DeadPrimaryPlanner(allowFiltered).preview(failure(WITH_GAP)))
                 .isInstanceOf(Refusal.class);

@@ -1,7 +1,7 @@
 package io.quorate.recovery.plan.failover;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefuseKnownDataLoss;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIgnoredHosts;
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefusalOfKnownLoss;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
@@ -188,7 +188,7 @@ class DeadPrimaryPlannerTest {
                 .containsExactly(
                         "2 transactions that db2:3306 received cannot be copied from it and will stay only there:"
                                 + " 00000000-0000-0000-0000-000000000001:901-902");
-        Refusal refusal = Plans.refusal(topologyText, DEFAULT.with(withRefusalOfKnownLoss(Constraints.NONE, true)));
+        Refusal refusal = Plans.refusal(topologyText, DEFAULT.with(withRefuseKnownDataLoss(Constraints.NONE, true)));
         assertThat(refusal.reasons())
                 .containsExactly(plan(topologyText).lossDescriptions().get(0) + " (FailMasterPromotionOnKnownLoss)");
     }
@@ -230,7 +230,7 @@ class DeadPrimaryPlannerTest {
         Preparation preparation =
                 new DeadPrimaryPlanner(DEFAULT.with(Constraints.NONE.withSameRegion(true))).prepare(failure);
         List<String> reasons =
-                preparation.foldPreparation(freeze -> List.of("the failover was not refused"), Refusal::reasons);
+                preparation.foldPreparation(ioThreadStop -> List.of("the failover was not refused"), Refusal::reasons);
         assertThat(reasons)
                 .containsExactly(
                         "no replica of db1:3306 may be promoted",
@@ -249,7 +249,7 @@ class DeadPrimaryPlannerTest {
                 + db3 stopped
                 """));
         String planText = preparation.foldPreparation(
-                freeze -> freeze.plan() + "undone by\n" + freeze.undoPlan(),
+                ioThreadStop -> ioThreadStop.plan() + "undone by\n" + ioThreadStop.undoPlan(),
                 refusal -> refusal.reasons().toString());
         assertThat(planText).isEqualTo("""
                 1. Stop the replicas' I/O threads and read their positions
@@ -333,7 +333,7 @@ class DeadPrimaryPlannerTest {
     void unappliedRelayLogsExcludeACandidateIfThePolicySaysSo() {
         String topologyText = "db1 primary refused\n+ db2 gtid=1-890 retrieved=1-905\n+ db3 gtid=1-900";
         RecoveryPlan plan =
-                Plans.plan(topologyText, DEFAULT.with(Constraints.NONE.withRelayLogs(RelayLogPolicy.REFUSE)));
+                Plans.plan(topologyText, DEFAULT.with(Constraints.NONE.withRelayLogPolicy(RelayLogPolicy.REFUSE)));
         assertThat(plan.successor()).isEqualTo(key("db3"));
         assertThat(plan.stepsUntilWritable().toString()).contains("catch up from db2:3306");
     }
@@ -346,7 +346,7 @@ class DeadPrimaryPlannerTest {
     }
 
     @Test
-    void aDesignatedSuccessorMayBeErrantButNotBannedOrUnknown() {
+    void aDesignatedSuccessorIsAcceptedIfErrantButRefusedIfUnknownOrItsRuleIsMustNot() {
         String topologyText = "db1 primary refused\n+ db2 gtid=1-900 errant=1-2\n+ db3 gtid=1-905\n+ db4 rule=must_not";
         DeadPrimaryPlanner planner = new DeadPrimaryPlanner(DEFAULT);
         RecoveryPlan designatedPlan = Plans.plan(planner.preview(Plans.failure(topologyText, Optional.of("db2"))));
@@ -366,10 +366,10 @@ class DeadPrimaryPlannerTest {
         Measurement measurement =
                 Measurement.of(Map.of(key("db2"), position(failure, "db2"), key("db3"), position(failure, "db3")));
         DeadPrimaryPlanner planner = new DeadPrimaryPlanner(DEFAULT);
-        RecoveryPlan planAfterRuleOut =
+        RecoveryPlan planAfterExclusion =
                 Plans.plan(planner.decide(failure, measurement.withExcludedCandidate(key("db2"), "it did not stop")));
-        assertThat(planAfterRuleOut.successor()).isEqualTo(key("db3"));
-        assertThat(planAfterRuleOut.stepsUntilWritable().toString()).contains("catch up from db2:3306");
+        assertThat(planAfterExclusion.successor()).isEqualTo(key("db3"));
+        assertThat(planAfterExclusion.stepsUntilWritable().toString()).contains("catch up from db2:3306");
         RecoveryPlan planAfterFailure =
                 Plans.plan(planner.decide(failure, measurement.withFailure(key("db2"), "connection refused")));
         assertThat(planAfterFailure.lostReplicas()).containsEntry(key("db2"), "connection refused");

@@ -1,8 +1,8 @@
 package io.quorate.recovery.plan.failover;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefuseKnownDataLoss;
 import static io.quorate.operations.plan.OperationPolicyFixtures.withPseudoGtid;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefusalOfKnownLoss;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
@@ -160,7 +160,7 @@ class WithoutGtidTest {
                         "it has 300 bytes of binary log that db2:3306 cannot get: from log.000007:900 to"
                                 + " log.000007:1200 in the binary log of db1:3306"));
         RecoveryPolicy refuseKnownLoss =
-                WITHOUT_PSEUDO_GTID.with(withRefusalOfKnownLoss(RecoveryPolicy.Constraints.NONE, true));
+                WITHOUT_PSEUDO_GTID.with(withRefuseKnownDataLoss(RecoveryPolicy.Constraints.NONE, true));
         assertThat(Plans.refusal(topologyText, refuseKnownLoss).reasons())
                 .containsExactly(plan.lossDescriptions().get(0) + " (FailMasterPromotionOnKnownLoss)");
     }
@@ -249,7 +249,7 @@ class WithoutGtidTest {
                 + db2 io-error
                 + db3 io-error lag=900s
                 """));
-        assertThat(preparation.foldPreparation(freeze -> freeze.plan().toString(), Refusal::toString))
+        assertThat(preparation.foldPreparation(ioThreadStop -> ioThreadStop.plan().toString(), Refusal::toString))
                 .isEqualTo("""
                 1. Stop the replicas' I/O threads and read their positions
                    db2:3306: stop the I/O thread

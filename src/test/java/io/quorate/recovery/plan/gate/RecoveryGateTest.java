@@ -1,6 +1,6 @@
 package io.quorate.recovery.plan.gate;
 
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaries;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -49,16 +49,16 @@ class RecoveryGateTest {
             promoted the failed server, true,  true
             other cluster,           false, true
             """)
-    void anEarlierRecoveryBlocksANewRecoveryDependingOnItsState(String history, boolean isForced, boolean expected) {
-        List<RecoveryRecord> recoveries = history.equals("none") ? List.of() : List.of(earlierRecovery(history));
-        RecoveryGate.Decision answer = RecoveryGate.evaluate(
+    void anEarlierRecoveryBlocksANewRecoveryDependingOnItsState(String earlierRecoveryCase, boolean isForced, boolean expected) {
+        List<RecoveryRecord> recoveries = earlierRecoveryCase.equals("none") ? List.of() : List.of(earlierRecovery(earlierRecoveryCase));
+        RecoveryGate.Decision decision = RecoveryGate.evaluate(
                 failure("db1"),
                 rule(ClusterFilter.ALL),
                 Topologies.parse(DEAD_PRIMARY),
                 new RecoveryGate.GateState(false, recoveries, Map.of()),
                 isForced,
                 NOW);
-        assertThat(answer.isAllowed()).as("%s", answer.rejectionReason()).isEqualTo(expected);
+        assertThat(decision.isAllowed()).as("%s", decision.rejectionReason()).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -68,22 +68,22 @@ class RecoveryGateTest {
                 earlierRecovery("acknowledged"), Topologies.key("db1"), Topologies.key("db3"), state, NOW);
         RecoveryGate.GateState gateState = new RecoveryGate.GateState(false, List.of(), Map.of(status.key(), status));
 
-        RecoveryGate.Decision answer = RecoveryGate.evaluate(
+        RecoveryGate.Decision decision = RecoveryGate.evaluate(
                 failure("db1"), rule(ClusterFilter.ALL), Topologies.parse(DEAD_PRIMARY), gateState, true, NOW);
 
-        assertThat(answer.isAllowed()).isEqualTo(expected);
+        assertThat(decision.isAllowed()).isEqualTo(expected);
     }
 
     @Test
-    void theObjectionNamesTheBlockingRecoveryItsExpiryAndTheRemedy() {
-        RecoveryGate.Decision answer = RecoveryGate.evaluate(
+    void theRejectionReasonNamesTheBlockingRecoveryItsExpiryAndTheRemedy() {
+        RecoveryGate.Decision decision = RecoveryGate.evaluate(
                 failure("db1"),
                 rule(ClusterFilter.ALL),
                 Topologies.parse(DEAD_PRIMARY),
                 new RecoveryGate.GateState(false, List.of(earlierRecovery("promoted the failed server")), Map.of()),
                 false,
                 NOW);
-        assertThat(answer.rejectionReason())
+        assertThat(decision.rejectionReason())
                 .contains(
                         "db1:3306 was promoted by recovery 7 of db0:3306 (DeadMaster), which blocks another failover until"
                                 + " 2026-01-01T12:59:00Z unless it is acknowledged");
@@ -123,14 +123,14 @@ class RecoveryGateTest {
 
     @Test
     void refusesAutomaticRecoveryWithoutAMatchingClusterFilter() {
-        RecoveryGate.Decision answer = RecoveryGate.evaluate(
+        RecoveryGate.Decision decision = RecoveryGate.evaluate(
                 failure("db1"),
                 rule(ClusterFilter.NONE),
                 Topologies.parse(DEAD_PRIMARY),
                 new RecoveryGate.GateState(false, List.of(), Map.of()),
                 false,
                 NOW);
-        assertThat(answer.rejectionReason())
+        assertThat(decision.rejectionReason())
                 .contains("no filter for automatic recovery covers the cluster db1:3306, alias 'orders'"
                         + " (RecoverMasterClusterFilters)");
     }
@@ -208,14 +208,14 @@ class RecoveryGateTest {
                 Optional.empty(),
                 false);
         RecoveryRecord earlierFailover = completedWithSuccessor(runningRecovery("db1", NOW.minusSeconds(60)), "db2");
-        RecoveryGate.Decision answer = RecoveryGate.evaluate(
+        RecoveryGate.Decision decision = RecoveryGate.evaluate(
                 failure("db1"),
                 writabilityRule,
                 Topologies.parse(DEAD_PRIMARY),
                 new RecoveryGate.GateState(false, List.of(earlierFailover), Map.of()),
                 false,
                 NOW);
-        assertThat(answer.rejectionReason())
+        assertThat(decision.rejectionReason())
                 .contains("db1:3306 was replaced by db2:3306 in recovery 7 of db1:3306 (DeadMaster)");
     }
 
@@ -234,8 +234,8 @@ class RecoveryGateTest {
                 failure("db1"), rule(ClusterFilter.ALL), Topologies.parse(DEAD_PRIMARY), gateState, isForced, NOW);
     }
 
-    private static RecoveryRecord earlierRecovery(String history) {
-        return switch (history) {
+    private static RecoveryRecord earlierRecovery(String earlierRecoveryCase) {
+        return switch (earlierRecoveryCase) {
             case "running" -> runningRecovery("db1", NOW.minusSeconds(60));
             case "running for two hours" -> runningRecovery("db1", NOW.minusSeconds(7200));
             case "ended a minute ago" -> completedWithSuccessor(runningRecovery("db1", NOW.minusSeconds(60)), "db2");
@@ -290,6 +290,6 @@ class RecoveryGateTest {
     private static RecoveryKindRule rule(ClusterFilter filter) {
         return RecoveryKindRule.of(
                 RecoveryKind.PRIMARY,
-                withScope(RecoveryPolicy.DEFAULT, withPrimaries(RecoveryPolicy.Scope.DEFAULT, filter)));
+                withScope(RecoveryPolicy.DEFAULT, withPrimaryFilter(RecoveryPolicy.Scope.DEFAULT, filter)));
     }
 }

@@ -58,13 +58,13 @@ class PredictionTest {
             LOSSLESS clients=1;+ b ACK LOSSLESS                  | NOT_READY | UNRECEIVED           | CANNOT_ACKNOWLEDGE
             """)
     void reportsTheMaximumLossAndTheStallPolicy(
-            String servers, Readiness.State state, MaxLoss loss, StallPolicy.Kind stallCase) {
+            String servers, Readiness.State state, MaxLoss loss, StallPolicy.Kind stallPolicyKind) {
         Readiness readiness =
                 readiness(servers.replace("LOSSLESS", LOSSLESS_SEMI_SYNC).replace("ACK", "semi-sync-replica"));
 
         assertThat(readiness.state()).isEqualTo(state);
         assertThat(readiness.maxLoss()).contains(loss);
-        assertThat(readiness.stallPolicy().map(StallPolicy::kind)).contains(stallCase);
+        assertThat(readiness.stallPolicy().map(StallPolicy::kind)).contains(stallPolicyKind);
     }
 
     @ParameterizedTest(name = "{1}")

@@ -101,7 +101,7 @@ class ReadinessAssumptionsTest {
     }
 
     @Test
-    void doesNotAttributeAGtidGapToAnOutdatedProbe() {
+    void aPreferredReplicaWithAGtidGapIsNotThePredictedSuccessor() {
         Readiness readiness = Readiness.of(ReadinessFixtures.of(
                 topologyText("gtid=1-40;+ b rule=prefer gtid=1-7,9-40;+ c gtid=1-40"), ReadinessFixtures.RECOVER_ALL));
 

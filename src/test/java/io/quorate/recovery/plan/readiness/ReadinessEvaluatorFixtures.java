@@ -11,7 +11,7 @@ public final class ReadinessEvaluatorFixtures {
 
     public static ReadinessEvaluator readinessEvaluator(
             ReadinessEvaluator.Rules rules, ReadinessEvaluator.ClusterSnapshot snapshot) {
-        return new ReadinessEvaluator(rules, snapshot, (topology, failed) -> topology);
+        return new ReadinessEvaluator(rules, snapshot, (topology, failedServer) -> topology);
     }
 
     public static ReadinessEvaluator.Rules rules(RecoveryPolicy policy, AnalysisSettings analysis) {

@@ -1,7 +1,7 @@
 package io.quorate.recovery.plan.readiness;
 
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSources;
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaries;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSourceFilter;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.readinessEvaluator;
 import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
@@ -24,7 +24,7 @@ public final class ReadinessFixtures {
     /** Enables automatic recovery of primaries and intermediate sources in all clusters. */
     public static final RecoveryPolicy RECOVER_ALL = withScope(
             RecoveryPolicy.DEFAULT,
-            withIntermediateSources(withPrimaries(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL), ClusterFilter.ALL));
+            withIntermediateSourceFilter(withPrimaryFilter(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL), ClusterFilter.ALL));
 
     private ReadinessFixtures() {}
 

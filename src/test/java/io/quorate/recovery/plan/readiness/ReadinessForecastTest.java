@@ -1,8 +1,8 @@
 package io.quorate.recovery.plan.readiness;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefuseKnownDataLoss;
 import static io.quorate.analysis.AnalysisSettingsFixtures.withConfirmation;
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaries;
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefusalOfKnownLoss;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -240,13 +240,13 @@ class ReadinessForecastTest {
                 + db3
                 """;
         Readiness result = readiness(topologyText);
-        assertThat(result.sourceForecasts()).singleElement().satisfies(source -> {
-            assertThat(source.server()).isEqualTo(Topologies.key("db2"));
-            assertThat(source.isRecoveredAutomatically()).isTrue();
-            assertThat(source.successorForecast().successor()).contains(Topologies.key("db3"));
+        assertThat(result.sourceForecasts()).singleElement().satisfies(sourceForecast -> {
+            assertThat(sourceForecast.server()).isEqualTo(Topologies.key("db2"));
+            assertThat(sourceForecast.isRecoveredAutomatically()).isTrue();
+            assertThat(sourceForecast.successorForecast().successor()).contains(Topologies.key("db3"));
         });
         RecoveryPolicy primariesOnly = withScope(
-                ReadinessFixtures.RECOVER_ALL, withPrimaries(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
+                ReadinessFixtures.RECOVER_ALL, withPrimaryFilter(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
         Readiness primariesOnlyReadiness = Readiness.of(ReadinessFixtures.of(topologyText, primariesOnly));
         assertThat(primariesOnlyReadiness.state()).isEqualTo(State.READY);
         assertThat(primariesOnlyReadiness.warnings())
@@ -354,7 +354,7 @@ class ReadinessForecastTest {
                 .startsWith("2 transactions that db1:3306 had written by ");
 
         RecoveryPolicy strictPolicy =
-                ReadinessFixtures.RECOVER_ALL.with(withRefusalOfKnownLoss(RecoveryPolicy.Constraints.NONE, true));
+                ReadinessFixtures.RECOVER_ALL.with(withRefuseKnownDataLoss(RecoveryPolicy.Constraints.NONE, true));
         Check blockingCheck = ReadinessFixtures.of(topologyText, strictPolicy)
                 .currentFailures()
                 .get(0)
@@ -375,7 +375,7 @@ class ReadinessForecastTest {
     @Test
     void reportsAMissingSuccessorRatherThanTheBlockByAnEarlierRecovery() {
         ReadinessForecast readinessForecast =
-                FailedGateFixtures.afterFailedRecovery().currentFailures().get(0);
+                GateAndRecoveryFixtures.evaluatorAfterFailedRecovery().currentFailures().get(0);
         assertThat(readinessForecast.checks().stream().filter(Check::hasFailed).map(Check::gate))
                 .containsExactly(Gate.EARLIER_RECOVERY, Gate.SUCCESSOR);
         assertThat(readinessForecast.obstacle().map(Check::gate)).contains(Gate.SUCCESSOR);
@@ -385,11 +385,11 @@ class ReadinessForecastTest {
     @Test
     void readinessIsUndecidedWhileARecoveryRuns() {
         ReadinessForecast readinessForecast =
-                FailedGateFixtures.duringRecovery().currentFailures().get(0);
+                GateAndRecoveryFixtures.evaluatorDuringRecovery().currentFailures().get(0);
         assertThat(readinessForecast.obstacle().orElseThrow().message())
                 .isEqualTo("recovery 7 of db1:3306 (DeadMaster) is running");
         assertThat(readinessForecast.checks()).noneMatch(Check::hasFailed);
-        assertThat(Readiness.of(FailedGateFixtures.duringRecovery()).state()).isEqualTo(State.UNDECIDED);
+        assertThat(Readiness.of(GateAndRecoveryFixtures.evaluatorDuringRecovery()).state()).isEqualTo(State.UNDECIDED);
     }
 
     @Test
@@ -412,7 +412,7 @@ class ReadinessForecastTest {
 
     /** Replicas report no lag once their source is dead, and an unknown lag does not satisfy the limit. */
     @Test
-    void aLagLimitExcludesAllCandidatesWithoutALagQuery() {
+    void aLagLimitExcludesAllCandidatesIfNoLagQueryIsConfigured() {
         RecoveryPolicy withLagLimit = ReadinessFixtures.RECOVER_ALL.with(
                 RecoveryPolicy.Constraints.NONE.withLagLimit(Optional.of(Duration.ofMinutes(60))));
         assertThat(readinessWithLagLimit(withLagLimit, false).sentence())

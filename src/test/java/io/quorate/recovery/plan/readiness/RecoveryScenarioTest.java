@@ -1,9 +1,9 @@
 package io.quorate.recovery.plan.readiness;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefuseKnownDataLoss;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIgnoredHosts;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withLostServers;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefusalOfKnownLoss;
 import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.readinessEvaluator;
 import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -147,10 +147,10 @@ class RecoveryScenarioTest {
     /** If the scenario asks for one, a minute-old recovery of {@code db9} that still runs or has promoted {@code db1}. */
     private static List<RecoveryRecord> earlierRecoveries(Scenario scenario) {
         if (scenario.settings().contains("recovery-running")) {
-            return List.of(FailedGateFixtures.runningRecovery("db9"));
+            return List.of(GateAndRecoveryFixtures.runningRecovery("db9"));
         }
         return scenario.settings().contains("promoted-a-minute-ago")
-                ? List.of(FailedGateFixtures.completedWithSuccessor(FailedGateFixtures.runningRecovery("db9"), "db1"))
+                ? List.of(GateAndRecoveryFixtures.completedWithSuccessor(GateAndRecoveryFixtures.runningRecovery("db9"), "db1"))
                 : List.of();
     }
 
@@ -179,13 +179,13 @@ class RecoveryScenarioTest {
 
     private static Constraints constraints(Scenario scenario) {
         List<String> settings = scenario.settings();
-        return withRefusalOfKnownLoss(
+        return withRefuseKnownDataLoss(
                 withIgnoredHosts(
                         Constraints.NONE
                                 .withSameDataCenter(settings.contains("same-data-center"))
                                 .withSameRegion(settings.contains("same-region"))
                                 .withLagLimit(scenario.setting("lag-limit=").map(Topologies::duration))
-                                .withRelayLogs(scenario.setting("relay-logs=")
+                                .withRelayLogPolicy(scenario.setting("relay-logs=")
                                         .map(settingValue ->
                                                 RelayLogPolicy.valueOf(settingValue.toUpperCase(Locale.ROOT)))
                                         .orElse(RelayLogPolicy.WAIT)),
@@ -220,6 +220,6 @@ class RecoveryScenarioTest {
         if (scenario.settings().contains("exact-semi-sync")) {
             return SemiSyncRule.EXACT;
         }
-        return scenario.settings().contains("recover-locked-semi-sync") ? SemiSyncRule.ENOUGH : SemiSyncRule.ALL;
+        return scenario.settings().contains("recover-locked-semi-sync") ? SemiSyncRule.AT_LEAST : SemiSyncRule.ALL;
     }
 }

@@ -164,7 +164,7 @@ class IntermediatePlannerTest {
     }
 
     @Test
-    void theOtherReplicasMoveUpIfTheReplacementSourceCannotBeMoved() {
+    void theOtherReplicasMoveUpIfTheReplicaChosenAsTheirSourceCannotBeMoved() {
         assertThat(simulate("""
                 db1 primary
                 + db2 refused

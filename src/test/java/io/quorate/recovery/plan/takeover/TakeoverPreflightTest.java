@@ -56,8 +56,8 @@ class TakeoverPreflightTest {
     }
 
     @Test
-    void allowsANewerTargetIfReplicationIsNotStartedOnTheOldPrimary() {
-        TakeoverPlan plan = plan(new TakeoverRequest(NAMED_TARGET.designated(), false, false), """
+    void allowsATargetWithANewerVersionIfReplicationIsNotStartedOnTheOldPrimary() {
+        TakeoverPlan plan = plan(new TakeoverRequest(NAMED_TARGET.designatedTarget(), false, false), """
                 db1 primary version=5.7.22
                 + db2
                 + db3

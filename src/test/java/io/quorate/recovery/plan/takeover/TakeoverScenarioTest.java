@@ -60,7 +60,7 @@ class TakeoverScenarioTest {
         List<String> lines = new ArrayList<>();
         lines.add(plan.target() + " takes over from " + plan.primary());
         lines.addAll(plan.notes());
-        plan.leftBehind().forEach((key, reason) -> lines.add(key + " stays behind: " + reason));
+        plan.replicasLeftBehind().forEach((key, reason) -> lines.add(key + " stays behind: " + reason));
         plan.preview().toString().lines().forEach(lines::add);
         lines.add("afterwards: " + describeTopology(plan.prediction()));
         return lines;

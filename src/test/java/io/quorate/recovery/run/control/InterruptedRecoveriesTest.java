@@ -119,7 +119,7 @@ class InterruptedRecoveriesTest {
     }
 
     /** A procedure that runs the action and is then interrupted because its lease has lapsed. */
-    private static Function<RecoveryContext, Procedure> exitingAfter(Runnable action) {
+    private static Function<RecoveryContext, Procedure> interruptedAfter(Runnable action) {
         return context -> new Procedure() {
             @Override
             public ProcedureResult run() {
@@ -139,7 +139,7 @@ class InterruptedRecoveriesTest {
     }
 
     @Test
-    void doesNothingWhenNoRecoveryIsOpen() {
+    void doesNothingWhenNoRecoveryIsUnfinished() {
         checkAtSeconds(0, 60);
         assertThat(resumedUids).isEmpty();
         assertThat(log.changes()).isEmpty();
@@ -190,8 +190,8 @@ class InterruptedRecoveriesTest {
     }
 
     @Test
-    void leavesARecoveryAloneWhileThisNodeRunsIt() {
-        runner.run(forcedRequest("u1", FAILURE), exitingAfter(() -> checkAtSeconds(0, 30, 120)));
+    void doesNotResumeARecoveryWhileThisNodeRunsIt() {
+        runner.run(forcedRequest("u1", FAILURE), interruptedAfter(() -> checkAtSeconds(0, 30, 120)));
         assertThat(resumedUids).isEmpty();
         assertThat(recovery("u1").isRunning()).isTrue();
 
@@ -206,13 +206,13 @@ class InterruptedRecoveriesTest {
                 "u1", 1, new RecoveryRecord.RecoveryIntent(List.of(), Optional.of(DB2))));
         runner.run(
                 RecoveryRequest.resuming("u2", recovery("u1"), TOPOLOGY),
-                exitingAfter(() -> log.propose(new RecoveryChange.RecordIntent(
+                interruptedAfter(() -> log.propose(new RecoveryChange.RecordIntent(
                         "u2", EPOCH, recovery("u1").intent().orElseThrow()))));
         log.becomeLeader(EPOCH + 1);
         checkAtSeconds(0);
         assertThat(resumedUids).containsExactly("u2");
 
-        runner.run(RecoveryRequest.resuming("u3", recovery("u2"), TOPOLOGY), exitingAfter(() -> {}));
+        runner.run(RecoveryRequest.resuming("u3", recovery("u2"), TOPOLOGY), interruptedAfter(() -> {}));
         assertThat(recovery("u3").isRunning()).isTrue();
         checkAtSeconds(1);
         assertThat(resumedUids).containsExactly("u2");
@@ -241,7 +241,7 @@ class InterruptedRecoveriesTest {
     }
 
     @Test
-    void runsTheHooksOfADeadNodeOnceAfterASecond() {
+    void waitsOneSecondAndThenRunsTheHooksOfADeadNodeExactlyOnce() {
         endWithPendingHooks();
         checkAtSeconds(0);
         assertThat(hookPointsRun).isEmpty();
@@ -261,7 +261,7 @@ class InterruptedRecoveriesTest {
     }
 
     @Test
-    void doesNotRunHooksThatTheOtherNodeHasConfirmedMeanwhile() {
+    void doesNotRunHooksThatTheFormerLeaderHasCompletedMeanwhile() {
         endWithPendingHooks();
         isFormerLeaderAlive = true;
         checkAtSeconds(0, 5);

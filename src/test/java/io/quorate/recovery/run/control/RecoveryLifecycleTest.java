@@ -1,7 +1,7 @@
 package io.quorate.recovery.run.control;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefuseKnownDataLoss;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withFailOnHookFailure;
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefusalOfKnownLoss;
 import static io.quorate.recovery.run.Incident.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -135,7 +135,7 @@ class RecoveryLifecycleTest {
         Incident withLostTransactions =
                 new Incident(EXECUTOR, TOPOLOGY.replace("gtid=1-905\n+ db2", "gtid=1-908\n+ db2"));
         withLostTransactions.policy =
-                withLostTransactions.policy.with(withRefusalOfKnownLoss(RecoveryPolicy.Constraints.NONE, true));
+                withLostTransactions.policy.with(withRefuseKnownDataLoss(RecoveryPolicy.Constraints.NONE, true));
         RecoveryRecord.Result result = result(withLostTransactions.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(result.errors()).first().asString().startsWith("3 transactions that db1:3306 had written by ");
@@ -258,12 +258,12 @@ class RecoveryLifecycleTest {
                         HookPoint.FENCING,
                         context -> assertThat(context.successor().map(s -> s.instance()))
                                 .contains(key("db2")));
-        assertThat(blockDuration(incident.record()))
+        assertThat(blockPeriod(incident.record()))
                 .as("further recoveries are blocked only briefly, so that the failover is retried")
                 .isEqualTo(RecoveryRecord.SHORT_BLOCK_PERIOD);
     }
 
-    private static Duration blockDuration(RecoveryRecord recovery) {
+    private static Duration blockPeriod(RecoveryRecord recovery) {
         return Duration.between(recovery.ended().orElseThrow(), recovery.activeUntil());
     }
 
@@ -352,7 +352,7 @@ class RecoveryLifecycleTest {
     void aSecondAutomaticRecoveryIsBlocked() {
         incident.recover();
         incident.log.propose(
-                StatusWriter.release(incident.log, incident.failure().key(), Topologies.NOW)
+                StatusWriter.fenceReleaseChange(incident.log, incident.failure().key(), Topologies.NOW)
                         .orElseThrow());
         RecoveryRequest secondRequest = new RecoveryRequest(
                 "uid-2",
@@ -503,7 +503,7 @@ class RecoveryLifecycleTest {
     @Test
     void restartsStoppedIoThreadsIfTheFailoverIsRefused() {
         incident.policy = incident.policy.with(
-                RecoveryPolicy.Constraints.NONE.withRelayLogs(RecoveryPolicy.RelayLogPolicy.REFUSE));
+                RecoveryPolicy.Constraints.NONE.withRelayLogPolicy(RecoveryPolicy.RelayLogPolicy.REFUSE));
         Incident withBacklog = new Incident(EXECUTOR, "db1 primary refused\n+ db2 io-error gtid=1-900 retrieved=1-905");
         withBacklog.policy = incident.policy;
         withBacklog.servers.server("db2").pauseApplier();
@@ -567,10 +567,10 @@ class RecoveryLifecycleTest {
                 Instant.now(),
                 Duration.ofHours(1)));
         assertThat(incident.recover()).isInstanceOf(RecoveryOutcome.NotAttempted.class);
-        List<RecoveryRecord> abandonedRecoveries =
+        List<RecoveryRecord> runningRecoveries =
                 incident.log.state().recoveries().running();
-        abandonedRecoveries.forEach(recovery -> incident.log.propose(Abandonment.of(recovery, Instant.now())));
-        assertThat(abandonedRecoveries).extracting(RecoveryRecord::uid).containsExactly("old");
+        runningRecoveries.forEach(recovery -> incident.log.propose(Abandonment.of(recovery, Instant.now())));
+        assertThat(runningRecoveries).extracting(RecoveryRecord::uid).containsExactly("old");
         assertThat(result(incident.recover()).successor()).contains(key("db2"));
     }
 

@@ -21,7 +21,7 @@ class IsolationWaitTest {
         "true, 3000, dc=e, dc=w, 11",
         "true, 1000, dc=e, dc=e, 0"
     })
-    void waitsUnlessAReplicaInThePrimarysDataCenterAnswers(
+    void waitsOnlyIfFencingIsEnabledAndNoReplicaInThePrimarysDataCenterAnswers(
             boolean fencesIsolatedPrimary,
             int electionTimeoutMillis,
             String primaryLocation,

@@ -51,7 +51,7 @@ final class TakeoverFixture {
     /** An action to run at each hook point, just before the hooks. */
     final Map<HookPoint, Runnable> actionsBeforeHook = new EnumMap<>(HookPoint.class);
 
-    HookSettings hookSettings = HookSettingsFixtures.none();
+    HookSettings hookSettings = HookSettingsFixtures.noHooks();
     RecoveryPolicy recoveryPolicy = RecoveryPolicy.DEFAULT;
     Duration takeoverWindow = Duration.ofSeconds(2);
     OperationPolicy operationPolicy = TakeoverPolicy.DEFAULT.operations();

@@ -100,7 +100,7 @@ class TakeoverTest {
     }
 
     @Test
-    void aTakeoverIsRecordedWithoutABlockPeriodOrADowntime() {
+    void aTakeoverNeitherBlocksLaterRecoveriesNorDowntimesAServer() {
         fixture.switchTo("db2");
         RecoveryRecord record = fixture.latestRecovery();
         assertThat(record.kind()).isEqualTo(RecoveryKind.TAKEOVER);
@@ -135,7 +135,7 @@ class TakeoverTest {
 
     @ParameterizedTest
     @CsvSource({"PRE_GRACEFUL_TAKEOVER, false", "PRE_FAILOVER, true"})
-    void aVetoByAPreHookChangesNothing(HookPoint point, boolean runsUnsuccessfulHook) {
+    void aVetoByAPreHookChangesNothing(HookPoint point, boolean runsUnsuccessfulFailoverHook) {
         fixture.setHook(point, "echo not tonight; exit 3");
         RecoveryRecord.Result result = result(fixture.switchTo("db2"));
         assertThat(result.isSuccessful()).isFalse();
@@ -144,7 +144,7 @@ class TakeoverTest {
         assertThat(fixture.servers.server("db1").calls()).noneMatch(call -> call.startsWith("setReadOnly"));
         assertThat(fixture.sourceOf("db3")).contains(key("db1"));
         assertThat(fixture.hookPointsRun.contains(HookPoint.POST_UNSUCCESSFUL_FAILOVER))
-                .isEqualTo(runsUnsuccessfulHook);
+                .isEqualTo(runsUnsuccessfulFailoverHook);
     }
 
     @Test
@@ -229,7 +229,7 @@ class TakeoverTest {
     }
 
     @Test
-    void aPrimaryThatCannotBeSetReadOnlyStaysWritable() {
+    void thePrimaryEndsUpWritableIfItsStatusQueryFailsAfterSetReadOnly() {
         fixture.servers
                 .server("db1")
                 .beforeCall(
@@ -389,7 +389,7 @@ class TakeoverTest {
     /** The node regains its leader lease only after the step that sets the primary read-only was refused. */
     @Test
     void aForcedFailoverIsInterruptedIfALostLeasePreventsSettingThePrimaryReadOnly() {
-        fixture.actionsBeforeHook.put(HookPoint.PRE_FAILOVER, () -> fixture.log.elect(7));
+        fixture.actionsBeforeHook.put(HookPoint.PRE_FAILOVER, () -> fixture.log.announceUnconfirmedLeadership(7));
         fixture.servers.server("db1").beforeCall("readBinlogEnd", fixture.log::confirmLeadership);
         assertThat(fixture.forceFailover("force-master-failover", Optional.empty(), false))
                 .isInstanceOf(RecoveryOutcome.Interrupted.class);
@@ -432,7 +432,7 @@ class TakeoverTest {
 
     @ParameterizedTest
     @CsvSource({"db1, setReadOnly, db1", "db2, reset, db2"})
-    void theNextLeaderEnablesHandedOverEventsOnThePrimary(String server, String call, String primary) {
+    void theNextLeaderEnablesTheScheduledEventsThatTheTakeoverWasMoving(String server, String call, String primary) {
         TakeoverFixture twoServers = twoServers("handed-over-event=job has-event=retired", "has-event=job");
         twoServers.servers.server(server).beforeCall(call, twoServers.log::loseQuorum);
         twoServers.switchTo("db2");
@@ -457,7 +457,7 @@ class TakeoverTest {
     }
 
     @Test
-    void aFailoverMovesEventsAndStricterSemiSyncSettings() {
+    void aFailoverGivesTheSuccessorTheScheduledEventsAndTheStricterSemiSyncSettings() {
         TakeoverFixture cluster = twoServers(
                 "runs-event=job semi-sync-active clients=2 semi-sync-timeout=3600s",
                 "has-event=job semi-sync-replica\n+ db3 gtid=1-9 semi-sync-replica");
@@ -483,14 +483,14 @@ class TakeoverTest {
     @ParameterizedTest
     @ValueSource(strings = {TOPOLOGY, "db1 primary gtid=1-905\n+ db2 gtid=1-900\n"})
     void theNextLeaderFindsATargetWhoseReplicationWasReset(String topologyText) {
-        TakeoverFixture resetTarget = newFixture(topologyText);
-        resetTarget.servers.server("db2").beforeCall("reset", resetTarget.log::loseLeadership);
-        resetTarget.switchTo("db2");
-        assertThat(resetTarget.sourceOf("db2")).isEmpty();
-        resume(resetTarget, Topologies.parse("db1 primary gtid=1-905"));
-        assertThat(resetTarget.servers.countWritableReachableServers()).isEqualTo(1);
-        assertThat(resetTarget.sourceOf("db1")).contains(key("db2"));
-        assertThat(resetTarget.servers.server("db1").isReplicating()).isTrue();
+        TakeoverFixture resetTargetFixture = newFixture(topologyText);
+        resetTargetFixture.servers.server("db2").beforeCall("reset", resetTargetFixture.log::loseLeadership);
+        resetTargetFixture.switchTo("db2");
+        assertThat(resetTargetFixture.sourceOf("db2")).isEmpty();
+        resume(resetTargetFixture, Topologies.parse("db1 primary gtid=1-905"));
+        assertThat(resetTargetFixture.servers.countWritableReachableServers()).isEqualTo(1);
+        assertThat(resetTargetFixture.sourceOf("db1")).contains(key("db2"));
+        assertThat(resetTargetFixture.servers.server("db1").isReplicating()).isTrue();
     }
 
     @Test
@@ -498,7 +498,7 @@ class TakeoverTest {
         fixture.servers.server("db2").beforeCall("awaitExecuted", fixture.log::loseLeadership);
         fixture.switchTo("db2");
         FakeServer primary = fixture.servers.server("db1");
-        setReadOnly(primary);
+        setPrimaryReadOnly(primary);
         primary.failOn("setReadOnly", ProbeFailure.Kind.REFUSED);
         primary.beforeCall(
                 "setReadOnly", () -> primary.beforeCall("setReadOnly", () -> primary.stopFailing("setReadOnly")));
@@ -506,13 +506,13 @@ class TakeoverTest {
         assertThat(primary.isWritable()).isTrue();
     }
 
-    private void setReadOnly(FakeServer server) {
+    private void setPrimaryReadOnly(FakeServer primary) {
         try (ServerGateway connection = fixture.servers.forOperations(key("db1"))) {
             connection.setReadOnly(true, false);
         } catch (ServerException e) {
             throw new AssertionError(e);
         }
-        assertThat(server.isWritable()).isFalse();
+        assertThat(primary.isWritable()).isFalse();
     }
 
     /**
@@ -520,7 +520,7 @@ class TakeoverTest {
      * replica.
      */
     @Test
-    void aNodeWhoseLeaseReturnsFinishesTheTakeover() {
+    void aNodeThatRegainsItsLeaseFinishesTheTakeover() {
         fixture.tasks = new ThreadTasks(EXECUTOR, InstantSource.system());
         fixture.servers.server("db2").beforeCall("stop", () -> {
             fixture.log.loseLeadership();
