@@ -6,7 +6,7 @@ package io.quorate.analysis;
  */
 public enum Handling {
     /** A recovery, once replicas that were probed after the failure began confirm the failure. */
-    RECOVER_IF_CONFIRMED("recovery, if replicas confirm"),
+    RECOVER_IF_CONFIRMED("recovery (if replicas confirm the failure)"),
     /** A recovery without further confirmation, because the server or its replicas reported the state. */
     RECOVER("recovery"),
     /** The failure is recorded and the detection hooks run, but no recovery starts. */

@@ -32,7 +32,7 @@ public final class ProcessKeys {
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("Directories that may contain the file named in `reload-configuration?config=FILE`."
-                    + " Defaults to the directories of the loaded configuration files. With an empty list, no"
+                    + " If unset, the directories of the loaded configuration files are used. If set to `[]`, no"
                     + " file is allowed.");
     public static final Key<String> STATUS_ENDPOINT = AREA.text("StatusEndpoint", "/api/status")
             .requiresRestart()
@@ -44,7 +44,7 @@ public final class ProcessKeys {
             AREA.hostPatterns("ProblemIgnoreHostnameFilters").doc("Servers that are never listed as problems.");
     public static final Key<String> AUDIT_LOG_FILE = AREA.text("AuditLogFile")
             .requiresRestart()
-            .doc("File to which each audit record is appended, fields separated by tabs.");
+            .doc("File to which each audit record is appended, as tab-separated fields.");
     public static final Key<Boolean> AUDIT_TO_SYSLOG = AREA.flag("AuditToSyslog", false)
             .requiresRestart()
             .doc("Send audit records to the local syslog, through the program `logger`.");

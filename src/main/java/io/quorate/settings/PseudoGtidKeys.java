@@ -9,7 +9,7 @@ public final class PseudoGtidKeys {
 
     public static final Key<Boolean> AUTO_PSEUDO_GTID = AREA.flag("AutoPseudoGTID", false)
             .requiresRestart()
-            .doc("Inject Pseudo-GTID entries on the writable primary of each cluster that has a replica that"
+            .doc("Inject Pseudo-GTID entries on a cluster's writable primary if any of the cluster's replicas"
                     + " replicates by file and position. Also sets `PseudoGTIDPattern`,"
                     + " `PseudoGTIDPatternIsFixedSubstring`, `PseudoGTIDMonotonicHint` and"
                     + " `DetectPseudoGTIDQuery`.");

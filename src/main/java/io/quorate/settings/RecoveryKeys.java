@@ -49,7 +49,7 @@ public final class RecoveryKeys {
             .from(Origin.QUORATE)
             .perCluster("confirmationReplicas")
             .doc("How many replicas must have lost their connection to the failed server before a recovery"
-                    + " starts. If fewer replicas are reachable, all reachable replicas are required. A replica"
+                    + " starts. If fewer replicas are reachable, all reachable ones must have lost it. A replica"
                     + " whose replication is stopped does not confirm the failure.");
     public static final Key<Integer> PRIMARY_STALL_SECONDS = AREA.nonNegativeInteger("PrimaryStallSeconds", 8)
             .from(Origin.QUORATE)
@@ -145,8 +145,8 @@ public final class RecoveryKeys {
     public static final Key<Boolean> ALLOW_FILTERED_PROMOTION = AREA.flag("AllowFilteredPromotion", false)
             .from(Origin.QUORATE)
             .perCluster("allowFiltered")
-            .doc("Allow the promotion of a replica that has replication filters, if no replica without"
-                    + " filters can be promoted without data loss. Set this only if the filters exclude no data"
+            .doc("Allow the promotion of a replica that has replication filters, if every unfiltered candidate"
+                    + " would lose data or none exists. Set this only if the filters exclude no data"
                     + " that a primary needs.");
     public static final Key<Boolean> DETACH_LOST_REPLICAS_AFTER_MASTER_FAILOVER = AREA.flag(
                     "DetachLostReplicasAfterMasterFailover", true)
@@ -173,7 +173,7 @@ public final class RecoveryKeys {
                     + " errant transactions, and copies the new primary's data with MySQL's clone plugin.");
     public static final Key<Integer> MASTER_FAILOVER_LOST_INSTANCES_DOWNTIME_MINUTES = AREA.nonNegativeInteger(
                     "MasterFailoverLostInstancesDowntimeMinutes", 525_600)
-            .doc("How long a failover puts the dead primary and the lost replicas in downtime. If the key is"
+            .doc("How long the dead primary and the lost replicas stay in downtime after a failover. If the key is"
                     + " 0 or absent, the downtime lasts a year, as in orchestrator.");
     public static final Key<Integer> POSTPONE_REPLICA_RECOVERY_ON_LAG_MINUTES = AREA.nonNegativeInteger(
                     "PostponeReplicaRecoveryOnLagMinutes", 0)
@@ -206,7 +206,7 @@ public final class RecoveryKeys {
     public static final Key<Boolean> MOVE_SCHEDULED_EVENTS = AREA.flag("MoveScheduledEvents", true)
             .from(Origin.QUORATE)
             .perCluster("moveScheduledEvents")
-            .doc("In a takeover or failover, enable on the new primary the scheduled events that ran on the"
+            .doc("In a takeover or failover, move the enabled scheduled events to the new primary from the"
                     + " old primary. When the old primary rejoins as a replica, disable its events.");
     public static final Key<Boolean> FAIL_RECOVERY_ON_FAILED_POST_FAILOVER_PROCESSES = AREA.flag(
                     "FailRecoveryOnFailedPostFailoverProcesses", false)

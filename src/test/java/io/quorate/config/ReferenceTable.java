@@ -62,7 +62,7 @@ public final class ReferenceTable {
                             .collect(Collectors.joining(", ")) + ".";
         }
         if (key.status() instanceof Status.NoEffect noEffect) {
-            text += " " + noEffect.reason();
+            text += " Quorate ignores this key. " + noEffect.reason();
         }
         if (key.status() instanceof Status.Unsupported unsupported) {
             text += " " + unsupported.reason();
