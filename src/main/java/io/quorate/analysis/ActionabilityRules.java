@@ -194,7 +194,8 @@ final class ActionabilityRules {
     /** The primary is alive, so no replica can confirm the failure. The failed write probes are the only evidence. */
     private static Actionability forPrimaryThatCannotWrite(WriteFailures failures, Facts facts) {
         if (!facts.settings().replacesPrimaryThatCannotWrite()) {
-            return Actionability.detectionOnly("A reachable primary is not replaced while ReplacePrimaryThatCannotWrite is off");
+            return Actionability.detectionOnly(
+                    "A reachable primary is not replaced while ReplacePrimaryThatCannotWrite is off");
         }
         if (!failures.isServerFault()) {
             return Actionability.detectionOnly("A session may hold a lock, which does not justify a failover");

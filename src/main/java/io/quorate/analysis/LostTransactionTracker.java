@@ -57,7 +57,8 @@ record LostTransactionTracker(
                     .or(() -> receivedTransactions.flatMap(snapshot -> detectLoss(snapshot, topology)))
                     .flatMap(affected -> refresh(affected, replica, topology))
                     .ifPresent(affected -> updatedReplicas.put(key, affected));
-            receivedTransactions.filter(snapshot -> isStillNeeded(snapshot, replica, topology))
+            receivedTransactions
+                    .filter(snapshot -> isStillNeeded(snapshot, replica, topology))
                     .ifPresent(snapshot -> retainedSnapshots.put(key, snapshot));
         }
         return retainedSnapshots.isEmpty() && updatedReplicas.isEmpty()

@@ -1,11 +1,11 @@
 package io.quorate.api;
 
-import io.quorate.model.ServerCondition;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Printable;
 import io.quorate.model.SemiSync;
+import io.quorate.model.ServerCondition;
 import io.quorate.model.Thresholds;
 import io.quorate.model.Topology;
 import java.time.Instant;

@@ -53,7 +53,8 @@ final class PolicyArguments {
         for (JsonNode setting : policy.path("settings")) {
             String value = setting.path("value").asText();
             String line = String.format(
-                    "%-25s %-12s %s", setting.path("name").asText(), value.isEmpty() ? "-" : value, describeOrigin(setting));
+                    "%-25s %-12s %s",
+                    setting.path("name").asText(), value.isEmpty() ? "-" : value, describeOrigin(setting));
             lines.add(setting.path("source").asText().equals("cluster") ? style.paint(line, Tone.BOLD) : line);
         }
         return lines;

@@ -72,7 +72,8 @@ final class RecoveryExplanationText {
                 .forEach(line -> lines.add(style.paint(line, tone)));
         result.path("errors").forEach(error -> lines.addAll(Paragraph.lines("  error  ", error.asText())));
         if (steps.size() > MAX_STEPS) {
-            lines.add("  … to list all steps, run: recovery-steps " + recovery.path("id").asText());
+            lines.add("  … to list all steps, run: recovery-steps "
+                    + recovery.path("id").asText());
         }
         for (int i = Math.max(0, steps.size() - MAX_STEPS); i < steps.size(); i++) {
             JsonNode step = steps.path(i);

@@ -32,7 +32,8 @@ final class RecoveryForecastText {
         String diagnosisCode = forecast.path("code").asText();
         String diagnosis = diagnosisCode.equals("no_problem") ? "unreachable" : diagnosisCode.replace('_', ' ');
         JsonNode blockingCheck = blockingCheck(forecast);
-        String negation = wouldRecover ? "" : blockingCheck.path("result").asText().equals("fail") ? "NOT " : "not yet ";
+        String negation =
+                wouldRecover ? "" : blockingCheck.path("result").asText().equals("fail") ? "NOT " : "not yet ";
         String reason = wouldRecover ? "" : ": " + blockingCheck.path("seen").asText();
         String headline = isHypothetical
                 ? "If " + server + " died now, it would " + negation + "be recovered"

@@ -78,7 +78,8 @@ final class AddressChecks {
                     "StatusEndpoint is \"" + config.get(ProcessKeys.STATUS_ENDPOINT)
                             + "\"; expected a path that begins with /");
         }
-        if (!config.get(RaftKeys.HTTP_ADVERTISE).isEmpty() && !isUrlWithPortAndNoPath(config.get(RaftKeys.HTTP_ADVERTISE))) {
+        if (!config.get(RaftKeys.HTTP_ADVERTISE).isEmpty()
+                && !isUrlWithPortAndNoPath(config.get(RaftKeys.HTTP_ADVERTISE))) {
             checks.error(
                     RaftKeys.HTTP_ADVERTISE,
                     "HTTPAdvertise is \"" + config.get(RaftKeys.HTTP_ADVERTISE)

@@ -90,7 +90,9 @@ public final class ConfigurationLoader {
             if (key.status() instanceof Status.Unsupported unsupported
                     && !mergedConfig.get(key).equals(key.defaultValue())) {
                 findings.warning(
-                        mergedConfig.location(key), name, name + " is unsupported and ignored. " + unsupported.reason());
+                        mergedConfig.location(key),
+                        name,
+                        name + " is unsupported and ignored. " + unsupported.reason());
             }
         }
     }

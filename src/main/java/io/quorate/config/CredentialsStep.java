@@ -72,7 +72,8 @@ final class CredentialsStep {
                 : "invalid file name";
     }
 
-    private Configuration apply(Configuration config, Key<String> fileKey, Key<String> userKey, Key<Secret> passwordKey) {
+    private Configuration apply(
+            Configuration config, Key<String> fileKey, Key<String> userKey, Key<Secret> passwordKey) {
         Optional<String> file = config.optionalText(fileKey);
         if (file.isEmpty()) {
             return config;

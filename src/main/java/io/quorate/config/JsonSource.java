@@ -110,7 +110,8 @@ final class JsonSource {
         }
         if (!isAtEnd) {
             findings.warning(
-                    Optional.of(new ConfigLocation(file, line)), "the text after the end of the JSON object is ignored");
+                    Optional.of(new ConfigLocation(file, line)),
+                    "the text after the end of the JSON object is ignored");
         }
     }
 }

@@ -115,7 +115,8 @@ public final class NodeNames {
      */
     public static List<Finding> checkAtStartup(Configuration config, ConfigEnvironment environment) {
         return of(config, environment)
-                .flatMap(names -> names.isOwnAddressListed() ? names.checkLoopbackName() : names.checkListedUnderOtherName())
+                .flatMap(names ->
+                        names.isOwnAddressListed() ? names.checkLoopbackName() : names.checkListedUnderOtherName())
                 .stream()
                 .toList();
     }

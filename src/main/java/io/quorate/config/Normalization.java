@@ -201,6 +201,8 @@ final class Normalization {
                     "ConsulCrossDataCenterDistribution has no effect without ConsulAddress");
         }
         return config.with(key, clamped)
-                .with(PublishingKeys.CONSUL_CROSS_DATA_CENTER_DISTRIBUTION, distributesAcrossDataCenters && consulAddress.isPresent());
+                .with(
+                        PublishingKeys.CONSUL_CROSS_DATA_CENTER_DISTRIBUTION,
+                        distributesAcrossDataCenters && consulAddress.isPresent());
     }
 }

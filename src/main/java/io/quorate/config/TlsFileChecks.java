@@ -106,7 +106,10 @@ public final class TlsFileChecks {
     private void checkCertificateAndKey(Severity severity, Key<String> certificate, Key<String> privateKey) {
         checkFile(severity, certificate, certificateFile -> {
             Pem.certificates(certificateFile);
-            checkFile(severity, privateKey, privateKeyFile -> TlsContexts.keyManager(certificateFile, privateKeyFile, passphrases));
+            checkFile(
+                    severity,
+                    privateKey,
+                    privateKeyFile -> TlsContexts.keyManager(certificateFile, privateKeyFile, passphrases));
         });
     }
 

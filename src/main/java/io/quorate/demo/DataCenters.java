@@ -2,8 +2,8 @@ package io.quorate.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.model.InstanceKey;
-import io.quorate.sandbox.DataCenterNetwork;
 import io.quorate.sandbox.ChannelSpec;
+import io.quorate.sandbox.DataCenterNetwork;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxHost;
 import io.quorate.sandbox.SandboxServer;
@@ -38,7 +38,11 @@ public final class DataCenters implements AutoCloseable {
      * @param lastWriteOnOldPrimary when the old, isolated primary last acknowledged a row
      * @param firstWriteOnNewPrimary when the client sent the first row that the new primary acknowledged
      */
-    public record Isolation(Instant startedAt, int successorDataCenter, Duration lastWriteOnOldPrimary, Duration firstWriteOnNewPrimary) {
+    public record Isolation(
+            Instant startedAt,
+            int successorDataCenter,
+            Duration lastWriteOnOldPrimary,
+            Duration firstWriteOnNewPrimary) {
         /**
          * The time between the old primary's last write and the new primary's first. Negative if both accepted writes
          * at the same time.
@@ -112,7 +116,9 @@ public final class DataCenters implements AutoCloseable {
             for (int dataCenter = 0; dataCenter < DATA_CENTER_COUNT; dataCenter++) {
                 InstanceKey key = servers.get(dataCenter).key();
                 String serverPath = "shop/" + key.host() + "/" + key.port();
-                String checkPath = dataCenter == primaryDataCenter ? "primary-check/" + serverPath : "replica-check/" + serverPath + "/10";
+                String checkPath = dataCenter == primaryDataCenter
+                        ? "primary-check/" + serverPath
+                        : "replica-check/" + serverPath + "/10";
                 DemoNodes.await(
                         node.name() + " did not pass " + checkPath,
                         () -> node.get("api/" + checkPath)
@@ -148,7 +154,9 @@ public final class DataCenters implements AutoCloseable {
                     Duration.between(startedAt, writers.get(primaryDataCenter).lastAcknowledgedWriteTime()),
                     Duration.between(
                             startedAt,
-                            writers.get(successorDataCenter).firstAcceptedWriteTime().orElseThrow()));
+                            writers.get(successorDataCenter)
+                                    .firstAcceptedWriteTime()
+                                    .orElseThrow()));
         } finally {
             writers.forEach(DemoWriter::close);
         }

@@ -75,7 +75,8 @@ final class IsolationDemo {
                 .get(isolation.successorDataCenter(), "v2/fleet")
                 .ifPresent(new DemoTimeline(console, isolation.startedAt())::print);
         console.printTimed(
-                isolation.firstWriteOnNewPrimary().toMillis(), "first write accepted in dc" + (isolation.successorDataCenter() + 1));
+                isolation.firstWriteOnNewPrimary().toMillis(),
+                "first write accepted in dc" + (isolation.successorDataCenter() + 1));
         if (isolation.gap().isNegative()) {
             throw new DemoFailed("the old and new primaries accepted writes at the same time\n" + dataCenters.logs());
         }

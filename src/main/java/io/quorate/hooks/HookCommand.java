@@ -79,7 +79,8 @@ public final class HookCommand {
 
     /** Builds the script for the shell, in which no value can be interpreted as code. */
     String script(HookValues values, Shell shell) {
-        return shell.preamble(placeholdersNeedingVariables(values), values) + join(part -> render(part, values, shell)) + "\n";
+        return shell.preamble(placeholdersNeedingVariables(values), values) + join(part -> render(part, values, shell))
+                + "\n";
     }
 
     private List<Placeholder> placeholdersNeedingVariables(HookValues values) {

@@ -43,7 +43,9 @@ public record HookOutcome(Hook hook, Termination termination, Duration elapsed, 
 
     private static String onOneLine(String output) {
         String line = output.replaceAll("\\R", " | ").replaceAll("\\p{Cntrl}", " ");
-        return line.length() > MAX_OUTPUT_CHARS_IN_TIMELINE ? "…" + line.substring(line.length() - MAX_OUTPUT_CHARS_IN_TIMELINE) : line;
+        return line.length() > MAX_OUTPUT_CHARS_IN_TIMELINE
+                ? "…" + line.substring(line.length() - MAX_OUTPUT_CHARS_IN_TIMELINE)
+                : line;
     }
 
     HookOutcome redactedBy(Redaction redaction) {

@@ -53,8 +53,8 @@ public final class HookSettings {
     public static HookSettings of(
             Map<HookPoint, List<String>> commands, String shell, Duration timeout, Set<String> withheldVariables) {
         Map<HookPoint, List<HookDefinition>> definitions = new EnumMap<>(HookPoint.class);
-        commands.forEach((point, list) ->
-                definitions.put(point, list.stream().map(HookDefinition::ofPlainString).toList()));
+        commands.forEach((point, list) -> definitions.put(
+                point, list.stream().map(HookDefinition::ofPlainString).toList()));
         return ofDefinitions(definitions, shell, timeout, new ConfiguredSecrets(withheldVariables, List.of()), file -> {
             throw new IllegalArgumentException("cannot read CA certificates: " + file);
         });

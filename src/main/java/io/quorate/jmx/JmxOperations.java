@@ -75,8 +75,12 @@ public final class JmxOperations {
                 Optional.of(key),
                 user,
                 "Downtime begun: " + reason,
-                requester -> currentServices.downtimes()
-                        .begin(requester, key, currentServices.downtimes().period(user, reason, Duration.ofMinutes(minutes)))));
+                requester -> currentServices
+                        .downtimes()
+                        .begin(
+                                requester,
+                                key,
+                                currentServices.downtimes().period(user, reason, Duration.ofMinutes(minutes)))));
     }
 
     void endDowntime(String server) {

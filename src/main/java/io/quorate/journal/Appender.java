@@ -66,8 +66,8 @@ final class Appender {
     }
 
     /** Adds the batch to the transaction. Returns the actions that complete the requests after the commit. */
-    private List<Runnable> addToTransaction(Session session, List<Request> batch, Map<String, StreamState> changedStates)
-            throws SQLException {
+    private List<Runnable> addToTransaction(
+            Session session, List<Request> batch, Map<String, StreamState> changedStates) throws SQLException {
         cache.clearIfConnectionChanged(session.connection());
         List<Runnable> completions = new ArrayList<>();
         for (Request request : batch) {
@@ -84,8 +84,8 @@ final class Appender {
     }
 
     /** Checks all writes of the request before adding any, so that a refused request leaves nothing in the batch. */
-    private List<Optional<Exception>> addToTransaction(Session session, Request request, Map<String, StreamState> changedStates)
-            throws SQLException {
+    private List<Optional<Exception>> addToTransaction(
+            Session session, Request request, Map<String, StreamState> changedStates) throws SQLException {
         Map<String, StreamState> updatedStates = new HashMap<>(changedStates);
         List<CheckedWrite> checkedWrites = new ArrayList<>();
         for (AtomicEvents requestedWrite : request.writes()) {

@@ -16,7 +16,8 @@ record Capabilities(List<Member> members) {
 
     /** The labels of this node. */
     static Map<String, String> labels(StoreQuota quota) {
-        return Map.of(FORMAT_LABEL, Integer.toString(Formats.CURRENT), QUOTA_LABEL, Long.toString(quota.keyValueBytes()));
+        return Map.of(
+                FORMAT_LABEL, Integer.toString(Formats.CURRENT), QUOTA_LABEL, Long.toString(quota.keyValueBytes()));
     }
 
     /**

@@ -147,7 +147,9 @@ final class StatusReport {
                 Optional.ofNullable(member.labels().get(RaftNodeSettings.HTTP_URI)),
                 member.isVoter(),
                 member.incarnation().isPresent(),
-                isSelf || isMemberLeader || activity.filter(MemberActivity::active).isPresent(),
+                isSelf
+                        || isMemberLeader
+                        || activity.filter(MemberActivity::active).isPresent(),
                 isMemberLeader ? lastContact() : timeSinceResponse,
                 isSelf ? Optional.of(state.durableIndex()) : activity.map(MemberActivity::matchIndex),
                 member.priority(),

@@ -20,6 +20,7 @@ final class ReadinessCache {
 
     /** The refresh interval is this duration times the number of servers, but at most one minute. */
     private static final Duration REFRESH_INTERVAL_PER_SERVER = Duration.ofMillis(60);
+
     private static final int MAX_COUNTED_SERVERS = 1_000;
     private static final Duration REFRESH_WAIT = Duration.ofMillis(20);
 
@@ -37,8 +38,8 @@ final class ReadinessCache {
     Map<String, ReadinessSummary> byAlias(FleetView view, Instant now) {
         cachedSummaries = refresh.getNow(cachedSummaries);
         if (refresh.isDone() && !now.isBefore(nextRefreshAt)) {
-            nextRefreshAt = now.plus(
-                    REFRESH_INTERVAL_PER_SERVER.multipliedBy(Math.min(view.serverKeys().size(), MAX_COUNTED_SERVERS)));
+            nextRefreshAt = now.plus(REFRESH_INTERVAL_PER_SERVER.multipliedBy(
+                    Math.min(view.serverKeys().size(), MAX_COUNTED_SERVERS)));
             refresh = CompletableFuture.supplyAsync(() -> compute(view), backgroundExecutor);
             cachedSummaries = refresh.copy()
                     .completeOnTimeout(cachedSummaries, REFRESH_WAIT.toMillis(), TimeUnit.MILLISECONDS)

@@ -100,7 +100,8 @@ public final class LostTransactions {
             missing = allGtids.onlyUuids(primaryUuids)
                     .subtract(previousGtids)
                     .subtract(primary.gtid().purged().orElse(previousGtids));
-        } else if (gtidsAtStart instanceof MariaDbGtidSet previousMariaDbGtids && transactions instanceof MariaDbGtidSet allMariaDbGtids) {
+        } else if (gtidsAtStart instanceof MariaDbGtidSet previousMariaDbGtids
+                && transactions instanceof MariaDbGtidSet allMariaDbGtids) {
             // A domain that is absent from Gtid_list does not count as lost, because the binary log may have been
             // reset.
             missing = MariaDbGtidSet.of(allMariaDbGtids.lastGtids().stream()

@@ -105,7 +105,8 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
             return Optional.empty();
         }
         try {
-            return Optional.of(new ReplicationGap(Kind.SKIPPED, GtidSet.parse(value.substring(TAG_VALUE_PREFIX.length()))));
+            return Optional.of(
+                    new ReplicationGap(Kind.SKIPPED, GtidSet.parse(value.substring(TAG_VALUE_PREFIX.length()))));
         } catch (GtidSyntaxException e) {
             // An operator may have written the tag as free text.
             return Optional.of(withUnknownTransactions());

@@ -52,7 +52,10 @@ final class ReusedGtidTags {
                     member.key(), ReplicationGap.TAG, ReplicationGap.diverged().tagValue()));
         }
         if (!isTagged(member)) {
-            diagnosis.facts().reusedGtids().ifPresent(reusedGtids -> changes.add(putReusedGtidsTag(member.key(), reusedGtids)));
+            diagnosis
+                    .facts()
+                    .reusedGtids()
+                    .ifPresent(reusedGtids -> changes.add(putReusedGtidsTag(member.key(), reusedGtids)));
         }
     }
 

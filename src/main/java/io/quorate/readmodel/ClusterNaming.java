@@ -53,8 +53,9 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
     /** The cluster's claim to an alias; empty if the cluster has neither a manual nor a queried alias. */
     Optional<Claim> claim(
             Topology topology, SortedMap<String, String> overrides, ClusterRegistry registry, Instant now) {
-        String currentAlias =
-                registry.findByNameOrMember(topology.name()).map(ClusterRegistry.Entry::alias).orElse("");
+        String currentAlias = registry.findByNameOrMember(topology.name())
+                .map(ClusterRegistry.Entry::alias)
+                .orElse("");
         String manualAlias = overrides.getOrDefault(topology.name(), overrides.get(registry.recordedName(topology)));
         if (manualAlias != null) {
             return Optional.of(new Claim(

@@ -39,15 +39,15 @@ public final class ControlReplicas {
      * first-level leaves.
      */
     public List<Member> selectedReplicas() {
-        List<Member> intermediateSources =
-                eligibleWithMostReplicas(membersAtDepth(1, member -> !replicas(member).isEmpty()), MAX_PER_CATEGORY);
+        List<Member> intermediateSources = eligibleWithMostReplicas(
+                membersAtDepth(1, member -> !replicas(member).isEmpty()), MAX_PER_CATEGORY);
         List<Member> selectedReplicas = new ArrayList<>(intermediateSources);
         int replicasPerSource = intermediateSources.size() == 1 ? MAX_PER_CATEGORY : 1;
         intermediateSources.forEach(
                 source -> selectedReplicas.addAll(eligibleWithMostReplicas(replicas(source), replicasPerSource)));
         selectedReplicas.addAll(eligibleWithMostReplicas(membersAtDepth(3, member -> true), MAX_PER_CATEGORY));
-        selectedReplicas.addAll(
-                eligibleWithMostReplicas(membersAtDepth(1, member -> replicas(member).isEmpty()), MAX_PER_CATEGORY));
+        selectedReplicas.addAll(eligibleWithMostReplicas(
+                membersAtDepth(1, member -> replicas(member).isEmpty()), MAX_PER_CATEGORY));
         return selectedReplicas.stream().distinct().toList();
     }
 

@@ -139,7 +139,8 @@ public final class FleetView {
     }
 
     FleetView withBlockedRecovery(BlockedRecovery blockedRecovery) {
-        PMap<InstanceKey, BlockedRecovery> updatedByKey = blockedRecoveryByServer.plus(blockedRecovery.failedServer(), blockedRecovery);
+        PMap<InstanceKey, BlockedRecovery> updatedByKey =
+                blockedRecoveryByServer.plus(blockedRecovery.failedServer(), blockedRecovery);
         return new FleetView(clusters, clusterOf, nameByAlias, updatedByKey, state);
     }
 

@@ -26,7 +26,8 @@ public final class SuccessorChain {
             RecoveryRecord recovery, List<RecoveryRecord> recoveries) {
         Optional<RecoveryRecord> lastRecovery = Optional.of(recovery);
         Optional<RecoveryRecord> nextRecovery = lastRecovery;
-        // A server may fail, rejoin and be promoted again. The loop terminates because it follows only later recoveries.
+        // A server may fail, rejoin and be promoted again. The loop terminates because it follows only later
+        // recoveries.
         while (nextRecovery.isPresent()) {
             lastRecovery = nextRecovery;
             long id = lastRecovery.get().id();

@@ -92,7 +92,8 @@ final class ViewBuilder {
             }
         }
         Set<String> possiblyRenamedClusters = new HashSet<>();
-        changedClusters.forEach(name -> possiblyRenamedClusters.addAll(aliases.replaceClaim(name, claim(name, state, now))));
+        changedClusters.forEach(
+                name -> possiblyRenamedClusters.addAll(aliases.replaceClaim(name, claim(name, state, now))));
         for (String name : possiblyRenamedClusters) {
             cluster(name).ifPresent(view -> put(view.withIdentity(identityOf(name, state.clusters()))));
             aliases.setDisplayedAlias(
@@ -239,8 +240,9 @@ final class ViewBuilder {
      */
     private ClusterView.ClusterIdentity identityOf(String name, ClusterRegistry registry) {
         Optional<String> id = registry.findByName(name).map(ClusterRegistry.Entry::id);
-        SortedMap<String, String> settings =
-                registry.findByNameOrMember(name).map(ClusterRegistry.Entry::settings).orElse(Collections.emptySortedMap());
+        SortedMap<String, String> settings = registry.findByNameOrMember(name)
+                .map(ClusterRegistry.Entry::settings)
+                .orElse(Collections.emptySortedMap());
         Optional<ServerStatus> rootStatus = InstanceKey.parse(name).flatMap(statuses::of);
         Optional<ClusterNaming.Claim> winningClaim =
                 aliases.claimOf(name).flatMap(claim -> aliases.winningClaim(claim.alias()));

@@ -70,7 +70,8 @@ public final class ForcedReconnects {
     /** Finishes a reconnect that another process began. Blocks the calling thread. */
     void finishOrphanedReconnect(InstanceKey replica, ReplicationChannel channel, Consumer<ForcedReconnect> onEnded) {
         add(replica, channel, onEnded).ifPresent(entry -> {
-            // Check the replica's reconnect tag again: it may have belonged to a reconnect that this node has just finished.
+            // Check the replica's reconnect tag again: it may have belonged to a reconnect that this node has just
+            // finished.
             if (ReconnectIntent.of(services.log().state(), replica).isPresent()) {
                 attempt(replica, entry, services.tasks().instant());
             } else {

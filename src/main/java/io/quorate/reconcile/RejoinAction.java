@@ -169,7 +169,8 @@ final class RejoinAction {
 
     private void storeOutcome(List<RecordSteps.Step> steps, Optional<String> failureReason) {
         String message = key
-                + failureReason.map(reason -> " was not rejoined automatically: " + reason)
+                + failureReason
+                        .map(reason -> " was not rejoined automatically: " + reason)
                         .orElse(" rejoined: it replicates from " + status.primary());
         LOG.info("{}", message);
         ServerStatus.Event event =

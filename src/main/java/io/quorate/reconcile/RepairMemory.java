@@ -21,6 +21,7 @@ final class RepairMemory {
     // Guarded by the server's RepairSchedule.
     /** The start time of mysqld according to the last probe that showed the server read-only. */
     private Optional<Instant> startTimeWhenLastReadOnly = Optional.empty();
+
     private Map<String, Instant> tagFirstSeenTimes = Map.of();
 
     // The following fields need no lock, because each is used by only one repair at a time.

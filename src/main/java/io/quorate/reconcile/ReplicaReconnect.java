@@ -90,7 +90,8 @@ final class ReplicaReconnect {
     ForcedReconnect.Result run() {
         try (replica) {
             ForcedReconnect.Result result = attempt();
-            // Only the leader deletes the reconnect tag. A tag that another node sees may belong to the leader's reconnect.
+            // Only the leader deletes the reconnect tag. A tag that another node sees may belong to the leader's
+            // reconnect.
             if (!isUnfinished && log.leadership().isLeader() && storedIntent().isPresent()) {
                 // If this fails, the leader finds the tag and tries again.
                 commit(new MetadataChange.DeleteTag(replica.key(), ReconnectIntent.TAG));
@@ -159,7 +160,8 @@ final class ReplicaReconnect {
         return isConnected
                 ? ForcedReconnect.Result.CONNECTED
                 : readChannel()
-                        .map(channelAfter -> ForcedReconnect.resultOf(channelAfter, gateways.isHostNameUnresolved(source())))
+                        .map(channelAfter ->
+                                ForcedReconnect.resultOf(channelAfter, gateways.isHostNameUnresolved(source())))
                         .orElse(ForcedReconnect.Result.INCONCLUSIVE);
     }
 

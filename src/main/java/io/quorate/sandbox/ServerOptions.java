@@ -129,7 +129,8 @@ final class ServerOptions {
                 "--performance-schema=ON",
                 "--performance-schema-show-processlist=ON",
                 "--performance-schema-max-thread-instances=250"));
-        ZERO_SIZED_PERFORMANCE_SCHEMA_OPTIONS.forEach(option -> options.add("--loose-performance-schema-" + option + "=0"));
+        ZERO_SIZED_PERFORMANCE_SCHEMA_OPTIONS.forEach(
+                option -> options.add("--loose-performance-schema-" + option + "=0"));
         return options;
     }
 

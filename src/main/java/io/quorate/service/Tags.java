@@ -42,7 +42,8 @@ public record Tags(FleetLookup fleet, Changes changes) {
             throw new Rejected(ProblemCode.INVALID_PARAMETER, "A negated tag cannot be removed: '" + selector + "'")
                     .because(Cause.NEGATED_TAG.of());
         }
-        List<InstanceKey> keys = matching(List.of(selector)).stream().filter(scope).toList();
+        List<InstanceKey> keys =
+                matching(List.of(selector)).stream().filter(scope).toList();
         List<MetadataChange.DeleteTag> deletions = keys.stream()
                 .map(key -> new MetadataChange.DeleteTag(key, selector.name()))
                 .toList();

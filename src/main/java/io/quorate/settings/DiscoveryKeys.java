@@ -110,8 +110,9 @@ public final class DiscoveryKeys {
                     "SkipBinlogServerUnresolveCheck", true)
             .doc("If a name was registered for a binlog server with `register-hostname-unresolve`, use that"
                     + " name without checking that it resolves to the binlog server.");
-    public static final Key<Integer> EXPIRY_HOSTNAME_RESOLVES_MINUTES =
-            AREA.integer("ExpiryHostnameResolvesMinutes", 60).doc("How many minutes a resolved name is cached; the minimum is 1.");
+    public static final Key<Integer> EXPIRY_HOSTNAME_RESOLVES_MINUTES = AREA.integer(
+                    "ExpiryHostnameResolvesMinutes", 60)
+            .doc("How many minutes a resolved name is cached; the minimum is 1.");
     public static final Key<String> REJECT_HOSTNAME_RESOLVE_PATTERN = AREA.pattern("RejectHostnameResolvePattern")
             .doc("If a resolved name matches this pattern, Quorate discards it and keeps the previous name.");
     public static final Key<Integer> SNAPSHOT_TOPOLOGIES_INTERVAL_HOURS = AREA.nonNegativeInteger(

@@ -62,7 +62,7 @@ public final class RaftKeys {
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("Data center of this node, as shown in its status. `FenceIsolatedPrimary` needs it. If"
-            + " `ProbeAssignment` is `shared`, it also affects which servers this node probes.");
+                    + " `ProbeAssignment` is `shared`, it also affects which servers this node probes.");
     public static final Key<Integer> RAFT_SNAPSHOT_ENTRIES = AREA.nonNegativeInteger("RaftSnapshotEntries", 10_000)
             .atLeast(10)
             .from(Origin.QUORATE)

@@ -95,8 +95,8 @@ public final class RecoveryKeys {
             .from(Origin.QUORATE)
             .perCluster("fenceIsolatedPrimary")
             .doc("Set a primary read-only when its data center is isolated. The Quorate node in that data center"
-            + " does so if it has lost its quorum and cannot reach the replicas in other data centers. The"
-            + " leader delays its failover to give that node time to act. Requires `DataCenter`.");
+                    + " does so if it has lost its quorum and cannot reach the replicas in other data centers. The"
+                    + " leader delays its failover to give that node time to act. Requires `DataCenter`.");
     public static final Key<Boolean> RECOVER_WRITABLE_REPLICAS = AREA.flag("RecoverWritableReplicas", false)
             .from(Origin.QUORATE)
             .perCluster("recoverWritableReplicas")
@@ -133,9 +133,9 @@ public final class RecoveryKeys {
             .from(Origin.QUORATE)
             .perCluster("refuseKnownLoss")
             .doc("Abort a failover that is known to lose a transaction. A transaction is lost if no replica"
-            + " received it, or if it cannot be copied from the replicas that have it. If false, the"
-            + " failover continues and reports the loss. A loss that [breaks the semi-sync"
-            + " guarantee](recovery/successor.md) aborts the failover regardless of this key.");
+                    + " received it, or if it cannot be copied from the replicas that have it. If false, the"
+                    + " failover continues and reports the loss. A loss that [breaks the semi-sync"
+                    + " guarantee](recovery/successor.md) aborts the failover regardless of this key.");
     public static final Key<Boolean> PREVENT_LAST_RESORT_PROMOTION = AREA.flag("PreventLastResortPromotion", false)
             .from(Origin.QUORATE)
             .perCluster("preventLastResort")
@@ -160,9 +160,9 @@ public final class RecoveryKeys {
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("`AutomaticRejoin` applies only if the old primary returns within this many hours of the"
-            + " failover. Fencing (keeping the old primary read-only) continues beyond this time. The"
-            + " value 0 is special: Quorate then sets the old primary read-only just once, and only if it"
-            + " returns within a minute.");
+                    + " failover. Fencing (keeping the old primary read-only) continues beyond this time. The"
+                    + " value 0 is special: Quorate then sets the old primary read-only just once, and only if it"
+                    + " returns within a minute.");
     public static final Key<String> AUTOMATIC_REJOIN = AREA.word("AutomaticRejoin", "never", "never", "attach", "clone")
             .from(Origin.QUORATE)
             .perCluster("onReturn")

@@ -80,8 +80,8 @@ public sealed interface ClusterChange extends Change {
 
         private ServerStatuses movePrimary(ServerStatuses statuses) {
             return InstanceKey.parse(from)
-                    .flatMap(oldPrimary ->
-                            InstanceKey.parse(to).map(newPrimary -> statuses.withPrimaryChanged(oldPrimary, newPrimary)))
+                    .flatMap(oldPrimary -> InstanceKey.parse(to)
+                            .map(newPrimary -> statuses.withPrimaryChanged(oldPrimary, newPrimary)))
                     .orElse(statuses);
         }
     }

@@ -18,7 +18,10 @@ public sealed interface HousekeepingChange extends Change {
      * @param historyCutoff detections, recoveries, steps and audit records from before this time are removed
      *     ({@code AuditPurgeDays})
      */
-    record RemoveExpired(Instant at, @JsonProperty("candidatesRegisteredAfter") Instant promotionRuleCutoff, @JsonProperty("historyAfter") Instant historyCutoff)
+    record RemoveExpired(
+            Instant at,
+            @JsonProperty("candidatesRegisteredAfter") Instant promotionRuleCutoff,
+            @JsonProperty("historyAfter") Instant historyCutoff)
             implements HousekeepingChange {
         @Override
         public Transition applyTo(ReplicatedState state) {

@@ -351,8 +351,8 @@ public sealed interface RecoveryChange extends Change {
             RecoveryHistory updatedHistory = history.withRecoveries(
                     needsAcknowledgement, r -> r.acknowledged(new RecoveryRecord.Acknowledgement(owner, comment, at)));
             if (scope.endsDetections()) {
-                updatedHistory =
-                        updatedHistory.withDetections(d -> scope.covers(d.id(), "", d.failure()), d -> d.withActivePeriodEndedAt(at));
+                updatedHistory = updatedHistory.withDetections(
+                        d -> scope.covers(d.id(), "", d.failure()), d -> d.withActivePeriodEndedAt(at));
             }
             return Transition.done(state.with(updatedHistory), count);
         }

@@ -81,7 +81,8 @@ public record ReplicatedState(
 
     /** Returns a lookup for the annotations of each server in a cluster, including the cluster's downtime. */
     public Function<InstanceKey, Annotations> annotationsIn(String clusterName) {
-        Optional<ClusterDowntime> clusterDowntime = clusters.findByNameOrMember(clusterName).flatMap(ClusterRegistry.Entry::downtime);
+        Optional<ClusterDowntime> clusterDowntime =
+                clusters.findByNameOrMember(clusterName).flatMap(ClusterRegistry.Entry::downtime);
         return key -> metadata.annotationsOf(key, clusterDowntime);
     }
 

@@ -125,7 +125,8 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
         ServerStatuses updatedStatuses = this;
         for (ServerStatus status : all()) {
             if (status.primary().equals(from) && !isFenced(to)) {
-                boolean wasReplaced = isBeingReplacedByCandidate(status) && !status.key().equals(to);
+                boolean wasReplaced =
+                        isBeingReplacedByCandidate(status) && !status.key().equals(to);
                 updatedStatuses = updatedStatuses.plus(status.withPrimary(to)
                         .with(wasReplaced ? State.FENCE_PENDING : status.state(), status.since()));
             }

@@ -21,7 +21,8 @@ final class ChangedServers {
     /** The servers to probe because of the changes between two states of the same replicated log. */
     static Set<InstanceKey> between(ReplicatedState before, ReplicatedState after) {
         Set<InstanceKey> keys = new TreeSet<>();
-        addUnlockedServers(keys, before.metadata().maintenances(), after.metadata().maintenances());
+        addUnlockedServers(
+                keys, before.metadata().maintenances(), after.metadata().maintenances());
         addServersOfEndedRecoveries(keys, before.recoveries().recoveries(), after);
         addNewPrimaries(keys, before.clusters(), after.clusters());
         return keys;
@@ -36,7 +37,8 @@ final class ChangedServers {
         }
     }
 
-    private static void addServersOfEndedRecoveries(Set<InstanceKey> keys, List<RecoveryRecord> before, ReplicatedState after) {
+    private static void addServersOfEndedRecoveries(
+            Set<InstanceKey> keys, List<RecoveryRecord> before, ReplicatedState after) {
         if (hasChanged(before, after.recoveries().recoveries())) {
             before.stream()
                     .filter(RecoveryRecord::isRunning)

@@ -182,7 +182,8 @@ public final class ClusterMatcher {
                 .filter(topology ->
                         registry.findByName(topology.name()).isEmpty() && !bestMatches.containsKey(topology.name()))
                 .filter(topology -> !topology.reachable().isEmpty() && topology.primaryState() != PrimaryState.FENCED)
-                .filter(topology -> isStable(topology, now) || recordedMembers.isDisjointFrom(topology.members(), topology))
+                .filter(topology ->
+                        isStable(topology, now) || recordedMembers.isDisjointFrom(topology.members(), topology))
                 .map(topology -> new RegisterCluster(
                         topology.name(), idGenerator.get(), topology.alias(), new TreeSet<>(topology.members())))
                 .forEach(changes::add);

@@ -196,7 +196,8 @@ final class Supervisor implements SupervisedCluster {
         }
         Duration pollPeriod = settings.pollPeriod();
         return topology.members().stream()
-                .allMatch(member -> isHealthyWithoutDowntimeOrMaintenance(member) && member.observation().isCheckedWithin(pollPeriod, now));
+                .allMatch(member -> isHealthyWithoutDowntimeOrMaintenance(member)
+                        && member.observation().isCheckedWithin(pollPeriod, now));
     }
 
     private static boolean isHealthyWithoutDowntimeOrMaintenance(Member member) {
@@ -324,8 +325,9 @@ final class Supervisor implements SupervisedCluster {
             } else {
                 command.refuse(
                         "",
-                        command.failedServer() + " is not recovered yet: " + obstacle + ". Quorate gave up waiting after "
-                                + OBSTACLE_TIMEOUT.toSeconds() + " s; retry later");
+                        command.failedServer() + " is not recovered yet: " + obstacle
+                                + ". Quorate gave up waiting after " + OBSTACLE_TIMEOUT.toSeconds()
+                                + " s; retry later");
             }
         });
     }

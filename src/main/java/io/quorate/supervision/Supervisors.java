@@ -166,7 +166,8 @@ public final class Supervisors {
                 Promotions.withInheritedSemiSync(observationWithCurrentSource, recoveries, router.observations());
         // The errant transactions of a multi-source replica are computed later, separately for each of its clusters.
         boolean hasViewPerCluster = views.sourcesOf(observationWithSemiSync).hasViewPerCluster();
-        Observation completeObservation = hasViewPerCluster ? observationWithSemiSync : withErrantGtids(observationWithSemiSync);
+        Observation completeObservation =
+                hasViewPerCluster ? observationWithSemiSync : withErrantGtids(observationWithSemiSync);
         router.route(completeObservation, onPublished);
         completeObservation.instance().ifPresent(instance -> proposer.proposeRelated(instance, monitoredServers));
         // Called last, so that a failing listener cannot keep the observation from its supervisor.

@@ -27,7 +27,8 @@ class AnalysisMemoryTest {
                 .updatedWith(topologyAt(3, "io-connecting"));
 
         assertThat(memory.ioStateSince(key("db2"))).contains(NOW.plusSeconds(1));
-        assertThat(memory.updatedWith(topologyAt(4, "")).ioStateSince(key("db2"))).contains(NOW.plusSeconds(4));
+        assertThat(memory.updatedWith(topologyAt(4, "")).ioStateSince(key("db2")))
+                .contains(NOW.plusSeconds(4));
     }
 
     @Test

@@ -15,7 +15,8 @@ class WaitingReplicasTest {
      * Returns the replicas that the node would reconnect this many seconds after their source becomes reachable again.
      * The node has not forced any reconnect yet.
      */
-    private static List<InstanceKey> replicasToReconnect(String sourceFailure, String replicaAttributes, int secondsAfterOutage) {
+    private static List<InstanceKey> replicasToReconnect(
+            String sourceFailure, String replicaAttributes, int secondsAfterOutage) {
         Topology topologyAfterOutage = Topologies.parse("db1\n+ db2 " + replicaAttributes);
         AnalysisMemory memory = AnalysisMemory.startingAt(Instant.EPOCH)
                 .updatedWith(

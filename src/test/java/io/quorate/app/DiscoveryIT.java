@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.sandbox.ReplicaSpec;
 import io.quorate.sandbox.ChannelSpec;
+import io.quorate.sandbox.ReplicaSpec;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;

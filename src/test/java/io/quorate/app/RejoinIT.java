@@ -240,7 +240,8 @@ class RejoinIT {
                             .path("Message")
                             .asText())
                     .contains("CLONE_ADMIN", "GRANT that privilege to the topology account");
-            assertThat(formerPrimary.queryOne("SHOW DATABASES LIKE 'errant_db'")).isPresent();
+            assertThat(formerPrimary.queryOne("SHOW DATABASES LIKE 'errant_db'"))
+                    .isPresent();
 
             formerPrimary.execute("SET GLOBAL super_read_only = 0", "GRANT CLONE_ADMIN ON *.* TO quorate@'%'");
             CompletableFuture<JsonNode> cloneResponse = CompletableFuture.supplyAsync(
@@ -252,7 +253,8 @@ class RejoinIT {
             cloneResponse.join();
             assertThat(formerPrimary.replication().source()).contains(promotedServer.key());
             assertThat(isReadOnly(formerPrimary)).isTrue();
-            assertThat(formerPrimary.queryOne("SHOW DATABASES LIKE 'errant_db'")).isEmpty();
+            assertThat(formerPrimary.queryOne("SHOW DATABASES LIKE 'errant_db'"))
+                    .isEmpty();
             promotedServer.execute("CREATE DATABASE later");
             FailoverFixture.awaitThat("the former primary replicates from the new primary")
                     .until(() -> formerPrimary

@@ -93,7 +93,10 @@ class RestartedServersIT {
 
             fixture.awaitDiagnosis(primary, "MasterRoleNotRestored", "");
             awaitThat("the last known state of the primary shows semi-sync disabled")
-                    .until(() -> !lastKnownStateOfPrimary(fixture).profile().semiSync().sourceEnabled());
+                    .until(() -> !lastKnownStateOfPrimary(fixture)
+                            .profile()
+                            .semiSync()
+                            .sourceEnabled());
             assertThat(LosslessSemiSync.isSourceEnabled(primary)).isFalse();
 
             fixture.node().restart(Map.of("RecoverNonWriteableMaster", true));
@@ -214,11 +217,12 @@ class RestartedServersIT {
     private static void awaitRecordedSemiSync(FailoverFixture fixture) {
         awaitThat("the node has recorded the primary's semi-sync settings")
                 .ignoreExceptions()
-                .until(() -> lastKnownStateOfPrimary(fixture).profile().semiSync().sourceEnabled()
-                        && fixture.member(fixture.primary())
-                                .instance()
-                                .filter(Instance::isReadOnly)
-                                .isEmpty());
+                .until(() ->
+                        lastKnownStateOfPrimary(fixture).profile().semiSync().sourceEnabled()
+                                && fixture.member(fixture.primary())
+                                        .instance()
+                                        .filter(Instance::isReadOnly)
+                                        .isEmpty());
     }
 
     private static LastKnownServer lastKnownStateOfPrimary(FailoverFixture fixture) {

@@ -129,7 +129,8 @@ public final class ApiBench {
             Report.line("%s", label);
             for (String path : paths) {
                 LoadResult allClientsResult = runLoad(CLIENTS, duration, client -> openReadConnection(port, path));
-                LoadResult singleClientResult = runLoad(1, duration.dividedBy(2), client -> openReadConnection(port, path));
+                LoadResult singleClientResult =
+                        runLoad(1, duration.dividedBy(2), client -> openReadConnection(port, path));
                 Report.line(
                         "  %-34s %8.0f/s with %d clients, p99 %.2f ms; with 1 client p50 %.2f ms, p99 %.2f ms; %d kB",
                         path,

@@ -27,7 +27,8 @@ public final class CatchUpBench {
         int entries = args.length > 0 ? Integer.parseInt(args[0]) : 100_000;
         Report.begin("Catch-up of a node that missed " + entries + " log entries, 3 nodes on loopback");
         try (Network network = new LoopbackNetwork(3);
-                QuorateCluster raftCluster = QuorateCluster.of(network, KeyValueBench.nodeOptions()).start()) {
+                QuorateCluster raftCluster =
+                        QuorateCluster.of(network, KeyValueBench.nodeOptions()).start()) {
             ClusterNode leader = raftCluster.leader();
             ClusterNode laggingNode = raftCluster.anyFollower();
             laggingNode.terminate();

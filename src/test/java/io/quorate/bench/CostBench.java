@@ -2,8 +2,8 @@ package io.quorate.bench;
 
 import io.quorate.cluster.ClusterNode;
 import io.quorate.cluster.LoopbackNetwork;
-import io.quorate.cluster.QuorateCluster;
 import io.quorate.cluster.NodeOptions;
+import io.quorate.cluster.QuorateCluster;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -99,7 +99,8 @@ public final class CostBench {
                         Measurement measurement = measure(raftClusterEntry.getValue(), workload);
                         // Round 0 is the JIT warm-up.
                         if (round > 0) {
-                            results.computeIfAbsent(workload.label + " " + raftClusterEntry.getKey(), k -> new ArrayList<>())
+                            results.computeIfAbsent(
+                                            workload.label + " " + raftClusterEntry.getKey(), k -> new ArrayList<>())
                                     .add(measurement);
                         }
                     }

@@ -37,7 +37,10 @@ public final class FailoverBench implements Callable<Integer> {
     @Option(names = "--against", description = "Folder of another installation to compare with.")
     List<Path> otherInstallations = new ArrayList<>();
 
-    @Option(names = "--nodes", split = ",", description = "Node counts to measure failovers with; 0 skips the failovers.")
+    @Option(
+            names = "--nodes",
+            split = ",",
+            description = "Node counts to measure failovers with; 0 skips the failovers.")
     int[] nodeCounts = {1, 3};
 
     @Option(names = "--settle", description = "Seconds between discovery and the first measurement.")

@@ -3,8 +3,8 @@ package io.quorate.bench;
 import io.quorate.app.process.TemporaryFolder;
 import io.quorate.cluster.NodeOptions;
 import io.quorate.demo.DataCenters;
-import io.quorate.sandbox.DataCenterNetwork;
 import io.quorate.sandbox.ChannelSpec;
+import io.quorate.sandbox.DataCenterNetwork;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxException;
 import io.quorate.sandbox.SandboxHost;
@@ -58,7 +58,8 @@ public final class IsolationBench {
     private static int runRounds(DataCenters dataCenters, int rounds) throws InterruptedException {
         int splitBrainRounds = 0;
         int primaryIndex = 0;
-        System.out.println("round  isolated node  last write to old primary (ms)  first write to new primary (ms)  gap (ms)  load");
+        System.out.println(
+                "round  isolated node  last write to old primary (ms)  first write to new primary (ms)  gap (ms)  load");
         for (int round = 1; round <= rounds; round++) {
             boolean isLeader = dataCenters.get(primaryIndex, "leader-check").isPresent();
             DataCenters.Isolation isolation = dataCenters.isolate(primaryIndex);

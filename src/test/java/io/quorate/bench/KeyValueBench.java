@@ -5,8 +5,8 @@ import io.quorate.bench.KeyValueLoad.Kind;
 import io.quorate.bench.KeyValueLoad.Outcome;
 import io.quorate.cluster.LoopbackNetwork;
 import io.quorate.cluster.Network;
-import io.quorate.cluster.QuorateCluster;
 import io.quorate.cluster.NodeOptions;
+import io.quorate.cluster.QuorateCluster;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -82,7 +82,8 @@ public final class KeyValueBench {
                 }
             }
             try (Network network = new LoopbackNetwork(3);
-                    QuorateCluster raftCluster = QuorateCluster.of(network, nodeOptions()).start()) {
+                    QuorateCluster raftCluster =
+                            QuorateCluster.of(network, nodeOptions()).start()) {
                 InetSocketAddress leader = raftCluster.leader().httpAddress();
                 measure("quorate", quorateResults, () -> new HraftdConnection(leader));
             }

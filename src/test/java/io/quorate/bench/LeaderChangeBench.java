@@ -3,8 +3,8 @@ package io.quorate.bench;
 import io.quorate.cluster.ClusterNode;
 import io.quorate.cluster.LoopbackNetwork;
 import io.quorate.cluster.Network;
-import io.quorate.cluster.QuorateCluster;
 import io.quorate.cluster.PlainHttp;
+import io.quorate.cluster.QuorateCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +28,8 @@ public final class LeaderChangeBench {
         int runs = args.length > 0 ? Integer.parseInt(args[0]) : 20;
         Report.begin("Leader change, 3 nodes on loopback, default timeouts");
         try (Network network = new LoopbackNetwork(3);
-                QuorateCluster raftCluster = QuorateCluster.of(network, KeyValueBench.nodeOptions()).start()) {
+                QuorateCluster raftCluster =
+                        QuorateCluster.of(network, KeyValueBench.nodeOptions()).start()) {
             List<Double> transferMillis = new ArrayList<>();
             for (int i = 0; i <= runs; i++) {
                 double millis = timeLeadershipTransfer(raftCluster);

@@ -33,7 +33,8 @@ public final class NodeSoakBench {
         boolean continuesAfterFailure = scripts.remove(KEEP_GOING);
         Duration timeLimit = Duration.ofSeconds(scripts.remove(BUSY_MACHINE) ? 120 : 30);
         SoakOptions soakOptions = new SoakOptions(seed, firstRound, rounds, timeLimit, continuesAfterFailure, scripts);
-        Report.begin("Node soak: " + rounds + " rounds with seed " + seed + ", time limit " + timeLimit.toSeconds() + " s");
+        Report.begin(
+                "Node soak: " + rounds + " rounds with seed " + seed + ", time limit " + timeLimit.toSeconds() + " s");
         List<PassedRound> passedRounds = new ArrayList<>();
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
             NodeSoak.run(

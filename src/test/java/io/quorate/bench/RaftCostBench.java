@@ -4,8 +4,8 @@ import io.quorate.cluster.ClusterNode;
 import io.quorate.cluster.LoopbackNetwork;
 import io.quorate.cluster.NamespaceNetwork;
 import io.quorate.cluster.Network;
-import io.quorate.cluster.QuorateCluster;
 import io.quorate.cluster.NodeOptions;
+import io.quorate.cluster.QuorateCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -38,7 +38,8 @@ public final class RaftCostBench {
         try (Network network = new LoopbackNetwork(3);
                 QuorateCluster raftCluster = QuorateCluster.of(network, options).start()) {
             Waiting.pause(SETTLE_TIME);
-            raftCluster.nodes()
+            raftCluster
+                    .nodes()
                     .forEach(node ->
                             Report.line("node %d, no keys: %.0f MB resident", node.number(), residentMegabytes(node)));
             ClusterNode leader = raftCluster.leader();

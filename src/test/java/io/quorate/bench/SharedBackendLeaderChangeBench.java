@@ -2,8 +2,8 @@ package io.quorate.bench;
 
 import io.quorate.cluster.ClusterNode;
 import io.quorate.cluster.LoopbackNetwork;
-import io.quorate.cluster.QuorateCluster;
 import io.quorate.cluster.NodeOptions;
+import io.quorate.cluster.QuorateCluster;
 import io.quorate.cluster.SharedBackendNodes;
 import io.quorate.sandbox.SandboxServer;
 import java.io.IOException;

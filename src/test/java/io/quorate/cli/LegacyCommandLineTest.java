@@ -132,8 +132,8 @@ class LegacyCommandLineTest {
     void noopOutputExplainsHowToRunThePlan() {
         node.answer(
                 "stop-replica/db2/3306?dryRun=true",
-                Reply.ok("{\"PlanId\":\"a1\",\"Operation\":\"stop-replica db2:3306\",\"Steps\":[{\"Key\":" + SampleNode.key("db2")
-                        + ",\"What\":\"stop replication\"}]}"));
+                Reply.ok("{\"PlanId\":\"a1\",\"Operation\":\"stop-replica db2:3306\",\"Steps\":[{\"Key\":"
+                        + SampleNode.key("db2") + ",\"What\":\"stop replication\"}]}"));
         assertThat(run("-noop -c stop-slave -i db2")).isZero();
         assertThat(terminal.stdout()).endsWith("To run the plan, repeat the command without -noop");
     }

@@ -167,6 +167,7 @@ class ReadinessCommandsTest {
                         READY_CLUSTER, List.of("no server accepts writes: …"), List.of(), RecoveryHistory.EMPTY),
                 "why",
                 "orders");
-        assertThat(terminal.stdout()).startsWith("no server accepts writes: …\n\nIf db1:3306 died now, it would be recovered");
+        assertThat(terminal.stdout())
+                .startsWith("no server accepts writes: …\n\nIf db1:3306 died now, it would be recovered");
     }
 }

@@ -187,8 +187,8 @@ class QuorateClientTest {
 
     @Test
     void doesNotRetryAnOperationWhoseOutcomeTheNodeReportsAsUnknown() {
-        firstNode.script(request ->
-                Reply.error(500, "It is not known whether this took effect: n1 started the operation with request ID r1", "null"));
+        firstNode.script(request -> Reply.error(
+                500, "It is not known whether this took effect: n1 started the operation with request ID r1", "null"));
         QuorateClient retryingClient =
                 client(ClientSettings.of(firstNode.address()).withPatience(Duration.ofSeconds(30)));
         assertThatThrownBy(() -> await(retryingClient.operations().stopReplica(new ServerKey("db2", 3306))))

@@ -88,7 +88,8 @@ class AddressChangeIT {
         assertThat(keyClient.read(movedNode, "before-move")).isEqualTo("1");
 
         // With the third node down, a write needs the moved node's acknowledgement.
-        ClusterNode thirdNode = raftCluster.others(movedNode, raftCluster.leader()).get(0);
+        ClusterNode thirdNode =
+                raftCluster.others(movedNode, raftCluster.leader()).get(0);
         thirdNode.kill();
         keyClient.write(movedNode, "needs-moved-node", "2");
         thirdNode.start();

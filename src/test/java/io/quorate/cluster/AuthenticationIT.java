@@ -177,8 +177,8 @@ class AuthenticationIT {
                 .set("HTTPAuthPassword", "\"wrong\"")
                 .set(
                         "RaftJoin",
-                        NodeConfigFile.jsonArray(List.of(
-                                "http://" + RAFT_CLUSTER.node(0).httpAddress().getHostString() + ":" + NETWORK.httpPort())))
+                        NodeConfigFile.jsonArray(List.of("http://"
+                                + RAFT_CLUSTER.node(0).httpAddress().getHostString() + ":" + NETWORK.httpPort())))
                 .set("RaftJoinTimeoutSeconds", "8");
         joiningNode.start();
         RAFT_CLUSTER.await(joiningNode + " exits", () -> !joiningNode.isRunning());
@@ -192,7 +192,9 @@ class AuthenticationIT {
                 .set("HTTPAuthPassword", NodeConfigFile.jsonString(PASSWORD))
                 .set("RaftJoinTimeoutSeconds", "60");
         joiningNode.start();
-        RAFT_CLUSTER.await("the joining node is a voter", () -> RaftStats.voterCount(RAFT_CLUSTER.awaitLeaderAmong(members())) == 4);
+        RAFT_CLUSTER.await(
+                "the joining node is a voter",
+                () -> RaftStats.voterCount(RAFT_CLUSTER.awaitLeaderAmong(members())) == 4);
         RAFT_CLUSTER.await("the joining node is healthy", joiningNode::isHealthy);
     }
 

@@ -41,7 +41,8 @@ class BlockedNodeIT {
     @Test
     void aNodeWithBlockedOutputStillServesRequestsAndExitsOnSigterm() {
         try (Network network = new LoopbackNetwork(1);
-                QuorateCluster nodes = QuorateCluster.of(network, withBlockedOutput().with("RaftEnabled", "false"))) {
+                QuorateCluster nodes =
+                        QuorateCluster.of(network, withBlockedOutput().with("RaftEnabled", "false"))) {
             ClusterNode node = nodes.node(0);
             node.start();
             await(

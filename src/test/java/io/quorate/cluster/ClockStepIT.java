@@ -208,8 +208,9 @@ class ClockStepIT {
                 .with("InstancePollSeconds", "1")
                 .with(
                         "DiscoverySeeds",
-                        NodeConfigFile.jsonArray(
-                                servers.stream().map(server -> server.key().toString()).toList()));
+                        NodeConfigFile.jsonArray(servers.stream()
+                                .map(server -> server.key().toString())
+                                .toList()));
         QuorateCluster raftCluster =
                 QuorateCluster.of(new FakeClockNetwork(nodeHosts, loopback.httpPort(), loopback.raftPort()), options);
         try {
@@ -296,7 +297,8 @@ class ClockStepIT {
         return get(node, "clusters/" + servers.get(1).key() + "/why");
     }
 
-    private static void sendChange(QuorateCluster raftCluster, ClusterNode node, String method, String path, String body) {
+    private static void sendChange(
+            QuorateCluster raftCluster, ClusterNode node, String method, String path, String body) {
         await(
                 raftCluster,
                 method + " " + path,

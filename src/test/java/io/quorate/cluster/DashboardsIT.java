@@ -73,8 +73,8 @@ class DashboardsIT {
                 .with("RecoverMasterClusterFilters", "[\"*\"]")
                 .with(
                         "PreFailoverProcesses",
-                        NodeConfigFile.jsonArray(
-                                List.of("for i in $(seq 600); do [ -e " + folder + "/release-hook ] && break; sleep 0.2; done")))
+                        NodeConfigFile.jsonArray(List.of("for i in $(seq 600); do [ -e " + folder
+                                + "/release-hook ] && break; sleep 0.2; done")))
                 .with(
                         "ConsulAddress",
                         NodeConfigFile.jsonString(failingConsul.address().substring("http://".length())))
@@ -225,7 +225,8 @@ class DashboardsIT {
     @Test
     @Order(4)
     void promtoolAcceptsMetricsAndRulesAndEveryDashboardQueryReturnsData() throws IOException {
-        Prometheus.runPromtool(raftCluster.leader().get("/metrics").orElseThrow().body(), "check", "metrics");
+        Prometheus.runPromtool(
+                raftCluster.leader().get("/metrics").orElseThrow().body(), "check", "metrics");
         Prometheus.runPromtool("", "check", "rules", Prometheus.RULES.toString());
         Pattern.compile("quorate_\\w+")
                 .matcher(Files.readString(Prometheus.RULES))

@@ -39,7 +39,8 @@ class HttpsRaftClusterIT {
                     .set("HTTPAdvertise", NodeConfigFile.jsonString("https://" + hostAndPort(node)))
                     .set(
                             "SSLCertFile",
-                            NodeConfigFile.jsonString(issuedCertificate.certificate().toString()))
+                            NodeConfigFile.jsonString(
+                                    issuedCertificate.certificate().toString()))
                     .set(
                             "SSLPrivateKeyFile",
                             NodeConfigFile.jsonString(issuedCertificate.key().toString()))
@@ -109,7 +110,9 @@ class HttpsRaftClusterIT {
                 .set("RaftNodes", "[]")
                 .set("RaftJoin", NodeConfigFile.jsonArray(List.of(hostAndPort(RAFT_CLUSTER.node(0)))));
         joiningNode.start();
-        RAFT_CLUSTER.await("the joining node is a voter", () -> RaftStats.voterCount(RAFT_CLUSTER.awaitLeaderAmong(members())) == 4);
+        RAFT_CLUSTER.await(
+                "the joining node is a voter",
+                () -> RaftStats.voterCount(RAFT_CLUSTER.awaitLeaderAmong(members())) == 4);
 
         Outcome statusOutcome = runRaftCommand(
                 "status",

@@ -83,11 +83,11 @@ class IsolatedDataCenterIT {
                         .contains("1");
                 dataCenters.healAfterFailover(0);
                 awaitWithTimeout()
-                        .untilAsserted(() ->
-                                assertThat(dataCentersReachedVia(writePort)).containsOnly(isolation.successorDataCenter()));
+                        .untilAsserted(() -> assertThat(dataCentersReachedVia(writePort))
+                                .containsOnly(isolation.successorDataCenter()));
                 awaitWithTimeout()
-                        .untilAsserted(() ->
-                                assertThat(dataCentersReachedVia(readPort)).containsOnly(3 - isolation.successorDataCenter()));
+                        .untilAsserted(() -> assertThat(dataCentersReachedVia(readPort))
+                                .containsOnly(3 - isolation.successorDataCenter()));
                 awaitWithTimeout().until(dataCenters.servers().get(0)::reportsReadOnly);
 
                 dataCenters.killNode(isolation.successorDataCenter());

@@ -107,7 +107,8 @@ class LinkHealingIT {
         raftCluster.await(partitionedNode + " is healthy", RECONNECT_TIMEOUT, partitionedNode::isHealthy);
         assertThat(keyClient.read(partitionedNode, "partition")).isEqualTo("1");
         raftCluster.assertAtMostOneElectionSince(term);
-        raftCluster.await("only two connections from each peer are left", () -> inboundConnections(partitionedNode) == 4);
+        raftCluster.await(
+                "only two connections from each peer are left", () -> inboundConnections(partitionedNode) == 4);
     }
 
     private long inboundConnections(ClusterNode node) {

@@ -64,7 +64,9 @@ class MembershipIT {
         ClusterNode initialMember = raftCluster.node(0);
         joiningNode
                 .configFile()
-                .set("RaftJoin", NodeConfigFile.jsonArray(List.of(httpUrl(raftCluster.node(1)), id(raftCluster.node(2)))));
+                .set(
+                        "RaftJoin",
+                        NodeConfigFile.jsonArray(List.of(httpUrl(raftCluster.node(1)), id(raftCluster.node(2)))));
         for (ClusterNode node : List.of(initialMember, joiningNode)) {
             node.configFile().set("RaftJoinTimeoutSeconds", "8");
             node.start();

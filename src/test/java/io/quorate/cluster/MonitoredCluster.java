@@ -72,7 +72,8 @@ public final class MonitoredCluster implements AutoCloseable {
         raftCluster.awaitHealthy();
         await(
                 "node 0 is the preferred leader",
-                () -> raftCluster.node(0)
+                () -> raftCluster
+                        .node(0)
                         .request("POST", "/api/v2/raft/members/n0/priority/100", "", "")
                         .filter(response -> response.status() == 200)
                         .isPresent());
@@ -125,7 +126,8 @@ public final class MonitoredCluster implements AutoCloseable {
     /** An API v2 document; empty if the node does not answer. */
     JsonNode get(int node, String path) {
         try {
-            return JSON.readTree(raftCluster.node(node)
+            return JSON.readTree(raftCluster
+                    .node(node)
                     .get("/api/v2/" + path)
                     .map(PlainHttp.Response::body)
                     .orElse("{}"));

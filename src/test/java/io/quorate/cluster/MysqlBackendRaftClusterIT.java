@@ -92,7 +92,9 @@ class MysqlBackendRaftClusterIT {
         RAFT_CLUSTER.nodes().forEach(node -> node.process().destroyForcibly());
         RAFT_CLUSTER.nodes().forEach(ClusterNode::awaitExit);
         RAFT_CLUSTER.start();
-        RAFT_CLUSTER.nodes().forEach(node -> assertThat(KEY_CLIENT.read(node, "persisted")).isEqualTo("1"));
+        RAFT_CLUSTER
+                .nodes()
+                .forEach(node -> assertThat(KEY_CLIENT.read(node, "persisted")).isEqualTo("1"));
     }
 
     @Test

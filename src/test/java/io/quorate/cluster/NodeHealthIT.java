@@ -109,7 +109,8 @@ class NodeHealthIT {
         }
     }
 
-    private static ClusterNode breakHooksAndAwaitNewLeader(QuorateCluster cluster, ClusterNode leader) throws IOException {
+    private static ClusterNode breakHooksAndAwaitNewLeader(QuorateCluster cluster, ClusterNode leader)
+            throws IOException {
         removeShell(cluster, leader);
         assertThat(status(leader, "/api/health")).isEqualTo(200);
         assertThat(json(leader, "/api/health").at("/Details/Problems").findValuesAsText("Code"))
@@ -128,7 +129,8 @@ class NodeHealthIT {
     }
 
     private static void assertNoTransferUntilANodeIsRepaired(
-            QuorateCluster cluster, ClusterNode leader, ClusterNode unhealthyNode) throws IOException, InterruptedException {
+            QuorateCluster cluster, ClusterNode leader, ClusterNode unhealthyNode)
+            throws IOException, InterruptedException {
         removeShell(cluster, leader);
         TimeUnit.SECONDS.sleep(OBSERVATION_PERIOD.toSeconds());
         assertThat(leader.logOutput()).doesNotContain("Transferring leadership");

@@ -68,7 +68,8 @@ public final class NodeSoak {
      * @param onFailed receives the report of each failed round if the test continues after failures
      * @throws AssertionError unless every round passed
      */
-    public static void run(Sandbox sandbox, SoakOptions options, Consumer<PassedRound> onPassed, Consumer<String> onFailed) {
+    public static void run(
+            Sandbox sandbox, SoakOptions options, Consumer<PassedRound> onPassed, Consumer<String> onFailed) {
         List<NodeRoundPlan> plans = options.plans();
         NodeSoakCluster.unavailabilityReason().ifPresent(reason -> {
             throw new AssertionError("The node soak test cannot run: " + reason);

@@ -132,7 +132,8 @@ final class NodeSoakCluster implements AutoCloseable {
                         .mapToObj(NodeSoakCluster::hostName)
                         .toList(),
                 dataFolders);
-        configuredCluster.nodes()
+        configuredCluster
+                .nodes()
                 .forEach(node -> node.configFile()
                         .set(
                                 "HTTPAdvertise",

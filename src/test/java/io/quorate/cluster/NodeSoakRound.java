@@ -282,7 +282,8 @@ final class NodeSoakRound {
     private JsonNode readFromLeader(String path) {
         List<JsonNode> responses = new ArrayList<>();
         await("the leader answers " + path, SETUP_TIMEOUT, () -> {
-            quorateCluster.currentLeader()
+            quorateCluster
+                    .currentLeader()
                     .flatMap(leader -> NodeHealth.read(leader, path))
                     .ifPresent(responses::add);
             return !responses.isEmpty();

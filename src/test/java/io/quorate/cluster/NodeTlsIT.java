@@ -64,7 +64,8 @@ class NodeTlsIT {
         node.configFile()
                 .set(
                         "RaftTLSCertFile",
-                        NodeConfigFile.jsonString(issuedCertificate.certificate().toString()))
+                        NodeConfigFile.jsonString(
+                                issuedCertificate.certificate().toString()))
                 .set(
                         "RaftTLSPrivateKeyFile",
                         NodeConfigFile.jsonString(issuedCertificate.key().toString()))

@@ -99,7 +99,8 @@ class PartitionIT {
             long term = cluster.term();
             ClusterNode follower = cluster.others(leader).get(0);
             network.cutOneWay(leader.number(), follower.number());
-            cluster.await("the follower that receives nothing reports that it is unhealthy", () -> !follower.isHealthy());
+            cluster.await(
+                    "the follower that receives nothing reports that it is unhealthy", () -> !follower.isHealthy());
             checkedWorkload.awaitProgress();
             network.heal();
             cluster.awaitHealthy();

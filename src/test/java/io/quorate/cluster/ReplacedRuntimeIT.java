@@ -60,7 +60,8 @@ class ReplacedRuntimeIT {
                         .replicas(1)
                         .start();
                 Network network = new LoopbackNetwork(1);
-                QuorateCluster quorateCluster = QuorateCluster.of(network, new NodeOptions(program, settings(servers)))) {
+                QuorateCluster quorateCluster =
+                        QuorateCluster.of(network, new NodeOptions(program, settings(servers)))) {
             ClusterNode node = quorateCluster.node(0);
             node.start();
             await(

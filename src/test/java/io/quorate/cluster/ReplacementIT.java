@@ -92,7 +92,8 @@ class ReplacementIT {
     private static void assertReplacedNodeCannotDisrupt(ClusterNode lostNode, List<ClusterNode> members) {
         ClusterNode leader = CLUSTER.awaitLeaderAmong(members);
         lostNode.start();
-        CLUSTER.await(lostNode + " answers", () -> lostNode.get("/api/raft-state").isPresent());
+        CLUSTER.await(
+                lostNode + " answers", () -> lostNode.get("/api/raft-state").isPresent());
         await().during(OBSERVATION_PERIOD)
                 .atMost(OBSERVATION_PERIOD.multipliedBy(2))
                 .until(() -> !lostNode.isHealthy());

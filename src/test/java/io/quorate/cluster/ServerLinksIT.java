@@ -234,6 +234,7 @@ class ServerLinksIT {
 
     private static void printDuration(String precedingEvent, String measuredStep, long startNanos) {
         System.out.printf(
-                "[links] after %s: %s in %d ms%n", precedingEvent, measuredStep, (System.nanoTime() - startNanos) / 1_000_000);
+                "[links] after %s: %s in %d ms%n",
+                precedingEvent, measuredStep, (System.nanoTime() - startNanos) / 1_000_000);
     }
 }

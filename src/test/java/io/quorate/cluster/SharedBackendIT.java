@@ -126,7 +126,8 @@ class SharedBackendIT {
     void legacyFlagsCreateTheSchemaAndTakeTheLeaderLease() throws IOException {
         NodeOptions options = NodeOptions.fromClasspath().with("SkipOrchestratorDatabaseUpdate", "true");
         try (SandboxServer backend = SharedBackendNodes.startDurableBackend();
-                QuorateCluster configuredCluster = SharedBackendNodes.configure(backend, new LoopbackNetwork(2), options)) {
+                QuorateCluster configuredCluster =
+                        SharedBackendNodes.configure(backend, new LoopbackNetwork(2), options)) {
             List<ClusterNode> nodes = new ArrayList<>();
             for (String flag : List.of("-enable-database-update", "-grab-election")) {
                 ClusterNode node = configuredCluster.node(nodes.size());

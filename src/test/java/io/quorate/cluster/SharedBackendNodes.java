@@ -16,7 +16,8 @@ public final class SharedBackendNodes {
     private SharedBackendNodes() {}
 
     /** Configures nodes for a new schema, which they have to create. */
-    public static QuorateCluster configure(SandboxServer backend, Network network, NodeOptions options) throws IOException {
+    public static QuorateCluster configure(SandboxServer backend, Network network, NodeOptions options)
+            throws IOException {
         String schema = SharedLogs.newSchemaName();
         SharedLogs.createUserWithGrant(backend::execute, schema);
         Map<String, String> settings = SampleSettings.withoutListenerSettings("quorate-shared.conf.json");

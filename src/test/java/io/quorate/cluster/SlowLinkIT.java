@@ -35,7 +35,8 @@ class SlowLinkIT {
             links.add(new SlowLink(
                     advertisedAddresses.get(i), network.nodeHosts().get(i).peerAddress(), network.raftPort(), DELAY));
         }
-        try (QuorateCluster cluster = QuorateCluster.of(network, NodeOptions.fromClasspath(), advertisedAddresses, Map.of())
+        try (QuorateCluster cluster = QuorateCluster.of(
+                                network, NodeOptions.fromClasspath(), advertisedAddresses, Map.of())
                         .start();
                 CheckedWorkload checkedWorkload = CheckedWorkload.begin(cluster, "slow-link")) {
             long term = cluster.term();

@@ -93,7 +93,8 @@ class StoreLimitsIT {
     @Test
     void aNodeWithoutRaftHasTheSameLimitsAndRestarts() {
         try (Network network = new LoopbackNetwork(1);
-                QuorateCluster quorateCluster = QuorateCluster.of(network, smallHeapOptions().with("RaftEnabled", "false"))) {
+                QuorateCluster quorateCluster =
+                        QuorateCluster.of(network, smallHeapOptions().with("RaftEnabled", "false"))) {
             ClusterNode node = quorateCluster.node(0);
             LargeWrites writes = new LargeWrites(quorateCluster);
             node.start();
@@ -119,7 +120,8 @@ class StoreLimitsIT {
         String path = "/api/v2/clusters/shop/policy";
         quorateCluster.await(
                 "the MySQL cluster has an ID, so its policy can be changed",
-                () -> quorateCluster.leader()
+                () -> quorateCluster
+                        .leader()
                         .request("PATCH", path, "Content-Type: application/json\r\n", "{\"settings\":{}}")
                         .filter(PlainHttp.Response::isOk)
                         .isPresent());
@@ -226,7 +228,8 @@ class StoreLimitsIT {
                 () -> replica.queryOne("SELECT @@read_only").equals(Optional.of("0")));
         quorateCluster.await(
                 "the recovery is recorded",
-                () -> quorateCluster.leader()
+                () -> quorateCluster
+                        .leader()
                         .get("/api/audit-recovery")
                         .filter(response -> response.body().contains("\"IsSuccessful\":true"))
                         .isPresent());

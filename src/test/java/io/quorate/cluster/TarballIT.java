@@ -39,23 +39,28 @@ class TarballIT {
                             "jackson-core.jar",
                             "jackson-annotations.jar");
 
-            NodeOptions options =
-                    new NodeOptions(root.command("nobody", Distribution.JAVA_OPTIONS, INSTALLATION_DIRECTORY + "/bin/quorate"), Map.of());
+            NodeOptions options = new NodeOptions(
+                    root.command("nobody", Distribution.JAVA_OPTIONS, INSTALLATION_DIRECTORY + "/bin/quorate"),
+                    Map.of());
             try (MonitoredCluster monitoredCluster = new MonitoredCluster(
                     TestServers.topology(ServerDistribution.MYSQL_8_0), "quorate-raft.conf.json", options)) {
                 QuorateCluster quorateCluster = monitoredCluster.raftCluster();
                 for (ClusterNode node : quorateCluster.nodes()) {
                     Files.createDirectories(node.dataFolder());
                 }
-                root.shareDirectory(quorateCluster.node(0).dataFolder().resolve("../..").normalize(), "nobody");
+                root.shareDirectory(
+                        quorateCluster.node(0).dataFolder().resolve("../..").normalize(), "nobody");
                 monitoredCluster.start(ClusterNode::start);
-                String nodeUrls = quorateCluster.nodes().stream().map(TarballIT::url).collect(Collectors.joining(" "));
+                String nodeUrls =
+                        quorateCluster.nodes().stream().map(TarballIT::url).collect(Collectors.joining(" "));
 
-                SandboxServer primary =
-                        PackagedFailover.killPrimaryAndAwaitFailover(monitoredCluster.servers(), quorateCluster::logTails);
+                SandboxServer primary = PackagedFailover.killPrimaryAndAwaitFailover(
+                        monitoredCluster.servers(), quorateCluster::logTails);
                 monitoredCluster.awaitRecovery(monitoredCluster.servers().primary(), primary);
                 assertThat(root.run(
-                                "nobody", "'%s/bin/quorate-client' -U '%s' all-instances".formatted(INSTALLATION_DIRECTORY, nodeUrls)))
+                                "nobody",
+                                "'%s/bin/quorate-client' -U '%s' all-instances"
+                                        .formatted(INSTALLATION_DIRECTORY, nodeUrls)))
                         .contains(primary.key().toString());
 
                 tagAcrossALeaderChange(consumer.start(nodeUrls, primary.key().toString()), quorateCluster);

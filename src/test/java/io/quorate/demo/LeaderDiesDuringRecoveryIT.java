@@ -78,7 +78,8 @@ class LeaderDiesDuringRecoveryIT {
     private static void assertRecoveryFinished(DemoNodes demoNodes, SandboxTopology servers, DemoNode leader)
             throws InterruptedException {
         JsonNode recovery = DemoNodes.await("no recovery succeeded", () -> successfulRecovery(demoNodes));
-        assertAllReplicasReplicateFromSuccessor(servers, recovery.path("successor").asText());
+        assertAllReplicasReplicateFromSuccessor(
+                servers, recovery.path("successor").asText());
         assertThat(recoveries(demoNodes))
                 .filteredOn(entry -> entry.path("isSuccessful").asBoolean())
                 .hasSize(1);

@@ -71,8 +71,10 @@ class HookOptionsTest {
 
     @Test
     void aHookConfiguredAsAStringGetsEmptyStandardInput() {
-        HookResult result =
-                run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), HookDefinition.ofPlainString("cat; echo end"));
+        HookResult result = run(
+                HookPoint.PRE_FAILOVER,
+                SampleHookContexts.deadPrimary(),
+                HookDefinition.ofPlainString("cat; echo end"));
 
         assertThat(result.outcomes().get(0).outputTail()).isEqualTo("end\n");
     }

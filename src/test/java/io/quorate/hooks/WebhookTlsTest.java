@@ -35,7 +35,10 @@ class WebhookTlsTest {
         List<String> receivedTokens = Collections.synchronizedList(new ArrayList<>());
         HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(ClientTls.context(
-                Optional.empty(), "", Optional.of(issuedCertificate.certificate()), Optional.of(issuedCertificate.key()))));
+                Optional.empty(),
+                "",
+                Optional.of(issuedCertificate.certificate()),
+                Optional.of(issuedCertificate.key()))));
         server.createContext("/", exchange -> {
             receivedTokens.add(exchange.getRequestHeaders().getFirst("Authorization"));
             exchange.sendResponseHeaders(204, -1);

@@ -91,8 +91,7 @@ class ApiV2OperationsTest {
                     relocate, Refusal.of(RefusalCode.LOCKED, "db2:3306 is in maintenance, by eva: a new disk")));
             assertThat(postExpecting(scriptedNode, "", body, 409).path("type").asText())
                     .isEqualTo("urn:quorate:problem:locked");
-            scriptedNode.operations.willReport(
-                    new OperationReport.InterruptedRun(relocate, "an internal error"));
+            scriptedNode.operations.willReport(new OperationReport.InterruptedRun(relocate, "an internal error"));
             assertThat(postExpecting(scriptedNode, "", body, 500).path("type").asText())
                     .isEqualTo("urn:quorate:problem:internal-error");
         }

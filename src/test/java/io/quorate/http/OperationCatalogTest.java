@@ -67,7 +67,8 @@ class OperationCatalogTest {
                 for (OperationKind.Command command : kind.commands()) {
                     for (String name : command.names()) {
                         if (name.endsWith("/")) {
-                            // A trailing slash marks the form without a target. Its default target may differ from the sample.
+                            // A trailing slash marks the form without a target. Its default target may differ from the
+                            // sample.
                             continue;
                         }
                         String pathSuffix =
@@ -97,7 +98,8 @@ class OperationCatalogTest {
     private static Operation sampleOperation(OperationKind kind) {
         Map<String, String> options = new HashMap<>();
         kind.options()
-                .forEach(option -> options.put(option.name(), SAMPLE_VALUE_BY_OPTION_KIND.getOrDefault(option.kind(), "3")));
+                .forEach(option ->
+                        options.put(option.name(), SAMPLE_VALUE_BY_OPTION_KIND.getOrDefault(option.kind(), "3")));
         return kind.createOperation(new InstanceKey("db2", 3306), Optional.of(new InstanceKey("db3", 3306)), options);
     }
 }

@@ -60,7 +60,8 @@ class PoliciesOverHttpTest {
 
     private static String valueAndSource(TestNode.Response response, String name) {
         JsonNode setting = setting(response, name);
-        return setting.path("value").asText() + ", source: " + setting.path("source").asText();
+        return setting.path("value").asText() + ", source: "
+                + setting.path("source").asText();
     }
 
     @Test

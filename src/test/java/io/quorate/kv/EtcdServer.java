@@ -45,7 +45,8 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     /** Starts a server that requires client certificates. */
-    static EtcdServer start(Path folder, IssuedCertificate certificate, SSLContext clientSslContext) throws IOException {
+    static EtcdServer start(Path folder, IssuedCertificate certificate, SSLContext clientSslContext)
+            throws IOException {
         return start(
                 folder,
                 "https",
@@ -56,7 +57,8 @@ public final class EtcdServer implements AutoCloseable {
                 "--client-cert-auth");
     }
 
-    private static EtcdServer start(Path folder, String scheme, Optional<SSLContext> clientSslContext, String... extraArguments)
+    private static EtcdServer start(
+            Path folder, String scheme, Optional<SSLContext> clientSslContext, String... extraArguments)
             throws IOException {
         if (!Files.isExecutable(PROGRAM)) {
             Assumptions.abort("etcd is not installed (Debian: apt-get install etcd-server)");

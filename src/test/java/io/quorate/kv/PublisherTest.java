@@ -120,9 +120,11 @@ class PublisherTest {
         }
         assertThat(failingStore.writtenByBaseKey).containsOnlyKeys("a");
         synchronized (events) {
-            assertThat(events).contains("first failure: failing store is down",
-            "repeated failure: failing store is down",
-            "healthy store stored host:3306 at revision 1");
+            assertThat(events)
+                    .contains(
+                            "first failure: failing store is down",
+                            "repeated failure: failing store is down",
+                            "healthy store stored host:3306 at revision 1");
         }
     }
 

@@ -65,7 +65,8 @@ class ReplicationGapsTest {
                 random.ints(1 + random.nextInt(4)).forEach(ignored -> writerServerIds.add(writer));
             }
             int lastSequenceWrittenByReplica = writerServerIds.lastIndexOf(2) + 1;
-            int executedCount = Math.max(Math.max(1, lastSequenceWrittenByReplica), 1 + random.nextInt(writerServerIds.size()));
+            int executedCount =
+                    Math.max(Math.max(1, lastSequenceWrittenByReplica), 1 + random.nextInt(writerServerIds.size()));
             int transactionCountInBackup = random.nextInt(executedCount);
             String topologyText =
                     "* mariadb\np gtid=" + binlogState(writerServerIds, 0, 1 + random.nextInt(writerServerIds.size()))

@@ -17,7 +17,8 @@ class ServerConditionTest {
 
     private static ServerCondition conditionOf(Observation observation, Duration elapsed) {
         Topology topology = SampleServers.topology("db1:3306", observation);
-        return ServerCondition.of(topology.member(observation.key()).orElseThrow(), Thresholds.DEFAULTS, NOW.plus(elapsed));
+        return ServerCondition.of(
+                topology.member(observation.key()).orElseThrow(), Thresholds.DEFAULTS, NOW.plus(elapsed));
     }
 
     private static ServerCondition conditionOf(Observation observation) {

@@ -84,7 +84,8 @@ final class TopologyKeywords {
         registerValue(
                 "rule", (spec, argument) -> spec.registeredPromotionRule = Optional.of(parsePromotionRule(argument)));
         // "rule" is the promotion rule that an operator registered; "own-rule" is the one the server itself reports.
-        registerValue("own-rule", (spec, argument) -> spec.reportedPromotionRule = Optional.of(parsePromotionRule(argument)));
+        registerValue(
+                "own-rule", (spec, argument) -> spec.reportedPromotionRule = Optional.of(parsePromotionRule(argument)));
     }
 
     private static void registerServerKeywords() {
@@ -182,7 +183,8 @@ final class TopologyKeywords {
         registerValue("runs-event", (spec, argument) -> spec.addEvent(argument, ScheduledEvents.Status.ENABLED));
         registerValue("has-event", (spec, argument) -> spec.addEvent(argument, ScheduledEvents.Status.DISABLED));
         // A handed-over event is a scheduled event with the status DISABLE ON REPLICA, as after a takeover.
-        registerValue("handed-over-event", (spec, argument) -> spec.addEvent(argument, ScheduledEvents.Status.HANDED_OVER));
+        registerValue(
+                "handed-over-event", (spec, argument) -> spec.addEvent(argument, ScheduledEvents.Status.HANDED_OVER));
         registerValue("event-access", (spec, argument) -> spec.eventAccess = ScheduledEvents.Access.valueOf(argument));
         registerFlag("semi-sync-plugins", spec -> spec.semiSyncPlugins = true);
         registerFlag("semi-sync-source", spec -> spec.semiSyncSource = true);

@@ -151,8 +151,8 @@ final class TopologyServerSpec {
 
     private Observation withFailedProbes(Observation previous, Instant now) {
         ProbeFailure.Kind kind = failure.orElse(ProbeFailure.Kind.TIMEOUT);
-        ProbeFailure probeFailure =
-                new ProbeFailure(kind, key + ": simulated probe failure: " + TopologyKeywords.keywordOf(kind), isPartialFailure);
+        ProbeFailure probeFailure = new ProbeFailure(
+                kind, key + ": simulated probe failure: " + TopologyKeywords.keywordOf(kind), isPartialFailure);
         Instant startedAt = now.minus(failingFor.orElse(DEFAULT_FAILING_FOR));
         Instant endedAt = now.minus(checkedAgo.orElse(Duration.ZERO));
         Observation observation = previous.failed(probeFailure, startedAt, failedAttempts == 1 ? endedAt : startedAt);

@@ -100,8 +100,8 @@ class EncryptionIT {
         try (SandboxServer otherServer = start("other");
                 ServerGateway strictGateway =
                         MySqlFixture.probeGateway(otherServer.key(), MySqlFixture.settingsWithTls(tls(Use.ALWAYS)));
-                ServerGateway unverifiedGateway =
-                        MySqlFixture.probeGateway(otherServer.key(), MySqlFixture.settingsWithTls(unverifiedTls(Use.ALWAYS)))) {
+                ServerGateway unverifiedGateway = MySqlFixture.probeGateway(
+                        otherServer.key(), MySqlFixture.settingsWithTls(unverifiedTls(Use.ALWAYS)))) {
             assertFailsWith(Kind.TLS, strictGateway::probe);
             assertThat(unverifiedGateway.probe().key()).isEqualTo(otherServer.key());
         }
@@ -145,10 +145,10 @@ class EncryptionIT {
     void alwaysModeRefusesAServerWithoutTls() throws ServerException {
         try (SandboxServer serverWithoutTls = fixture.sandbox()
                         .start(ServerSpec.of(ServerDistribution.MYSQL_8_0).with("tls-version="));
-                ServerGateway strictGateway =
-                        MySqlFixture.probeGateway(serverWithoutTls.key(), MySqlFixture.settingsWithTls(tls(Use.ALWAYS)));
-                ServerGateway tlsIfRequiredGateway =
-                        MySqlFixture.probeGateway(serverWithoutTls.key(), MySqlFixture.settingsWithTls(tls(Use.IF_REQUIRED)))) {
+                ServerGateway strictGateway = MySqlFixture.probeGateway(
+                        serverWithoutTls.key(), MySqlFixture.settingsWithTls(tls(Use.ALWAYS)));
+                ServerGateway tlsIfRequiredGateway = MySqlFixture.probeGateway(
+                        serverWithoutTls.key(), MySqlFixture.settingsWithTls(tls(Use.IF_REQUIRED)))) {
             assertFailsWith(Kind.TLS, strictGateway::probe);
             assertThatCode(tlsIfRequiredGateway::probe).doesNotThrowAnyException();
         }

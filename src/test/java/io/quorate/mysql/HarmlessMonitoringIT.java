@@ -103,7 +103,8 @@ class HarmlessMonitoringIT {
     void aHighLatencyPrimaryIsHealthyAgainAfterANetworkStall() {
         try (StallableLink link = StallableLink.to(server.port())) {
             link.setRoundTrip(Duration.ofMillis(300));
-            try (Monitor monitor = new Monitor(new InstanceKey("127.0.0.1", link.port()), settingsWithLagQuery("SELECT 1"))) {
+            try (Monitor monitor =
+                    new Monitor(new InstanceKey("127.0.0.1", link.port()), settingsWithLagQuery("SELECT 1"))) {
                 monitor.await(Observation::isLastCheckValid);
                 link.stall();
                 monitor.await(observation -> observation.failure().isPresent());

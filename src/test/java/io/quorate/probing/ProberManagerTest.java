@@ -95,7 +95,8 @@ class ProberManagerTest {
 
             ManualTime.get(manualTimeKit.system()).timePasses(Duration.ofSeconds(1));
             // Each cluster consists of ports 1 and 2 of one host. Either both servers have been probed or neither.
-            assertThat(probedServers).hasSizeBetween(60, 140)
+            assertThat(probedServers)
+                    .hasSizeBetween(60, 140)
                     .allMatch(key -> probedServers.contains(new InstanceKey(key.host(), 3 - key.port())));
             ManualTime.get(manualTimeKit.system()).timePasses(Duration.ofSeconds(1));
             assertThat(probedServers).hasSize(200);

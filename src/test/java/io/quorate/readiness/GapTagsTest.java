@@ -50,7 +50,8 @@ class GapTagsTest {
 
         tagChanges(MARIADB_PRIMARY + "r gtid=0-2-7");
         tags.tagChanges(List.of(Topologies.parse(MARIADB_PRIMARY + "r gtid=0-2-7")), member -> false);
-        assertThat(tagChanges(MARIADB_PRIMARY + "+ r gtid=0-1-42 binlog-state=0-1-42")).containsExactly(putTag("gap 0-2-37"));
+        assertThat(tagChanges(MARIADB_PRIMARY + "+ r gtid=0-1-42 binlog-state=0-1-42"))
+                .containsExactly(putTag("gap 0-2-37"));
     }
 
     @Test
@@ -70,7 +71,8 @@ class GapTagsTest {
     void aReplicaThatSkipsTransactionsBetweenTwoProbesIsTagged() {
         assertThat(tagChanges(MARIADB_PRIMARY + "r gtid=0-2-7")).isEmpty();
 
-        assertThat(tagChanges(MARIADB_PRIMARY + "+ r gtid=0-1-42 binlog-state=0-1-42")).containsExactly(putTag("gap 0-2-37"));
+        assertThat(tagChanges(MARIADB_PRIMARY + "+ r gtid=0-1-42 binlog-state=0-1-42"))
+                .containsExactly(putTag("gap 0-2-37"));
     }
 
     @Test
@@ -90,13 +92,15 @@ class GapTagsTest {
     @Test
     void theTagIsRemovedWhenTheBinaryLogHasTheTransactions() {
         assertThat(tagChangesWithExistingTag(
-                        MARIADB_PRIMARY + "+ r server-id=7 gtid=0-2-37,0-1-42 binlog-state=0-2-37,0-1-42", "gap 0-2-37"))
+                        MARIADB_PRIMARY + "+ r server-id=7 gtid=0-2-37,0-1-42 binlog-state=0-2-37,0-1-42",
+                        "gap 0-2-37"))
                 .containsExactly(new MetadataChange.DeleteTag(key("r"), ReplicationGap.TAG));
     }
 
     @Test
     void theTagOfAFilteredReplicaWithAGapIsNotRemovedAutomatically() {
-        assertThat(tagChangesWithExistingTag(MARIADB_PRIMARY + "+ r gtid=0-2-7", "filtered")).containsExactly(putTag("gap"));
+        assertThat(tagChangesWithExistingTag(MARIADB_PRIMARY + "+ r gtid=0-2-7", "filtered"))
+                .containsExactly(putTag("gap"));
         assertThat(tagChangesWithExistingTag(MARIADB_PRIMARY + "+ r gtid=0-2-37 binlog-state=0-2-37", "gap"))
                 .isEmpty();
     }

@@ -152,7 +152,8 @@ class FenceRepairTest {
     void aReleasedServerIsLeftWritable() {
         pastRecoveries.addCompleted("db1", "db2");
         probe("db1", DB1_READ_ONLY);
-        log.propose(StatusWriter.fenceReleaseChange(log, key("db1"), Topologies.NOW).orElseThrow());
+        log.propose(
+                StatusWriter.fenceReleaseChange(log, key("db1"), Topologies.NOW).orElseThrow());
         assertThat(probe("db1", DB1_WRITABLE)).isEmpty();
         assertThat(reportedFencedServers).isEmpty();
     }

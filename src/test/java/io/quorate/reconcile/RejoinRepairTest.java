@@ -257,8 +257,7 @@ class RejoinRepairTest {
         now = now.plusSeconds(60);
         observe("db1");
         assertThat(requestedOperations).hasSize(1);
-        assertThat(timeline())
-                .containsExactly("db1:3306 was not rejoined automatically: it has errant transactions");
+        assertThat(timeline()).containsExactly("db1:3306 was not rejoined automatically: it has errant transactions");
     }
 
     @Test

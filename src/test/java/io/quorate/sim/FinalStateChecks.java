@@ -60,7 +60,8 @@ final class FinalStateChecks implements SimRaft.Listener {
         if (change instanceof RecoveryChange.ResolveRecovery resolution) {
             // A refused recovery is repeated for as long as the failure lasts.
             RecoveryRecord.Result result = resolution.result();
-            if (result.successor().isPresent() || ++unsuccessfulRecoveries <= MAX_FAILED_RECOVERIES_THAT_RESET_QUIET_PERIOD) {
+            if (result.successor().isPresent()
+                    || ++unsuccessfulRecoveries <= MAX_FAILED_RECOVERIES_THAT_RESET_QUIET_PERIOD) {
                 lastRecoveryEndNanos = loop.now();
             }
         } else if (change instanceof RecoveryChange.AbandonRecovery) {

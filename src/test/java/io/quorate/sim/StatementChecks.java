@@ -30,7 +30,8 @@ final class StatementChecks implements SimRaft.Listener {
     private static final long RETURNED_SERVER_GRACE_NANOS =
             Duration.ofSeconds(1).toNanos();
 
-    private static final long RELEASE_WAITING_COMMITS_NANOS = Duration.ofMillis(2_500).toNanos() + MAX_STEP_NANOS;
+    private static final long RELEASE_WAITING_COMMITS_NANOS =
+            Duration.ofMillis(2_500).toNanos() + MAX_STEP_NANOS;
 
     /** The step that lowers {@code replica_net_timeout} waits for the I/O thread, and then restores the variable. */
     private static final long START_WITH_LOW_TIMEOUT_NANOS =
@@ -145,11 +146,13 @@ final class StatementChecks implements SimRaft.Listener {
         boolean isReconnect = stoppedForReconnect.contains(nodeAndServer);
         // ForcedReadOnly releases waiting commits as part of the step that sets read_only.
         Long readOnlySentAtNanos = readOnlySentAt.get(nodeAndServer);
-        boolean isSettingReadOnly = readOnlySentAtNanos != null && statement.sentAtNanos() - readOnlySentAtNanos < RELEASE_WAITING_COMMITS_NANOS;
+        boolean isSettingReadOnly = readOnlySentAtNanos != null
+                && statement.sentAtNanos() - readOnlySentAtNanos < RELEASE_WAITING_COMMITS_NANOS;
         return switch (statement.kind()) {
             case MAKE_WRITABLE -> isRollback && statement.server().source().isEmpty();
             case KILL_CLIENTS -> isSettingReadOnly && statement.server().isSetReadOnlyPending();
-            case SET_SEMI_SYNC -> isRollback || (isSettingReadOnly && statement.text().endsWith("source_enabled = false"));
+            case SET_SEMI_SYNC ->
+                isRollback || (isSettingReadOnly && statement.text().endsWith("source_enabled = false"));
             case START_REPLICATION, STOP_REPLICATION -> isReconnect || isRollback;
             case SET_NET_TIMEOUT ->
                 isReconnect

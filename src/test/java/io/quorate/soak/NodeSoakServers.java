@@ -2,8 +2,8 @@ package io.quorate.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.sandbox.LosslessSemiSync;
 import io.quorate.sandbox.ChannelSpec;
+import io.quorate.sandbox.LosslessSemiSync;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxException;
 import io.quorate.sandbox.SandboxHost;

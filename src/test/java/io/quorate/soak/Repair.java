@@ -89,7 +89,8 @@ final class Repair {
         } else if (environment.hasLostTransactions(server)) {
             SoakEnvironment.require(
                     !hasPrimaryAsSource(server)
-                            && runAndGetRefusal("rejoin/" + serverAndPrimaryPath).isPresent(),
+                            && runAndGetRefusal("rejoin/" + serverAndPrimaryPath)
+                                    .isPresent(),
                     server + " was rejoined although it cannot receive the transactions that it lost");
             rebuild(server);
         } else if (!gtidHistories
@@ -97,7 +98,8 @@ final class Repair {
                 .isEmpty()) {
             SoakEnvironment.require(
                     hasPrimaryAsSource(server)
-                            || runAndGetRefusal("rejoin/" + serverAndPrimaryPath).isPresent(),
+                            || runAndGetRefusal("rejoin/" + serverAndPrimaryPath)
+                                    .isPresent(),
                     server + " was rejoined below " + primary + " with errant transactions");
             rebuild(server);
         } else if (hasPrimaryAsSource(server)) {

@@ -3,8 +3,8 @@ package io.quorate.soak;
 import static io.quorate.soak.SoakEnvironment.require;
 
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.sandbox.LosslessSemiSync;
 import io.quorate.sandbox.ChannelSpec;
+import io.quorate.sandbox.LosslessSemiSync;
 import io.quorate.sandbox.SandboxServer;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -111,7 +111,9 @@ final class RoundSetup {
         chooseReplica(Circumstance.FILTER, anyReplica -> true)
                 .ifPresent(replica -> setFilter(replica, Application.TABLE));
         // Skip the restored server: its write would reuse a GTID that it lost, and so would not look errant.
-        chooseReplica(Circumstance.ERRANT_GTID, replica -> !isAffectedBy(replica, Circumstance.RESTORED_FROM_OLDER_COPY))
+        chooseReplica(
+                        Circumstance.ERRANT_GTID,
+                        replica -> !isAffectedBy(replica, Circumstance.RESTORED_FROM_OLDER_COPY))
                 .ifPresent(this::writeErrantTransaction);
         awaitReplicas();
         if (plan.has(Circumstance.RESTARTED_PRIMARY) || plan.has(Circumstance.STALE_IO_ERRORS)) {
@@ -163,9 +165,7 @@ final class RoundSetup {
     ChannelSpec replicationLink() {
         boolean usesTls = plan.has(Circumstance.TLS);
         return new ChannelSpec(
-                usesTls
-                        ? SoakEnvironment.TLS_ACCOUNT
-                        : ChannelSpec.standard().account(),
+                usesTls ? SoakEnvironment.TLS_ACCOUNT : ChannelSpec.standard().account(),
                 Optional.empty(),
                 Optional.empty(),
                 plan.has(Circumstance.NAMED_CHANNEL) ? "east" : "",

@@ -32,11 +32,7 @@ final class SecondSource implements AutoCloseable {
                 .replicateFrom(
                         server,
                         new ChannelSpec(
-                                ChannelSpec.standard().account(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                CHANNEL,
-                                false));
+                                ChannelSpec.standard().account(), Optional.empty(), Optional.empty(), CHANNEL, false));
         requireReplicatesTo(replica);
     }
 

@@ -92,7 +92,8 @@ public final class Soak {
      * @param onFailed receives the report and timeline of each failed round, if {@link SoakOption#KEEP_GOING} is set
      * @throws AssertionError unless all requested rounds ran and passed
      */
-    public static void run(Sandbox sandbox, SoakPlan soakPlan, Consumer<RoundResult> onPassed, Consumer<String> onFailed) {
+    public static void run(
+            Sandbox sandbox, SoakPlan soakPlan, Consumer<RoundResult> onPassed, Consumer<String> onFailed) {
         if (soakPlan.soakOptions().contains(SoakOption.SEMI_SYNC)
                 && !LosslessSemiSync.isAvailable(soakPlan.distribution())) {
             throw new IllegalArgumentException(

@@ -338,7 +338,8 @@ final class SoakRound {
         return environment
                 .gtidHistories()
                 .missingOn(
-                        primary, received.subtract(setup.errantAndSecondSourceGtids()).toLine());
+                        primary,
+                        received.subtract(setup.errantAndSecondSourceGtids()).toLine());
     }
 
     private void checkRoles(SandboxServer primary, List<SandboxServer> replicas) {

@@ -49,19 +49,23 @@ class RecoveryChangeTest {
         assertThat(reason(registerRecovery("u3", DB1, "db1:3306", true, afterBlockPeriod)))
                 .endsWith("is running");
         resolve("u1", Optional.empty());
-        assertThat(registerRecovery("u4", DB2, "db1:3306", false, afterBlockPeriod).isDone())
+        assertThat(registerRecovery("u4", DB2, "db1:3306", false, afterBlockPeriod)
+                        .isDone())
                 .isTrue();
     }
 
     @Test
     void aForcedRecoveryIsRefusedOnlyWhileAnotherRecoveryIsRunning() {
         registerRecovery("u1", DB1, "db1:3306", false, NOW);
-        assertThat(registerRecovery("u2", DB1, "db1:3306", true, NOW.plusSeconds(1)).isDone())
+        assertThat(registerRecovery("u2", DB1, "db1:3306", true, NOW.plusSeconds(1))
+                        .isDone())
                 .isFalse();
         resolve("u1", Optional.of(DB2));
-        assertThat(registerRecovery("u3", DB1, "db1:3306", false, NOW.plusSeconds(2)).isDone())
+        assertThat(registerRecovery("u3", DB1, "db1:3306", false, NOW.plusSeconds(2))
+                        .isDone())
                 .isFalse();
-        assertThat(registerRecovery("u4", DB1, "db1:3306", true, NOW.plusSeconds(2)).isDone())
+        assertThat(registerRecovery("u4", DB1, "db1:3306", true, NOW.plusSeconds(2))
+                        .isDone())
                 .isTrue();
         assertThat(state.recoveries().recovery("u1").orElseThrow().acknowledgement())
                 .isPresent();
@@ -73,7 +77,8 @@ class RecoveryChangeTest {
         resolve("u1", Optional.of(DB2));
         Outcome secondFailover = registerRecovery("u2", DB2, "db2:3306", false, NOW.plusSeconds(10));
         assertThat(reason(secondFailover)).contains("blocks further recoveries until 2026-03-01T11:00:00Z");
-        assertThat(registerRecovery("u3", DB2, "db2:3306", false, NOW.plus(HOUR)).isDone())
+        assertThat(registerRecovery("u3", DB2, "db2:3306", false, NOW.plus(HOUR))
+                        .isDone())
                 .isTrue();
     }
 
@@ -84,7 +89,8 @@ class RecoveryChangeTest {
                 "u1", RecoveryRecord.Result.failed(List.of("vetoed")), NOW.plusSeconds(2)));
         assertThat(reason(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(31))))
                 .contains("blocks further recoveries until 2026-03-01T10:00:32Z");
-        assertThat(registerRecovery("u3", DB1, "db1:3306", false, NOW.plusSeconds(32)).isDone())
+        assertThat(registerRecovery("u3", DB1, "db1:3306", false, NOW.plusSeconds(32))
+                        .isDone())
                 .isTrue();
     }
 
@@ -92,10 +98,12 @@ class RecoveryChangeTest {
     void aPlannedTakeoverBlocksNothingOnceItHasEnded() {
         apply(new RecoveryChange.RegisterRecovery(
                 "u1", RecoveryKind.TAKEOVER, failure(DB1, "db1:3306"), "n1", 1, 0, true, NOW, HOUR));
-        assertThat(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(1)).isDone())
+        assertThat(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(1))
+                        .isDone())
                 .isFalse();
         resolve("u1", Optional.of(DB2));
-        assertThat(registerRecovery("u3", DB2, "db2:3306", false, NOW.plusSeconds(2)).isDone())
+        assertThat(registerRecovery("u3", DB2, "db2:3306", false, NOW.plusSeconds(2))
+                        .isDone())
                 .isTrue();
     }
 
@@ -103,7 +111,14 @@ class RecoveryChangeTest {
     void aRecoveryThatFailedAfterChangingAServerBlocksRetriesForTheFullBlockPeriod() {
         registerRecovery("u1", DB1, "db1:3306", false, NOW);
         RecoveryRecord.Result result = new RecoveryRecord.Result(
-                false, Optional.empty(), "", "", BinlogCoordinates.NONE, List.of(DB2), List.of(), List.of("a step failed"));
+                false,
+                Optional.empty(),
+                "",
+                "",
+                BinlogCoordinates.NONE,
+                List.of(DB2),
+                List.of(),
+                List.of("a step failed"));
         apply(new RecoveryChange.ResolveRecovery("u1", result, NOW.plusSeconds(2)));
         assertThat(reason(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(40))))
                 .contains("blocks further recoveries until 2026-03-01T11:00:00Z");
@@ -115,7 +130,14 @@ class RecoveryChangeTest {
         apply(new RecoveryChange.RegisterRecovery(
                 "u1", RecoveryKind.INTERMEDIATE_SOURCE, failure(DB1, "db0:3306"), "n1", 1, 0, false, NOW, HOUR));
         RecoveryRecord.Result result = new RecoveryRecord.Result(
-                false, Optional.empty(), "", "", BinlogCoordinates.NONE, List.of(DB2), List.of(), List.of("a step failed"));
+                false,
+                Optional.empty(),
+                "",
+                "",
+                BinlogCoordinates.NONE,
+                List.of(DB2),
+                List.of(),
+                List.of("a step failed"));
         apply(new RecoveryChange.ResolveRecovery("u1", result, NOW.plusSeconds(2)));
         assertThat(state.recoveries().recovery("u1").orElseThrow().activeUntil())
                 .isEqualTo(NOW.plusSeconds(32));
@@ -127,7 +149,8 @@ class RecoveryChangeTest {
                 "u1", RecoveryKind.PRIMARY, failure(DB1, "db1:3306"), "n1", 1, 0, false, NOW, Duration.ofSeconds(5)));
         apply(new RecoveryChange.ResolveRecovery(
                 "u1", RecoveryRecord.Result.failed(List.of("vetoed")), NOW.plusSeconds(2)));
-        assertThat(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(5)).isDone())
+        assertThat(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(5))
+                        .isDone())
                 .isTrue();
     }
 
@@ -137,9 +160,13 @@ class RecoveryChangeTest {
         registerRecovery("u1", DB1, "db1:3306", false, NOW);
         resolve("u1", Optional.empty());
         apply(new Acknowledge(
-                new Acknowledge.Scope(Acknowledge.Scope.Kind.CLUSTER, "orders"), "me", "acknowledged", NOW.plusSeconds(5)));
+                new Acknowledge.Scope(Acknowledge.Scope.Kind.CLUSTER, "orders"),
+                "me",
+                "acknowledged",
+                NOW.plusSeconds(5)));
         assertThat(registerDetection(DB1, NOW.plusSeconds(6)).isDone()).isTrue();
-        assertThat(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(6)).isDone())
+        assertThat(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(6))
+                        .isDone())
                 .isTrue();
     }
 
@@ -147,7 +174,8 @@ class RecoveryChangeTest {
     void anAbandonedRecoveryDoesNotBlockTheNextRecovery() {
         registerRecovery("u1", DB1, "db1:3306", false, NOW);
         apply(new RecoveryChange.AbandonRecovery("u1", "the node stopped", NOW.plusSeconds(3)));
-        assertThat(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(4)).isDone())
+        assertThat(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(4))
+                        .isDone())
                 .isTrue();
     }
 

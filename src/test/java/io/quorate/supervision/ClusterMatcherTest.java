@@ -41,7 +41,11 @@ class ClusterMatcherTest {
     }
 
     private static ClusterMatcher.ObservedTopology topologyWithClaimedAlias(
-            String claimedAlias, String alias, String primaryHost, ClusterMatcher.PrimaryState primaryState, String members) {
+            String claimedAlias,
+            String alias,
+            String primaryHost,
+            ClusterMatcher.PrimaryState primaryState,
+            String members) {
         return new ClusterMatcher.ObservedTopology(
                 primaryHost + ":3306",
                 alias,
@@ -82,7 +86,8 @@ class ClusterMatcherTest {
 
     @Test
     void aClusterWhoseServersBelongToNoRecordedClusterGetsAnIdImmediately() {
-        runMatcherFor(Duration.ZERO, observedTopology("db1", WRITABLE, "db1 db2"), observedTopology("db3", WRITABLE, "db3"));
+        runMatcherFor(
+                Duration.ZERO, observedTopology("db1", WRITABLE, "db1 db2"), observedTopology("db3", WRITABLE, "db3"));
         assertThat(clusterId("db1")).contains("id1");
         assertThat(clusterId("db3")).contains("id2");
     }
@@ -274,7 +279,8 @@ class ClusterMatcherTest {
         ClusterMatcher.ObservedTopology fencedTopology =
                 observedTopology("db1", ClusterMatcher.PrimaryState.FENCED, "-db1");
         runMatcherFor(Duration.ZERO, topologyWithAlias("shop", "db1", WRITABLE, "db1 db2"));
-        runMatcherFor(ClusterMatcher.CONFIRMED_AFTER, fencedTopology, topologyWithAlias("shop", "db2", WRITABLE, "db2"));
+        runMatcherFor(
+                ClusterMatcher.CONFIRMED_AFTER, fencedTopology, topologyWithAlias("shop", "db2", WRITABLE, "db2"));
 
         runMatcherFor(Duration.ZERO, fencedTopology, topologyWithAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
         assertThat(state.clusters().findByName("db2:3306").orElseThrow().members())
@@ -293,7 +299,8 @@ class ClusterMatcherTest {
     void aManuallyReplacedPrimaryDoesNotRegainTheClusterIdWhenItReturns() {
         recordShopCluster();
         ClusterMatcher.ObservedTopology successor = topologyWithAlias("shop", "db2", WRITABLE, "db2");
-        runMatcherFor(ClusterMatcher.CONFIRMED_AFTER, observedTopology("db1", UNREACHABLE, "-db1 -db3 -db4"), successor);
+        runMatcherFor(
+                ClusterMatcher.CONFIRMED_AFTER, observedTopology("db1", UNREACHABLE, "-db1 -db3 -db4"), successor);
         runMatcherFor(Duration.ofMinutes(1), observedTopology("db1", WRITABLE, "db1 db3 db4"), successor);
         assertThat(clusterId("db2")).contains("id1");
     }

@@ -1,9 +1,9 @@
 package io.quorate.supervision;
 
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSourceFilter;
 import static io.quorate.analysis.AnalysisSettingsFixtures.withExactSemiSync;
 import static io.quorate.policy.ClusterPolicyFixtures.withAnalysisSettings;
 import static io.quorate.policy.ClusterPolicyFixtures.withRecovery;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSourceFilter;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -325,7 +325,8 @@ class SupervisorTest {
         detectionHookStarted.await();
 
         CompletableFuture<RecoveryOutcome> outcome = recoverDb1(supervisor);
-        observeAndAwaitPublication(supervisor, topology.member(DB1).orElseThrow().observation());
+        observeAndAwaitPublication(
+                supervisor, topology.member(DB1).orElseThrow().observation());
         await().during(Duration.ofMillis(300)).until(() -> !outcome.isDone());
         clockOffset.set(Duration.ofSeconds(31));
         RecoveryOutcome recoveryOutcome = outcome.join();

@@ -23,7 +23,9 @@ class KeyStoresTest {
         certificates.createAuthority("ca");
         Certificates.IssuedCertificate issuedCertificate = certificates.issue("ca", "client", "DNS:client");
         Passphrases noPassphrases = keyFile -> Optional.empty();
-        X509Certificate[] chain = {Pem.certificates(issuedCertificate.certificate()).get(0)};
+        X509Certificate[] chain = {
+            Pem.certificates(issuedCertificate.certificate()).get(0)
+        };
         KeyStore store = KeyStore.getInstance(type);
         store.load(null, null);
         store.setKeyEntry("client", Pem.privateKey(issuedCertificate.key(), noPassphrases), new char[0], chain);

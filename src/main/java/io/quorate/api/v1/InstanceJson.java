@@ -5,7 +5,6 @@ import io.quorate.api.Json;
 import io.quorate.api.Timestamps;
 import io.quorate.model.BinaryLog;
 import io.quorate.model.BinlogCoordinates;
-import io.quorate.model.ServerCondition;
 import io.quorate.model.Downtime;
 import io.quorate.model.GroupMembership;
 import io.quorate.model.GtidState;
@@ -17,6 +16,7 @@ import io.quorate.model.ProbeFailure;
 import io.quorate.model.Problem;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
+import io.quorate.model.ServerCondition;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.ThreadState;
@@ -250,7 +250,8 @@ public final class InstanceJson {
         json.writeBooleanField("SemiSyncReplicaStatus", semiSync.replicaActive());
     }
 
-    private void writeProbeTimes(JsonGenerator json, Observation observation, ServerCondition condition) throws IOException {
+    private void writeProbeTimes(JsonGenerator json, Observation observation, ServerCondition condition)
+            throws IOException {
         json.writeStringField("LastSeenTimestamp", Timestamps.format(observation.lastSeen()));
         json.writeBooleanField("IsLastCheckValid", observation.isLastCheckValid());
         json.writeBooleanField("IsUpToDate", condition.isUpToDate());

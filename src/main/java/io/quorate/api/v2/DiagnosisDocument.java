@@ -29,7 +29,9 @@ public record DiagnosisDocument(
         @ApiDoc("Why the leader does not start a recovery; null if nothing blocks it. Always null on a follower node.")
         Optional<String> refusal,
 
-        @ApiDoc("Whether a downtime suppresses automatic recovery.") boolean isDowntimed,
+        @ApiDoc("Whether a downtime suppresses automatic recovery.")
+        boolean isDowntimed,
+
         List<WarningDocument> warnings,
         @ApiDoc("The evidence for the diagnosis.") List<EvidenceDocument> evidence,
         ReplicaCountsDocument replicas) {

@@ -16,7 +16,8 @@ public record ErrantTransactionDocument(
         String file,
         long position,
 
-        @ApiDoc("The SQL statements in order, without semicolons. Row changes are BINLOG statements with an explanatory comment.")
+        @ApiDoc(
+                "The SQL statements in order, without semicolons. Row changes are BINLOG statements with an explanatory comment.")
         List<String> statements,
 
         @JsonProperty("trouble")

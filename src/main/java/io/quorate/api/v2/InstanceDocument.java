@@ -2,13 +2,13 @@ package io.quorate.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
-import io.quorate.model.ServerCondition;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.Problem;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.ServerCondition;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.Thresholds;
 import io.quorate.readmodel.ClusterView;

@@ -25,7 +25,8 @@ public record NodeDocument(
         @ApiDoc("Whether ObserveOnly keeps the node from changing anything.")
         boolean isObserveOnly,
 
-        @ApiDoc("The health checks that the node fails, worst first. A node that fails only minor checks is still healthy.")
+        @ApiDoc(
+                "The health checks that the node fails, worst first. A node that fails only minor checks is still healthy.")
         List<NodeProblem> problems) {
 
     public static NodeDocument of(NodeFacts node, Leadership leadership) {

@@ -26,7 +26,8 @@ public record OperationDocument(
     public record Option(
             String name,
 
-            @ApiDoc("The value type: text, number, seconds, flag or transactions (a GTID set). For an enumeration, the allowed values.")
+            @ApiDoc(
+                    "The value type: text, number, seconds, flag or transactions (a GTID set). For an enumeration, the allowed values.")
             String kind,
 
             boolean isRequired) {}
@@ -38,7 +39,8 @@ public record OperationDocument(
             @ApiDoc("host:port of the server to operate on.")
             String instance,
 
-            @ApiDoc("host:port of the target server, for an operation that takes one.") Optional<String> target,
+            @ApiDoc("host:port of the target server, for an operation that takes one.")
+            Optional<String> target,
 
             @ApiDoc("Option values by name, as strings.") Optional<Map<String, String>> options,
 

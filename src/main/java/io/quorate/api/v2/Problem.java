@@ -17,7 +17,8 @@ public record Problem(
 
         @ApiDoc("How to resolve the problem.") String remedy,
 
-        @ApiDoc("The ID of a modifying request; null for reads. A request that is retried with this ID takes effect only once.")
+        @ApiDoc(
+                "The ID of a modifying request; null for reads. A request that is retried with this ID takes effect only once.")
         Optional<String> requestId) {
 
     static final String URN = "urn:quorate:problem:";

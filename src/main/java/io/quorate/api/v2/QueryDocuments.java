@@ -66,7 +66,8 @@ public final class QueryDocuments {
 
     @ApiDoc("This node's automatic recovery filters.")
     public record RecoveryFilters(
-            @ApiDoc("Filters for the clusters whose failed primary is replaced automatically.") List<String> primary,
+            @ApiDoc("Filters for the clusters whose failed primary is replaced automatically.")
+            List<String> primary,
 
             @ApiDoc("Filters for the clusters whose failed intermediate sources are replaced automatically.")
             List<String> intermediate,

@@ -23,7 +23,8 @@ public record RaftClusterDocument(
         @ApiDoc("The leader's HTTP address.") Optional<String> leaderUri,
         Optional<String> leadingSince,
 
-        @ApiDoc("Time since this node's last contact with the leader. The leader reports its last contact with a majority.")
+        @ApiDoc(
+                "Time since this node's last contact with the leader. The leader reports its last contact with a majority.")
         Optional<Long> lastContactMillis,
 
         RaftLogDocument log,

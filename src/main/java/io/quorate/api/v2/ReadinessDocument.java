@@ -34,7 +34,8 @@ public record ReadinessDocument(
             String cluster,
             String alias,
 
-            @ApiDoc("The readiness state. The value left_alone means that the cluster is downtimed, or consists of one downtimed server such as a replaced primary.")
+            @ApiDoc(
+                    "The readiness state. The value left_alone means that the cluster is downtimed, or consists of one downtimed server such as a replaced primary.")
             Readiness.State state,
 
             @JsonProperty("sentence") @ApiDoc("The expected successor, or why there is none.")
@@ -48,7 +49,8 @@ public record ReadinessDocument(
 
             @ApiDoc("Null when no primary is known.") Optional<String> primary,
 
-            @ApiDoc("Whether the primary is unreachable now.") boolean hasFailed,
+            @ApiDoc("Whether the primary is unreachable now.")
+            boolean hasFailed,
 
             @ApiDoc("Null if there is no candidate.") Optional<String> successor,
 
@@ -107,7 +109,8 @@ public record ReadinessDocument(
             StallPolicy.Kind kind,
 
             @JsonProperty("isFast")
-            @ApiDoc("True if the old primary could not acknowledge a commit, so that PrimaryStallSeconds does not apply.")
+            @ApiDoc(
+                    "True if the old primary could not acknowledge a commit, so that PrimaryStallSeconds does not apply.")
             boolean skipsStallWait,
 
             @ApiDoc("The minimum wait before a failover.") long waitMilliseconds,

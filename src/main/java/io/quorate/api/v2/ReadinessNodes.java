@@ -2,7 +2,6 @@ package io.quorate.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
-import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.model.nodes.MemberHealth;
 import io.quorate.model.nodes.ServiceHealth;
 import java.util.List;
@@ -43,8 +42,8 @@ public record ReadinessNodes(
                 health.members().stream()
                         .filter(MemberHealth::isVoter)
                         .filter(member -> !member.canFailOver())
-                        .map(member ->
-                                new IncapableNode(member.id(), member.isActive(), NodeProblem.of(member.knownProblems())))
+                        .map(member -> new IncapableNode(
+                                member.id(), member.isActive(), NodeProblem.of(member.knownProblems())))
                         .toList());
     }
 }

@@ -85,7 +85,8 @@ public record ServerDocument(
             @ApiDoc("Whether semi-sync is enabled on the replica side.")
             boolean isReplicaEnabled,
 
-            @ApiDoc("Whether the replica sends acknowledgements.") boolean isReplicaActive) {
+            @ApiDoc("Whether the replica sends acknowledgements.")
+            boolean isReplicaActive) {
 
         static SemiSyncDocument of(SemiSync semiSync) {
             return new SemiSyncDocument(

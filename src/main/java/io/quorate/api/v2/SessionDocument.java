@@ -7,8 +7,7 @@ public record SessionDocument(
 
         @ApiDoc("Whether the caller may request changes.") boolean mayWrite,
 
-        @ApiDoc("Whether this node serves /api/v2/raft.")
-        boolean hasRaft,
+        @ApiDoc("Whether this node serves /api/v2/raft.") boolean hasRaft,
 
         @ApiDoc("The value of the WebMessage setting; empty if not set.")
         String message,

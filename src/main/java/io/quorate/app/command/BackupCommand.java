@@ -36,7 +36,9 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(names = "--overwrite", description = "Replaces the file if it exists.")
     private boolean overwriteExisting;
 
-    @Option(names = "--stale", description = "Saves the node's local state, even if there is no leader; recent changes may be missing.")
+    @Option(
+            names = "--stale",
+            description = "Saves the node's local state, even if there is no leader; recent changes may be missing.")
     private boolean allowStale;
 
     @Override

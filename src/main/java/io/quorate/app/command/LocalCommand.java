@@ -92,7 +92,8 @@ public final class LocalCommand {
             clientEnvironment.put("QUORATE_AUTH_USER", http.authentication().user());
             clientEnvironment.put("QUORATE_AUTH_PASSWORD", http.authentication().password());
         }
-        configuration.optionalText(HttpSecurityKeys.SSL_CA_FILE)
+        configuration
+                .optionalText(HttpSecurityKeys.SSL_CA_FILE)
                 .filter(file -> configuration.get(HttpSecurityKeys.USE_SSL))
                 .ifPresent(file -> clientEnvironment.put("QUORATE_CA", file));
         return clientEnvironment;

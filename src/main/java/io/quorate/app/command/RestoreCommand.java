@@ -34,7 +34,10 @@ public final class RestoreCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "A file created by 'quorate backup'.")
     private Path file = Path.of("");
 
-    @Option(names = "--replace", description = "Also overwrites entries that differ from the backup, and removes entries that the backup lacks.")
+    @Option(
+            names = "--replace",
+            description =
+                    "Also overwrites entries that differ from the backup, and removes entries that the backup lacks.")
     private boolean replaceExisting;
 
     @Option(names = "--dry-run", description = "Reports what would change, and changes nothing.")
@@ -52,8 +55,8 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         JsonNode report = node.upload("/restore?replace=" + replaceExisting + "&dryRun=" + isDryRun, file);
         PrintWriter out = spec.commandLine().getOut();
-        out.println(
-                "Backup taken at " + report.path("takenAt").asText() + (isDryRun ? " (dry run: nothing was changed)" : ""));
+        out.println("Backup taken at " + report.path("takenAt").asText()
+                + (isDryRun ? " (dry run: nothing was changed)" : ""));
         out.println("Restored: " + formatCounts(report.path("restored")));
         if (replaceExisting) {
             out.println("Removed: " + formatCounts(report.path("removed")));

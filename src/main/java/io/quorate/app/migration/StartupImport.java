@@ -75,7 +75,8 @@ public final class StartupImport {
     public synchronized CompletionStage<Void> run() {
         if (currentAttempt.isDone()) {
             currentAttempt = isImportNeeded()
-                    ? awaitCatchUp.get()
+                    ? awaitCatchUp
+                            .get()
                             .thenComposeAsync(done -> importIfNeeded(), blockingExecutor)
                             .toCompletableFuture()
                     : CompletableFuture.completedFuture(null);

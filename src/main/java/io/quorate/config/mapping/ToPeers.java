@@ -18,7 +18,8 @@ public final class ToPeers {
     public static PeerSettings settings(Configuration config) {
         Map<String, List<String>> fallback = new TreeMap<>();
         config.get(RaftKeys.PROBE_DATA_CENTER_FALLBACK)
-                .forEach((dataCenter, fallbackList) -> fallback.put(dataCenter, List.of(fallbackList.strip().split("\\s*,\\s*"))));
+                .forEach((dataCenter, fallbackList) ->
+                        fallback.put(dataCenter, List.of(fallbackList.strip().split("\\s*,\\s*"))));
         return new PeerSettings(
                 codesRequiringVote(config),
                 config.duration(RecoveryKeys.FAILURE_AGREEMENT_TIMEOUT_SECONDS),

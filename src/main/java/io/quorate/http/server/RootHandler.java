@@ -151,7 +151,9 @@ public final class RootHandler {
             List<String> pathElements = pathElements(path);
             if (!pathElements.isEmpty() && pathElements.get(0).equals("api")) {
                 CompletionStage<ApiResponse> apiResponse = apiHandler.handle(
-                        request, Ham4dbDialect.withoutDatabaseType(pathElements.subList(1, pathElements.size())), caller);
+                        request,
+                        Ham4dbDialect.withoutDatabaseType(pathElements.subList(1, pathElements.size())),
+                        caller);
                 return settings.transport().isHam4db() && pathElements.indexOf("v2") != 1
                         ? apiResponse.thenApply(Ham4dbDialect::forHam4dbAndQuorateClients)
                         : apiResponse;

@@ -87,12 +87,15 @@ public final class Call implements Requester {
                 .orElseThrow(() -> new Rejected(
                         ProblemCode.INVALID_PARAMETER,
                         "unknown parameter '" + name + "'; this endpoint accepts "
-                                + endpoint.queryParameters().stream().map(QueryParameter::name).toList()));
+                                + endpoint.queryParameters().stream()
+                                        .map(QueryParameter::name)
+                                        .toList()));
         if (!declaration.allowedValues().isEmpty()
                 && !declaration.allowedValues().contains(value)) {
             throw Rejected.invalidParameter(name, value, "one of " + declaration.allowedValues());
         }
-        if (declaration.kind() == QueryParameter.Kind.NUMBER && !NUMBER.matcher(value).matches()) {
+        if (declaration.kind() == QueryParameter.Kind.NUMBER
+                && !NUMBER.matcher(value).matches()) {
             throw Rejected.invalidParameter(name, value, "a whole number");
         }
         if (declaration.kind() == QueryParameter.Kind.NUMBER && !declaration.isInRange(Long.parseLong(value))) {

@@ -131,7 +131,8 @@ public record Endpoint(
     }
 
     public Endpoint takes(Class<?> body) {
-        return new Endpoint(method, path, summary, queryParameters, Optional.of(body), responses, problems, traits, handler);
+        return new Endpoint(
+                method, path, summary, queryParameters, Optional.of(body), responses, problems, traits, handler);
     }
 
     public Endpoint returns(Class<?> document) {
@@ -191,7 +192,8 @@ public record Endpoint(
     }
 
     private Endpoint withTraits(Traits newTraits) {
-        return new Endpoint(method, path, summary, queryParameters, requestType, responses, problems, newTraits, handler);
+        return new Endpoint(
+                method, path, summary, queryParameters, requestType, responses, problems, newTraits, handler);
     }
 
     /** Sets a handler that responds immediately, from memory. */
@@ -201,6 +203,14 @@ public record Endpoint(
 
     public Endpoint handledAsyncBy(Handler asyncHandler) {
         return new Endpoint(
-                method, path, summary, queryParameters, requestType, responses, problems, traits, Optional.of(asyncHandler));
+                method,
+                path,
+                summary,
+                queryParameters,
+                requestType,
+                responses,
+                problems,
+                traits,
+                Optional.of(asyncHandler));
     }
 }

@@ -3,10 +3,10 @@ package io.quorate.http.v2;
 import io.quorate.api.v2.ClusterDocument;
 import io.quorate.api.v2.InstanceDocument;
 import io.quorate.http.HttpSettings;
-import io.quorate.model.ServerCondition;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.Problem;
+import io.quorate.model.ServerCondition;
 import io.quorate.model.ServerVersion;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.service.FleetLookup;
@@ -29,7 +29,8 @@ public final class InstanceFilter {
             "state",
             "Only servers in this state.",
             Arrays.stream(State.values()).map(State::apiName).toArray(String[]::new));
-    public static final QueryParameter TEXT = QueryParameter.text("q", "Searches the host:port, alias, cluster, version and server ID.");
+    public static final QueryParameter TEXT =
+            QueryParameter.text("q", "Searches the host:port, alias, cluster, version and server ID.");
 
     /** The values of the {@code state} parameter. */
     enum State {
@@ -103,7 +104,10 @@ public final class InstanceFilter {
             case REPLICA -> member.isReplica();
             case REPLICATING -> member.isReplicating();
             case NOT_REPLICATING -> member.isReplica() && !member.isReplicating();
-            case WRITABLE -> member.instance().filter(probedInstance -> !probedInstance.isReadOnly()).isPresent();
+            case WRITABLE ->
+                member.instance()
+                        .filter(probedInstance -> !probedInstance.isReadOnly())
+                        .isPresent();
             case READ_ONLY -> member.instance().filter(Instance::isReadOnly).isPresent();
             case DOWNTIMED -> member.isDowntimedAt(now);
             case IN_MAINTENANCE -> member.annotations().isInMaintenanceAt(now);

@@ -121,7 +121,8 @@ final class OpenApi {
                 .forEach(name -> parameters.add(parameter(
                         name, "path", PathParameters.description(name), Map.of("type", "string", "minLength", 1))));
         endpoint.queryParameters()
-                .forEach(queryParameter -> parameters.add(parameter(queryParameter.name(), "query", queryParameter.description(), schema(queryParameter))));
+                .forEach(queryParameter -> parameters.add(parameter(
+                        queryParameter.name(), "query", queryParameter.description(), schema(queryParameter))));
         if (endpoint.isMutating()) {
             parameters.add(
                     header("X-Request-Id", "Retries with the same ID take effect once. Idempotency-Key is a synonym."));
@@ -161,7 +162,8 @@ final class OpenApi {
     private static Map<String, Object> schema(QueryParameter queryParameter) {
         return switch (queryParameter.kind()) {
             case NUMBER ->
-                queryParameter.max()
+                queryParameter
+                        .max()
                         .<Map<String, Object>>map(
                                 max -> Map.of("type", "integer", "minimum", queryParameter.min(), "maximum", max))
                         .orElseGet(() -> Map.of("type", "integer", "minimum", queryParameter.min()));

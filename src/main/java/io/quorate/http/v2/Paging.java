@@ -18,9 +18,10 @@ public final class Paging {
     static final int DEFAULT_LIMIT = 100;
     static final int MAX_LIMIT = 1_000;
 
-    static final QueryParameter LIMIT =
-            QueryParameter.number("limit", "The maximum number of items; " + DEFAULT_LIMIT + " by default.", 1, MAX_LIMIT);
-    static final QueryParameter CURSOR = QueryParameter.text("cursor", "The cursor from the 'next' link of the previous page.");
+    static final QueryParameter LIMIT = QueryParameter.number(
+            "limit", "The maximum number of items; " + DEFAULT_LIMIT + " by default.", 1, MAX_LIMIT);
+    static final QueryParameter CURSOR =
+            QueryParameter.text("cursor", "The cursor from the 'next' link of the previous page.");
 
     private Paging() {}
 
@@ -64,7 +65,10 @@ public final class Paging {
      *     page
      */
     public static <T> Reply pageOf(Call call, List<T> items, long total, Optional<String> nextCursor) {
-        return pageOf(items, total, nextCursor.map(position -> call.linkWithParameter(CURSOR.name(), encodeCursor(position))));
+        return pageOf(
+                items,
+                total,
+                nextCursor.map(position -> call.linkWithParameter(CURSOR.name(), encodeCursor(position))));
     }
 
     /** The position at which the previous page ended; empty for the first page. */

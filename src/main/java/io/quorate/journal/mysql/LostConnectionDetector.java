@@ -154,7 +154,8 @@ final class LostConnectionDetector {
      */
     private boolean wasOpenAtRecentLoss(TrackedConnection trackedConnection, long now) {
         return lastLossAt.stream()
-                .anyMatch(lossTime -> lossTime - trackedConnection.openedAt > 0 && now - lossTime < RECENT_LOSS_WINDOW.toNanos());
+                .anyMatch(lossTime ->
+                        lossTime - trackedConnection.openedAt > 0 && now - lossTime < RECENT_LOSS_WINDOW.toNanos());
     }
 
     private void check(TrackedConnection trackedConnection, long waitStartedAt) {

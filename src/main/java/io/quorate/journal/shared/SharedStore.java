@@ -110,7 +110,8 @@ public final class SharedStore implements JournalStore {
                         row -> Map.entry(row.getString(1), Objects.toString(row.getString(2), "")))
                 .forEach(variable -> variables.put(variable.getKey(), variable.getValue()));
         server = variables.get("hostname") + ":" + variables.get("port") + "/" + variables.get("server_id");
-        usesStatementBasedBinlog = "ON".equals(variables.get("log_bin")) && !"ROW".equals(variables.get("binlog_format"));
+        usesStatementBasedBinlog =
+                "ON".equals(variables.get("log_bin")) && !"ROW".equals(variables.get("binlog_format"));
         // On Galera and Group Replication, make reads include the transactions that were committed on other members.
         if ("ON".equals(variables.get("wsrep_on"))) {
             newSession.execute("SET SESSION wsrep_sync_wait = 7");
@@ -134,7 +135,8 @@ public final class SharedStore implements JournalStore {
             Session newSession = new Session(connections.openWithLossDetection());
             session = newSession;
             configure(newSession);
-            newSession.execute("SET SESSION wait_timeout = %1$s, net_read_timeout = %1$s".formatted(idleTimeoutSeconds));
+            newSession.execute(
+                    "SET SESSION wait_timeout = %1$s, net_read_timeout = %1$s".formatted(idleTimeoutSeconds));
             return true;
         } catch (SQLException e) {
             close();

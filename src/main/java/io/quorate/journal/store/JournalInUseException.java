@@ -12,8 +12,9 @@ public final class JournalInUseException extends JournalException {
 
     /** The journal was already in use when this process tried to open it. */
     public static JournalInUseException heldBy(String storeName, String holder) {
-        return new JournalInUseException("The journal in " + storeName + " is in use by " + holder
-                + ". Two writers would destroy each other's log. Stop that process, or give this node its own journal.");
+        return new JournalInUseException(
+                "The journal in " + storeName + " is in use by " + holder
+                        + ". Two writers would destroy each other's log. Stop that process, or give this node its own journal.");
     }
 
     /** A write found that another process has become the writer. */

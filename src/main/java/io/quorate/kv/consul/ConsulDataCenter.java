@@ -62,7 +62,10 @@ final class ConsulDataCenter {
 
     private StoredKeys read(Publication publication) throws StoreException {
         Response response = http.send(
-                "GET", uri("/v1/kv/" + path(publication.baseKey()), "recurse=true"), headers(settings), Optional.empty());
+                "GET",
+                uri("/v1/kv/" + path(publication.baseKey()), "recurse=true"),
+                headers(settings),
+                Optional.empty());
         if (response.status() == NOT_FOUND) {
             return new StoredKeys(Map.of(), 0);
         }

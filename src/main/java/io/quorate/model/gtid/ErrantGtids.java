@@ -33,7 +33,8 @@ public final class ErrantGtids {
             return Optional.empty();
         }
         return replicaExecuted.fold(
-                oracle -> ofOracle(oracle, sourceExecuted, lineage), mariaDb -> ofMariaDb(mariaDb, sourceExecuted, lineage));
+                oracle -> ofOracle(oracle, sourceExecuted, lineage),
+                mariaDb -> ofMariaDb(mariaDb, sourceExecuted, lineage));
     }
 
     /**
@@ -58,8 +59,9 @@ public final class ErrantGtids {
                         .map(MariaDbGtid::server)
                         .filter(id -> !localWriters.serverIds().contains(id))
                         .toList()));
-        Optional<GtidSet> confirmedErrant =
-                executedBeforeSourceProbe.filter(replicaExecuted::contains).flatMap(set -> of(set, sourceExecuted, lineage));
+        Optional<GtidSet> confirmedErrant = executedBeforeSourceProbe
+                .filter(replicaExecuted::contains)
+                .flatMap(set -> of(set, sourceExecuted, lineage));
         return of(replicaExecuted, sourceExecuted, upstreamWriters)
                 .map(definitelyErrant ->
                         confirmedErrant.map(definitelyErrant::union).orElse(definitelyErrant));
@@ -71,7 +73,8 @@ public final class ErrantGtids {
                 : Optional.empty();
     }
 
-    private static Optional<GtidSet> ofMariaDb(MariaDbGtidSet replicaExecuted, GtidSet sourceExecuted, Lineage lineage) {
+    private static Optional<GtidSet> ofMariaDb(
+            MariaDbGtidSet replicaExecuted, GtidSet sourceExecuted, Lineage lineage) {
         return sourceExecuted instanceof MariaDbGtidSet
                 ? Optional.of(replicaExecuted.subtract(sourceExecuted).withoutServers(lineage.serverIds()))
                 : Optional.empty();

@@ -156,11 +156,13 @@ public final class ProbeScript {
         hasResponded = false;
         List<String> blockedStatements = blockedStatements(session);
         ServerProfile currentProfile = loadProfile(session);
-        boolean areInfrequentQueriesDue = infrequentResults.isEmpty() || hasInfrequentIntervalElapsed(infrequentQueriesReadAt);
+        boolean areInfrequentQueriesDue =
+                infrequentResults.isEmpty() || hasInfrequentIntervalElapsed(infrequentQueriesReadAt);
         List<ProbeQuery> queries = new ArrayList<>();
         for (ProbeQuery query : ProbeQuery.values()) {
-            boolean isDue =
-                    query == ProbeQuery.WAITING_APPLIERS ? hasBacklog : areInfrequentQueriesDue || !query.isInfrequent();
+            boolean isDue = query == ProbeQuery.WAITING_APPLIERS
+                    ? hasBacklog
+                    : areInfrequentQueriesDue || !query.isInfrequent();
             isDue |= query == ProbeQuery.GRANTS && isReplica;
             isDue |= query == ProbeQuery.PERSISTED
                     && System.nanoTime() - persistedVariablesReadAt > PERSISTED_VARIABLES_INTERVAL.toNanos();

@@ -52,7 +52,7 @@ public final class BinlogPurge {
         int knownReplicas = step.maxReaders().getAsInt();
         return readers.size() <= knownReplicas
                 ? Optional.empty()
-                : Optional.of(readers.size() + " connection(s) are reading its binary log, but it has only " + knownReplicas
-                        + " known replica(s); the readers' hosts: " + readers);
+                : Optional.of(readers.size() + " connection(s) are reading its binary log, but it has only "
+                        + knownReplicas + " known replica(s); the readers' hosts: " + readers);
     }
 }

@@ -24,8 +24,8 @@ final class ChannelCalls {
             ServerGateway connection, ChannelStep.SkipTransaction step, FailingTransaction transaction)
             throws ServerException {
         if (transaction.errorNumber() != step.errorNumber()) {
-            return Optional.of(
-                    "replication now fails with a different error, " + transaction.errorNumber() + ": " + transaction.message());
+            return Optional.of("replication now fails with a different error, " + transaction.errorNumber() + ": "
+                    + transaction.message());
         }
         if (transaction.gtid().isPresent()) {
             connection.history().injectEmpty(transaction.gtid().get());

@@ -57,7 +57,8 @@ final class CompletenessCheck {
             }
             // If the replica has reached logEnd, it has skipped whatever is missing. Coordinates and GTIDs are not
             // read atomically, so this uses the coordinates of the previous iteration.
-            GtidSet skipped = wasAtLogEnd ? missing : MissingTransactions.beforeReplicaPosition(replicaExecuted, missing);
+            GtidSet skipped =
+                    wasAtLogEnd ? missing : MissingTransactions.beforeReplicaPosition(replicaExecuted, missing);
             if (!skipped.isEmpty()) {
                 return Optional.of(describeSkipped(skipped));
             }

@@ -63,7 +63,8 @@ public record PlanReport(
     }
 
     private static boolean abortsPlan(ServerStepsReport report) {
-        boolean isRejectedByGuard = report.failure().map(f -> f.outcome().isRejectedByGuard()).orElse(false);
+        boolean isRejectedByGuard =
+                report.failure().map(f -> f.outcome().isRejectedByGuard()).orElse(false);
         return isRejectedByGuard || report.serverSteps().failurePolicy() == FailurePolicy.ABORT;
     }
 

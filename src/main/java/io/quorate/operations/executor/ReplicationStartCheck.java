@@ -144,8 +144,8 @@ final class ReplicationStartCheck {
                         .filter(missingGtids -> !missingGtids.isEmpty())
                         .map(missingGtids -> currentStatus -> currentStatus
                                 .executed()
-                                .filter(executedAfter ->
-                                        hasAppliedSomeMissingGtids(missingGtids, executedAfter.subtract(executedBefore)))
+                                .filter(executedAfter -> hasAppliedSomeMissingGtids(
+                                        missingGtids, executedAfter.subtract(executedBefore)))
                                 .isPresent()));
     }
 

@@ -153,8 +153,9 @@ final class ServerStepsRun {
                     connection, context.connections().withListener(watchdogs::watch), context, this::rejectionReason);
             return step.accept(calls)
                     .run()
-                    .<StepOutcome>map(reason ->
-                            calls.wasRejectedByGuard() ? new StepOutcome.RejectedByGuard(reason) : new StepOutcome.Failed(reason, false))
+                    .<StepOutcome>map(reason -> calls.wasRejectedByGuard()
+                            ? new StepOutcome.RejectedByGuard(reason)
+                            : new StepOutcome.Failed(reason, false))
                     .orElseGet(StepOutcome::succeeded);
         } catch (ServerException e) {
             return new StepOutcome.Failed(

@@ -165,7 +165,9 @@ final class StepSql implements Step.Visitor<List<String>> {
     /** The GTID is read from the server at run time. */
     @Override
     public List<String> skip(ChannelStep.SkipTransaction step) {
-        return step.requiresGtid() ? emptyTransaction("<GTID of the failing transaction>") : sql.skipNext(step.channel());
+        return step.requiresGtid()
+                ? emptyTransaction("<GTID of the failing transaction>")
+                : sql.skipNext(step.channel());
     }
 
     @Override

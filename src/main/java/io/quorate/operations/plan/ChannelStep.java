@@ -30,7 +30,8 @@ public sealed interface ChannelStep extends Step {
      * @param errorNumber the error seen at planning time; the step fails if the current error differs
      * @param requiresGtid whether the server can skip only by GTID ({@code gtid_mode=ON})
      */
-    record SkipTransaction(InstanceKey key, String channel, int errorNumber, boolean requiresGtid) implements ChannelStep {
+    record SkipTransaction(InstanceKey key, String channel, int errorNumber, boolean requiresGtid)
+            implements ChannelStep {
         @Override
         public String describe() {
             return "skip the transaction that fails with error " + errorNumber;

@@ -25,7 +25,8 @@ public sealed interface SettingStep extends Step {
     }
 
     /** Enables scheduled events on a primary, or disables them on a server that gives up that role. */
-    record SetEventsEnabled(InstanceKey key, List<ScheduledEvents.Name> events, boolean isEnabled) implements SettingStep {
+    record SetEventsEnabled(InstanceKey key, List<ScheduledEvents.Name> events, boolean isEnabled)
+            implements SettingStep {
         public SetEventsEnabled {
             events = List.copyOf(events);
         }

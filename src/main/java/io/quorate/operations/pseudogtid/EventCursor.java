@@ -54,7 +54,8 @@ final class EventCursor {
     /** Returns an empty list at the current end of the file. */
     List<LoggedEvent> nextPageOfFile() throws ServerException {
         List<LoggedEvent> page = log.page(position);
-        List<LoggedEvent> newEvents = wasEventAtPositionReturned && !page.isEmpty() ? page.subList(1, page.size()) : page;
+        List<LoggedEvent> newEvents =
+                wasEventAtPositionReturned && !page.isEmpty() ? page.subList(1, page.size()) : page;
         if (!newEvents.isEmpty()) {
             position = newEvents.get(newEvents.size() - 1).coordinates();
             wasEventAtPositionReturned = true;

@@ -263,7 +263,8 @@ final class OperationRun {
             }
         }
         LOG.info("operation begins [operation={}]", operation.describe());
-        StepGuard guard = leaderAndShutdownGuard.and(locks).and(new RunningRecoveryGuard(services.log(), probedTopology));
+        StepGuard guard =
+                leaderAndShutdownGuard.and(locks).and(new RunningRecoveryGuard(services.log(), probedTopology));
         ReturnToService returnToService = new ReturnToService(services.log(), tasks);
         returnToService.releaseFences(ready.plan(), operation);
         PlanReport report = new PlanExecutor(connections, tasks, new TagStateStore(services, probedTopology))

@@ -84,7 +84,8 @@ final class RequestDeduplicator {
             return Optional.of(storedReport(id, alreadyStarted.entry()));
         }
         return Optional.of(new OperationReport.Refused(
-                request.operation(), Refusal.of(RefusalCode.LOCKED, "an earlier request with this id just ended without changes; retry")));
+                request.operation(),
+                Refusal.of(RefusalCode.LOCKED, "an earlier request with this id just ended without changes; retry")));
     }
 
     private OperationReport storedReport(String id, Entry entry) {

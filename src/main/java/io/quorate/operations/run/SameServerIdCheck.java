@@ -81,7 +81,8 @@ final class SameServerIdCheck {
     private static GtidSet skippedGtidsOnMariaDb(Instance replica, GtidSet replicaExecuted, MariaDbGtidSet missing) {
         return MariaDbGtidSet.of(missing.lastGtids().stream()
                 .filter(gtid -> gtid.server() == replica.serverId())
-                .filter(gtid -> MissingTransactions.beforeReplicaPosition(replicaExecuted, MariaDbGtidSet.of(List.of(gtid)))
+                .filter(gtid -> MissingTransactions.beforeReplicaPosition(
+                                replicaExecuted, MariaDbGtidSet.of(List.of(gtid)))
                         .isEmpty())
                 .toList());
     }

@@ -56,7 +56,8 @@ public final class AkkaSettings {
         }
         useSingleWriterThread(settings, values);
         settings.dataCenter()
-                .ifPresent(dataCenter -> values.put("akka.cluster.roles", List.of(DATA_CENTER_ROLE_PREFIX + dataCenter)));
+                .ifPresent(
+                        dataCenter -> values.put("akka.cluster.roles", List.of(DATA_CENTER_ROLE_PREFIX + dataCenter)));
         settings.tls().ifPresent(tls -> {
             values.put("quorate.raft-tls.certificate", tls.certificate().toString());
             values.put("quorate.raft-tls.private-key", tls.privateKey().toString());

@@ -221,7 +221,8 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
         if (message.index() <= index) {
             message.answer().complete(null);
         } else {
-            readBarriersByIndex.computeIfAbsent(message.index(), unused -> new ArrayList<>())
+            readBarriersByIndex
+                    .computeIfAbsent(message.index(), unused -> new ArrayList<>())
                     .add(message.answer());
         }
         return this;

@@ -289,7 +289,8 @@ final class CoreDriver {
     private boolean isSnapshotWorthwhile() {
         long minLogBytes = lastSnapshotBytes / STATE_TO_LOG_RATIO;
         return minLogBytes <= settings.raft().snapshotBytes()
-                || state.log().totalBytes(state.durableState().snapshotIndex() + 1, state.appliedIndex()) >= minLogBytes;
+                || state.log().totalBytes(state.durableState().snapshotIndex() + 1, state.appliedIndex())
+                        >= minLogBytes;
     }
 
     /** Starts a snapshot of the applied state, unless one is in progress. */

@@ -103,11 +103,13 @@ final class Forwarding {
                 driver.router()
                         .send(
                                 from,
-                                new Payload.ProposalRefused(forwardedProposal.request().text(), reason),
+                                new Payload.ProposalRefused(
+                                        forwardedProposal.request().text(), reason),
                                 System.nanoTime());
             }
         });
-        return new Input.Proposal(requestNumber, Optional.of(forwardedProposal.request()), forwardedProposal.data(), true);
+        return new Input.Proposal(
+                requestNumber, Optional.of(forwardedProposal.request()), forwardedProposal.data(), true);
     }
 
     /**

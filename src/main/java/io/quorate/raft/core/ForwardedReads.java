@@ -23,7 +23,8 @@ final class ForwardedReads {
             refuse(step, readId, state.forwardedReads.size() + " reads are already waiting");
         } else {
             state.forwardedReads.put(
-                    readId, new ForwardedRead(step.now, step.now + READ_WAIT_ELECTION_TIMEOUTS * step.raftTimeouts.election()));
+                    readId,
+                    new ForwardedRead(step.now, step.now + READ_WAIT_ELECTION_TIMEOUTS * step.raftTimeouts.election()));
             sendRequest(step, state.leader.get(), readId);
         }
     }
@@ -50,7 +51,8 @@ final class ForwardedReads {
                         readId,
                         "no leader has answered within "
                                 + Duration.ofNanos(READ_WAIT_ELECTION_TIMEOUTS * step.raftTimeouts.election())
-                                        .toMillis() + " ms");
+                                        .toMillis()
+                                + " ms");
             } else if (step.isLeader()) {
                 step.state.forwardedReads.remove(readId);
                 Reads.onReadIndex(step, readId);

@@ -59,7 +59,9 @@ final class Heartbeats {
         }
         LeaderState leaderState = state.leaderState.orElseThrow();
         OptionalLong leaseStart = leaderState.rounds.leaseStart();
-        if (leaseStart.isEmpty() || Transfers.isTimeoutNowSent(state) || state.commitIndex < leaderState.firstIndexOfTerm) {
+        if (leaseStart.isEmpty()
+                || Transfers.isTimeoutNowSent(state)
+                || state.commitIndex < leaderState.firstIndexOfTerm) {
             return OptionalLong.empty();
         }
         return OptionalLong.of(leaseStart.getAsLong() + raftTimeouts.lease());

@@ -55,7 +55,8 @@ final class LeaderState {
     LeaderState copy() {
         NavigableMap<NodeId, Progress> copiedPeers = new TreeMap<>();
         peers.forEach((id, progress) -> copiedPeers.put(id, progress.copy()));
-        LeaderState copy = new LeaderState(firstIndexOfTerm, electedAt, copiedPeers, rounds.copy(), new ArrayList<>(reads));
+        LeaderState copy =
+                new LeaderState(firstIndexOfTerm, electedAt, copiedPeers, rounds.copy(), new ArrayList<>(reads));
         copy.pendingChange = pendingChange;
         copy.nextHeartbeatAt = nextHeartbeatAt;
         copy.commitIndexAwaitedByFollowers = commitIndexAwaitedByFollowers;

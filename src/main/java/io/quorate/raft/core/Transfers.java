@@ -81,8 +81,8 @@ final class Transfers {
         Progress target = step.leaderState().peers.get(state.transfer.get().target());
         if (target != null && target.matchIndex == state.log().lastIndex()) {
             step.leaderState().rounds.invalidateLease();
-            state.transfer = state.transfer.map(
-                    transfer -> transfer.withLastValidRound(step.leaderState().rounds.current() + RESERVED_ROUNDS));
+            state.transfer = state.transfer.map(transfer ->
+                    transfer.withLastValidRound(step.leaderState().rounds.current() + RESERVED_ROUNDS));
             sendTimeoutNow(step);
         }
     }
@@ -206,7 +206,8 @@ final class Transfers {
         }
         step.leaderState().nextPriorityCheckAt =
                 step.now + PRIORITY_CHECK_ELECTION_TIMEOUTS * step.raftTimeouts.election();
-        if (step.leaderState().pendingChange.isEmpty() && step.state.commitIndex >= step.leaderState().firstIndexOfTerm) {
+        if (step.leaderState().pendingChange.isEmpty()
+                && step.state.commitIndex >= step.leaderState().firstIndexOfTerm) {
             TransferTargets.preferredVoter(step).ifPresent(id -> begin(step, Optional.empty(), id, false));
         }
     }

@@ -63,7 +63,8 @@ public final class IsolationRules {
     public static List<InstanceKey> otherServers(ReplicatedState state, InstanceKey primary, Topology cluster) {
         return Stream.concat(
                         cluster.members().stream().map(Member::key),
-                        state.clusters().findByNameOrMember(cluster.name()).stream().flatMap(entry -> entry.members().stream()))
+                        state.clusters().findByNameOrMember(cluster.name()).stream()
+                                .flatMap(entry -> entry.members().stream()))
                 .distinct()
                 .filter(other -> !other.equals(primary))
                 .toList();

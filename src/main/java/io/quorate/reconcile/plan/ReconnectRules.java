@@ -2,8 +2,8 @@ package io.quorate.reconcile.plan;
 
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.Observation;
+import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
 import java.time.Duration;

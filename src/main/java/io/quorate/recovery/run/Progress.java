@@ -102,7 +102,8 @@ public final class Progress {
         return report.servers().stream()
                 .filter(server -> server.steps().stream()
                         .anyMatch(step -> step.step().changesServer()
-                                && (step.outcome().isSuccessful() || step.outcome().isEffectUnknown())))
+                                && (step.outcome().isSuccessful()
+                                        || step.outcome().isEffectUnknown())))
                 .map(ServerStepsReport::key)
                 .toList();
     }

@@ -15,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Passes operation requests to this node's {@link Operations}. */
-public record LocalOperationCommands(Operations operations, Supplier<OperationPolicy> policySupplier, ServerQueries queries)
+public record LocalOperationCommands(
+        Operations operations, Supplier<OperationPolicy> policySupplier, ServerQueries queries)
         implements OperationCommands {
 
     /**

@@ -70,7 +70,8 @@ public final class OperatorTakeovers implements TakeoverCommands {
                 request.cluster().topology(),
                 request.cluster().alias(),
                 request.cluster().domain(),
-                new TakeoverRequest(request.designated(), request.mayChooseSuccessor(), request.startsReplicationOnOldPrimary()),
+                new TakeoverRequest(
+                        request.designated(), request.mayChooseSuccessor(), request.startsReplicationOnOldPrimary()),
                 request.isDryRun(),
                 request.planId());
         return run(command, () -> service.takeOver(command));

@@ -61,6 +61,7 @@ public final class IsolationGuard {
     private final UncommittedFences uncommittedFences;
     /** When each cluster may be checked again; {@code Instant.MAX} while a check is running. */
     private final Map<String, Instant> nextCheckAt = new ConcurrentHashMap<>();
+
     private final Set<InstanceKey> fencesBeingCommitted = ConcurrentHashMap.newKeySet();
 
     /**

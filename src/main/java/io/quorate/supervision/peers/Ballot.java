@@ -20,6 +20,7 @@ final class Ballot {
 
     /** For this long after the vote opens, votes are requested at the fast interval instead of the normal one. */
     private static final Duration FAST_POLLING_PERIOD = Duration.ofSeconds(3);
+
     private static final Duration FAST_INTERVAL = Duration.ofMillis(100);
     private static final Duration NORMAL_INTERVAL = Duration.ofMillis(800);
 

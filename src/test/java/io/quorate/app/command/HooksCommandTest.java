@@ -46,13 +46,17 @@ class HooksCommandTest {
     @Test
     void runsAHookSetTogetherWithTheCommonHooksThatItDoesNotOverride() {
         assertThat(runHooksTest("--set", "billing")).isZero();
-        assertThat(out.toString()).contains("echo billing-post", "echo common-pre").doesNotContain("echo common-post");
+        assertThat(out.toString())
+                .contains("echo billing-post", "echo common-pre")
+                .doesNotContain("echo common-post");
     }
 
     @Test
     void runsTheCommonHooksWhenNoSetIsGiven() {
         assertThat(runHooksTest()).isZero();
-        assertThat(out.toString()).contains("echo common-post", "echo common-pre").doesNotContain("echo billing-post");
+        assertThat(out.toString())
+                .contains("echo common-post", "echo common-pre")
+                .doesNotContain("echo billing-post");
     }
 
     @Test

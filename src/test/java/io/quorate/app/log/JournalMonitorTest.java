@@ -58,8 +58,8 @@ class JournalMonitorTest {
 
     @Test
     void aFailingDatabaseCausesALeadershipTransferAndThenStopsTheNode() {
-        TestProbe<String> notifications = spawnMonitor(
-                () -> CompletableFuture.failedFuture(new IllegalStateException("The server at db:3306 is unreachable.")));
+        TestProbe<String> notifications = spawnMonitor(() ->
+                CompletableFuture.failedFuture(new IllegalStateException("The server at db:3306 is unreachable.")));
         notifications.fishForMessage(
                 Duration.ofSeconds(60), line -> line.equals("transfer leadership") ? stopFishing() : keepFishing());
         notifications.fishForMessage(

@@ -130,7 +130,8 @@ class StartupImportTest {
         logEmptiedAfterImport.propose(new HousekeepingChange.RemoveExpired(later, later, later));
         for (FakeLog log : List.of(logWithData, logEmptiedAfterImport)) {
             ReplicatedState stateBefore = log.state();
-            assertThat(startupImport(configurationWithImportSource(), log).run()).isCompleted();
+            assertThat(startupImport(configurationWithImportSource(), log).run())
+                    .isCompleted();
             assertThat(log.state()).isSameAs(stateBefore);
         }
     }

@@ -1,7 +1,7 @@
 package io.quorate.dashboard.web;
 
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
 import static io.quorate.http.HttpSettingsFixtures.withAuthentication;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
 
@@ -184,7 +184,8 @@ final class WebUiNode implements AutoCloseable {
     /** Automatic recovery is enabled only for the cluster {@code shop}. */
     private ReadinessQueries readiness() {
         ClusterFilter shop = ClusterFilter.of(List.of("alias=shop"));
-        RecoveryPolicy policy = withScope(RecoveryPolicy.DEFAULT, withPrimaryFilter(RecoveryPolicy.Scope.DEFAULT, shop));
+        RecoveryPolicy policy =
+                withScope(RecoveryPolicy.DEFAULT, withPrimaryFilter(RecoveryPolicy.Scope.DEFAULT, shop));
         return new LiveReadiness(
                 readModel,
                 cluster -> rules(policy, AnalysisSettings.DEFAULT),

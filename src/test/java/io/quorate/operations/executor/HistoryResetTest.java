@@ -34,7 +34,8 @@ class HistoryResetTest {
         return new HistoryReset(KEY, server::status, server, new ManualTasks(), new StepStateStore() {
             @Override
             public Optional<String> storeGtidsToRestore(InstanceKey key, GtidSet gtidsToKeep) {
-                storeCalls.add(key + " stores " + gtidsToKeep.toLine() + " while gtid_executed is " + server.executed.toLine());
+                storeCalls.add(key + " stores " + gtidsToKeep.toLine() + " while gtid_executed is "
+                        + server.executed.toLine());
                 return storeFailure;
             }
 

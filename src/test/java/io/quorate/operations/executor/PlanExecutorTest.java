@@ -206,7 +206,8 @@ class PlanExecutorTest {
                 new Step.SetReadOnly(Topologies.key("db1"), true, true, Duration.ofMillis(10));
         PlanReport report = run(
                 Plan.of(Stage.of(
-                        "Set read-only", ServerSteps.of(setReadOnlyStep.key(), FailurePolicy.REPORT_ONLY, setReadOnlyStep))),
+                        "Set read-only",
+                        ServerSteps.of(setReadOnlyStep.key(), FailurePolicy.REPORT_ONLY, setReadOnlyStep))),
                 StepGuard.ALLOW_ALL);
         assertThat(report.failures())
                 .singleElement()

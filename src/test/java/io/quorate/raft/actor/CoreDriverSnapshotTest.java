@@ -133,7 +133,8 @@ class CoreDriverSnapshotTest {
         receiveFromLeader(new AppendRequest(1, 0, 0, List.of(new Entry(1, 1, 0, new Entry.Membership(MEMBERS))), 1, 1));
         completePendingLogWrites();
         coreDriver.takeSnapshot(Optional.empty());
-        coreDriver.onSnapshotCaptured(new Applier.Captured(Optional.of(snapshot(1)), () -> new StoredSnapshot(Bytes.EMPTY)));
+        coreDriver.onSnapshotCaptured(
+                new Applier.Captured(Optional.of(snapshot(1)), () -> new StoredSnapshot(Bytes.EMPTY)));
         coreDriver.onSnapshotStored(snapshot(1), 100 * MIB);
         applier.getAllReceived();
         for (int index = 2; index <= 4; index++) {

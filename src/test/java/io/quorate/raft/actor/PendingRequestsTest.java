@@ -54,9 +54,12 @@ class PendingRequestsTest {
         CompletableFuture<String> refusedRequest = new CompletableFuture<>();
         CompletableFuture<String> failedRequest = new CompletableFuture<>();
         requests.complete(Payload.LeaderResponse.refused(requests.add(callback(refusedRequest)), "n2 is a learner"));
-        requests.complete(
-                Payload.LeaderResponse.failed(requests.add(callback(failedRequest)), "the leader does not answer", false));
-        assertThat(refusedRequest).failsWithin(Duration.ZERO).withThrowableThat().withCauseInstanceOf(RefusedByLeader.class);
+        requests.complete(Payload.LeaderResponse.failed(
+                requests.add(callback(failedRequest)), "the leader does not answer", false));
+        assertThat(refusedRequest)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(RefusedByLeader.class);
         assertThat(failedRequest).failsWithin(Duration.ZERO).withThrowableThat().withCauseInstanceOf(NotProposed.class);
     }
 

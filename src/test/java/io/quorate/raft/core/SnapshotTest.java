@@ -58,7 +58,8 @@ class SnapshotTest {
     /** The log tail is kept in memory, so thousands of large entries would exhaust the heap. */
     @Test
     void theRetainedLogTailIsLimitedInBytes() {
-        ManualCluster byteLimitedCluster = ManualCluster.bootstrapped(settingsWithSnapshotThresholdBytes(10_000), "a", "b", "c");
+        ManualCluster byteLimitedCluster =
+                ManualCluster.bootstrapped(settingsWithSnapshotThresholdBytes(10_000), "a", "b", "c");
         ManualNode leader = byteLimitedCluster.elect();
         String command = "x".repeat(1_000);
         for (int i = 0; i < 200; i++) {

@@ -100,7 +100,7 @@ public record Operation(
                 "cas " + expected.orElse("nothing") + " to " + value.orElse("nothing")
                         + (isAnswered() && !applied ? " -> saw another value" : "");
         };
-        return "[" + callTime + ", " + (isAnswered() ? String.valueOf(returnTime) : "no response") + "] " + client + "@" + node
-                + " #" + id + " " + key + ": " + description + (isAnswered() ? "" : " " + result);
+        return "[" + callTime + ", " + (isAnswered() ? String.valueOf(returnTime) : "no response") + "] " + client + "@"
+                + node + " #" + id + " " + key + ": " + description + (isAnswered() ? "" : " " + result);
     }
 }

@@ -234,7 +234,8 @@ final class FaultInjector {
                         machine.process().filter(RaftProcess::isLeader).isPresent())
                 .findFirst()
                 .ifPresent(leader -> {
-                    leader.deliver("transfers leadership", target, raftProcess -> raftProcess.transferLeadership(target));
+                    leader.deliver(
+                            "transfers leadership", target, raftProcess -> raftProcess.transferLeadership(target));
                     if (world.plan().has(Fault.PARTITION) && random.chance(0.5)) {
                         isolateSoon(leader.id());
                     }

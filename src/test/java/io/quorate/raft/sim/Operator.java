@@ -149,7 +149,8 @@ final class Operator {
     }
 
     private boolean isStable(Configuration configuration) {
-        return hasEnoughVotersAndNeedsNoRepair(configuration) && world.schedule().now() - requestedAt >= CHANGE_TIMEOUT;
+        return hasEnoughVotersAndNeedsNoRepair(configuration)
+                && world.schedule().now() - requestedAt >= CHANGE_TIMEOUT;
     }
 
     boolean hasEnoughVotersAndNeedsNoRepair(Configuration configuration) {

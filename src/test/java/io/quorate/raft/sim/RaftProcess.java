@@ -30,7 +30,8 @@ final class RaftProcess {
     private static final long TICK = 20 * Schedule.MILLI;
 
     /** Output that waits for a disk sync. */
-    private record UnsyncedOutput(long token, List<Output.Outbound> messages, Optional<SnapshotMeta> snapshotToRestore) {}
+    private record UnsyncedOutput(
+            long token, List<Output.Outbound> messages, Optional<SnapshotMeta> snapshotToRestore) {}
 
     private final World world;
     private final SimulatedMachine machine;
@@ -224,7 +225,8 @@ final class RaftProcess {
                         machine.id(),
                         outbound.to(),
                         outbound.message(),
-                        () -> world.machine(outbound.to()).receive(machine.id(), senderIncarnation, outbound.message()));
+                        () -> world.machine(outbound.to())
+                                .receive(machine.id(), senderIncarnation, outbound.message()));
     }
 
     /** Reports the applied index to the core, and answers the reads that waited for it. */

@@ -45,7 +45,8 @@ class CoPrimaryTest {
         Incident incident =
                 new Incident(EXECUTOR, topologyText).withFailure(RecoveryKind.CO_PRIMARY, "DeadCoMaster", "db1");
         incident.policy = withOtherFailures(
-                incident.policy, new RecoveryPolicy.OtherFailures(mustPromoteOtherCoPrimary, false, OperationPolicy.DEFAULTS));
+                incident.policy,
+                new RecoveryPolicy.OtherFailures(mustPromoteOtherCoPrimary, false, OperationPolicy.DEFAULTS));
         return incident;
     }
 
@@ -175,8 +176,8 @@ class CoPrimaryTest {
     @Test
     void automaticRecoveryRequiresTheClusterFilterForPrimaries() {
         Incident incident = incident(TOPOLOGY, true);
-        incident.policy =
-                withScope(incident.policy, withIntermediateSourceFilter(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
+        incident.policy = withScope(
+                incident.policy, withIntermediateSourceFilter(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
         assertThat(incident.recover())
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.NotAttempted.class,

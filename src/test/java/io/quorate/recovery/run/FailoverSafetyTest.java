@@ -124,7 +124,8 @@ class FailoverSafetyTest {
     })
     void intermediateRecoveryAppliesTheLastResortPolicyToSiblings(
             String defect, boolean preventsLastResort, boolean allowsFiltered, String expectedSource) {
-        assertThat(recoverAndGetSourceOfDb4("  + db4 io-error\n+ db3 " + defect, new LastResort(preventsLastResort, allowsFiltered)))
+        assertThat(recoverAndGetSourceOfDb4(
+                        "  + db4 io-error\n+ db3 " + defect, new LastResort(preventsLastResort, allowsFiltered)))
                 .isEqualTo(expectedSource);
     }
 

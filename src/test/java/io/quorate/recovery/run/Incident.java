@@ -1,7 +1,7 @@
 package io.quorate.recovery.run;
 
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
 import static io.quorate.policy.ClusterPolicyFixtures.withRecovery;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 
 import io.quorate.concurrent.ThreadTasks;
@@ -63,6 +63,7 @@ public final class Incident {
     String alias = "orders";
     /** The reason why other nodes dispute the failure; empty if they do not. */
     volatile Optional<String> refutation = Optional.empty();
+
     private final ExecutorService executor;
     private final Topology topology;
     private volatile Optional<RecoveryRunner> runner = Optional.empty();

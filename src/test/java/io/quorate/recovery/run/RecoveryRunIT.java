@@ -1,8 +1,8 @@
 package io.quorate.recovery.run;
 
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
 import static io.quorate.mysql.MySqlSettingsFixtures.withNameResolution;
 import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -27,7 +27,8 @@ class RefutedFailureTest {
     @ParameterizedTest
     @EnumSource(names = {"PRE_FAILOVER", "FENCING"})
     void noReplicaIsPromotedIfOtherNodesRefuteTheFailureDuringAHook(HookPoint hookPoint) {
-        incident.hookPointActions.put(hookPoint, () -> incident.refutation = Optional.of("other nodes reach the primary"));
+        incident.hookPointActions.put(
+                hookPoint, () -> incident.refutation = Optional.of("other nodes reach the primary"));
         RecoveryRecord.Result result = Incident.result(incident.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(result.errors()).anyMatch(error -> error.contains("other nodes reach the primary"));

@@ -1,8 +1,8 @@
 package io.quorate.recovery.run;
 
+import static io.quorate.model.Topologies.key;
 import static io.quorate.recovery.plan.LastResortFixtures.withFilteredReplicasAllowed;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSourceFilter;
-import static io.quorate.model.Topologies.key;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.recovery.run.Incident.result;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -180,7 +180,8 @@ class StuckReplicaTest {
             0-1-905,0-3-906 | true
             0-1-906,7-3-1 | false
             """)
-    void aPendingRepointOnMariaDbAllowsErrantTransactionsButNotExtraOnesFromTheOldPrimary(String executed, boolean isRepointed) {
+    void aPendingRepointOnMariaDbAllowsErrantTransactionsButNotExtraOnesFromTheOldPrimary(
+            String executed, boolean isRepointed) {
         failOverWithDb3RepointPending();
         RecoveryRecord recovery = incident.log
                 .state()
@@ -264,8 +265,8 @@ class StuckReplicaTest {
     @Test
     void aReplicaWhoseIoThreadStopsLateIsPreferredToAFilteredReplica() {
         incident = incident("db1 primary refused\n+ db2 io-error filtered\n+ db3 io-error");
-        incident.policy =
-                incident.policy.with(incident.policy.constraints().with(withFilteredReplicasAllowed(LastResort.DEFAULT, true)));
+        incident.policy = incident.policy.with(
+                incident.policy.constraints().with(withFilteredReplicasAllowed(LastResort.DEFAULT, true)));
         failFirstStop(server("db3"));
 
         assertThat(result(incident.recover()).successor()).contains(key("db3"));

@@ -50,11 +50,7 @@ class ConstraintTest {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, REPLICAS);
             setLocations(
-                    sim,
-                    new ServerLocation("east", "", ""),
-                    new ServerLocation("west", "", ""),
-                    "primary",
-                    "replica3");
+                    sim, new ServerLocation("east", "", ""), new ServerLocation("west", "", ""), "primary", "replica3");
             sim.configure(RecoveryKeys.PREVENT_CROSS_DATA_CENTER_MASTER_FAILOVER, true);
             sim.start();
             sim.setPromotionRule("replica1", PromotionRule.PREFER);
@@ -82,11 +78,7 @@ class ConstraintTest {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, REPLICAS);
             setLocations(
-                    sim,
-                    new ServerLocation("", "east", ""),
-                    new ServerLocation("", "west", ""),
-                    "primary",
-                    "replica2");
+                    sim, new ServerLocation("", "east", ""), new ServerLocation("", "west", ""), "primary", "replica2");
             sim.configure(RecoveryKeys.PREVENT_CROSS_REGION_MASTER_FAILOVER, true);
             sim.start();
 

@@ -73,7 +73,9 @@ final class Commits {
                 new WaitingCommit(transaction, storage.binlog.size(), server.now(), isReplicated, onCommit);
         storage.binlog.append(transaction, isReplicated);
         binlogDumpThreads.forEach(BinlogDumpThread::scheduleSend);
-        if (isSemiSyncActive && !semiSyncSettings.waitsAlone() && semiSyncClients() < semiSyncSettings.waitForReplicas()) {
+        if (isSemiSyncActive
+                && !semiSyncSettings.waitsAlone()
+                && semiSyncClients() < semiSyncSettings.waitForReplicas()) {
             fallBackToAsync();
         }
         if (!isSemiSyncActive) {
@@ -94,7 +96,8 @@ final class Commits {
             return;
         }
         long deadline = oldest.startNanos()
-                + TimeUnit.MILLISECONDS.toNanos(Math.min(semiSyncSettings.timeout().toMillis(), MAX_WAIT_MILLIS));
+                + TimeUnit.MILLISECONDS.toNanos(
+                        Math.min(semiSyncSettings.timeout().toMillis(), MAX_WAIT_MILLIS));
         if (deadline <= server.now()) {
             fallBackToAsync();
         } else if (deadline < timerDeadlineNanos) {

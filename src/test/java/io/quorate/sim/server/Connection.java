@@ -242,8 +242,8 @@ final class Connection {
     }
 
     private void awaitOrFail(long deadlineNanos, BooleanSupplier condition) throws ServerException {
-        boolean isMet =
-                eventQueue.await(gateways.tasks, deadlineNanos, () -> cancellation.isDone() || condition.getAsBoolean());
+        boolean isMet = eventQueue.await(
+                gateways.tasks, deadlineNanos, () -> cancellation.isDone() || condition.getAsBoolean());
         if (cancellation.isDone()) {
             throw dropSessionAndGetException(
                     ProbeFailure.Kind.TIMEOUT, " had not answered when the call was cancelled");

@@ -133,7 +133,8 @@ abstract class ServerContract {
         softly.assertThat(replica.lag()).isEqualTo(ReplicationLag.ofSeconds(0));
         softly.assertThat(replica.impairments()).isEqualTo(ServerImpairments.NONE);
         softly.assertThat(replica.gtid().binlogStart()).isEmpty();
-        softly.assertThat(source.replicas()).containsExactlyInAnyOrder(servers.key(REPLICA_A_INDEX), servers.key(REPLICA_B_INDEX));
+        softly.assertThat(source.replicas())
+                .containsExactlyInAnyOrder(servers.key(REPLICA_A_INDEX), servers.key(REPLICA_B_INDEX));
         softly.assertThat(source.channels()).isEmpty();
         softly.assertThat(source.gtid().purged().isPresent()).isEqualTo(!isMariaDb());
         softly.assertThat(source.gtid().binlogState().isPresent()).isEqualTo(isMariaDb());

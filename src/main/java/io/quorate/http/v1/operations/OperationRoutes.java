@@ -161,8 +161,7 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
      * Builds the response for an operation that has run. An operation on several replicas counts as successful if it
      * moved at least one replica. An error response has no {@code Details}, because scripts would print them.
      */
-    private ApiResponse runResultResponse(
-            RunResult runResult, Command command, PathLookup.InstanceAndTarget keys) {
+    private ApiResponse runResultResponse(RunResult runResult, Command command, PathLookup.InstanceAndTarget keys) {
         String errors = String.join("; ", runResult.errors());
         boolean succeeded = switch (command.result()) {
             case INSTANCE, DELAY -> runResult.isDone();

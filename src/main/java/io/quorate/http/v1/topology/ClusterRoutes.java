@@ -76,8 +76,8 @@ public record ClusterRoutes(
                 .filter(seconds -> Math.abs(seconds) < MAX_EPOCH_SECONDS)
                 .map(Instant::ofEpochSecond)
                 .map(WallTime::toNodeTime)
-                .orElseThrow(() ->
-                        new BadRequest("Invalid parameter 'at': '" + request.query("at") + "' is not a Unix timestamp"));
+                .orElseThrow(() -> new BadRequest(
+                        "Invalid parameter 'at': '" + request.query("at") + "' is not a Unix timestamp"));
         String hint = lookup.clusterHint(request);
         Optional<ClusterView> currentCluster = lookup.findCluster(hint);
         String name = currentCluster.map(ClusterView::name).orElse(hint);

@@ -140,15 +140,14 @@ public final class BackupRoutes {
 
     private ApiResponse restore(Call call, Backup backup) {
         awaitCatchUp().toCompletableFuture().join();
-        Restore restore =
-                new Restore(ports.log(), ports.operations().queries()::probe, keyValuePrefix, ports.clock());
+        Restore restore = new Restore(ports.log(), ports.operations().queries()::probe, keyValuePrefix, ports.clock());
         RestoreDocument report = call.isDryRun()
                 ? restore.preview(backup, call.isSet("replace"))
                 : restore.run(backup, call.isSet("replace"));
         ApiResponse apiResponse = ApiResponse.json(
                         DocumentCodec.toBytes(report),
-                        "Restored the backup taken at " + report.takenAt() + ": wrote " + report.restored() + ", removed "
-                                + report.removed())
+                        "Restored the backup taken at " + report.takenAt() + ": wrote " + report.restored()
+                                + ", removed " + report.removed())
                 .withHeader(RawHeader.create(RequestIds.HEADER, call.id()));
         return call.isDryRun() ? apiResponse.withHeader(RawHeader.create(Reply.DRY_RUN_HEADER, "true")) : apiResponse;
     }

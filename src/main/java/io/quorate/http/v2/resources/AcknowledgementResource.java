@@ -4,11 +4,11 @@ import static io.quorate.api.v2.ProblemCode.REFUSED_BY_STATE;
 import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 import static io.quorate.api.v2.ProblemCode.UNKNOWN_RECOVERY;
 
-import io.quorate.api.v2.RecoveryDocument;
 import io.quorate.api.v2.ChangeRequestDocuments.AcknowledgedCount;
 import io.quorate.api.v2.ChangeRequestDocuments.AcknowledgementRequest;
 import io.quorate.api.v2.ChangeRequestDocuments.AcknowledgementsRequest;
 import io.quorate.api.v2.ChangeRequestDocuments.RecoverySettings;
+import io.quorate.api.v2.RecoveryDocument;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Reply;

@@ -30,9 +30,12 @@ final class BinlogResource {
 
     private static final QueryParameter TEXT = QueryParameter.text("text", "The whole text of the event.");
     private static final QueryParameter OTHER_SERVER = QueryParameter.text("with", "host:port of the other server.");
-    private static final QueryParameter FILE = QueryParameter.text("file", "The log file of the coordinates; if omitted, the end of the log is used.");
-    private static final QueryParameter POSITION = QueryParameter.number("position", "The position in the file given by 'file'.");
-    private static final QueryParameter RELAY = QueryParameter.flag("relay", "Correlates the relay logs of two replicas of one source.");
+    private static final QueryParameter FILE =
+            QueryParameter.text("file", "The log file of the coordinates; if omitted, the end of the log is used.");
+    private static final QueryParameter POSITION =
+            QueryParameter.number("position", "The position in the file given by 'file'.");
+    private static final QueryParameter RELAY =
+            QueryParameter.flag("relay", "Correlates the relay logs of two replicas of one source.");
 
     private final FleetLookup fleet;
     private final Ports ports;

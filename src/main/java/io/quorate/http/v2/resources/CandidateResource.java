@@ -5,12 +5,12 @@ import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 import static io.quorate.api.v2.ProblemCode.UNKNOWN_INSTANCE;
 import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
-import io.quorate.api.v2.InstanceDocument;
-import io.quorate.api.v2.OperationDocument.ServerReason;
 import io.quorate.api.v2.ChangeRequestDocuments.AdvertisedHostDocument;
 import io.quorate.api.v2.ChangeRequestDocuments.CandidateDocument;
+import io.quorate.api.v2.InstanceDocument;
 import io.quorate.api.v2.MiscDocuments.BestCandidate;
 import io.quorate.api.v2.MiscDocuments.ExecutedPosition;
+import io.quorate.api.v2.OperationDocument.ServerReason;
 import io.quorate.http.HttpSettings;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
@@ -43,9 +43,12 @@ final class CandidateResource {
             "lag (the default): replicas for throttling an online schema change; rows: replicas to read row events from.",
             "lag",
             "rows");
-    private static final QueryParameter FILE = QueryParameter.text("file", "A binary log file of the replica's source.");
-    private static final QueryParameter POSITION = QueryParameter.number("position", "The position in the file given by 'file'.");
-    private static final QueryParameter SECONDS = QueryParameter.number("seconds", "The timeout; 60 by default, at most 600.");
+    private static final QueryParameter FILE =
+            QueryParameter.text("file", "A binary log file of the replica's source.");
+    private static final QueryParameter POSITION =
+            QueryParameter.number("position", "The position in the file given by 'file'.");
+    private static final QueryParameter SECONDS =
+            QueryParameter.number("seconds", "The timeout; 60 by default, at most 600.");
 
     private static final long DEFAULT_TIMEOUT_SECONDS = 60;
     private static final long MAX_TIMEOUT_SECONDS = 600;
@@ -119,7 +122,8 @@ final class CandidateResource {
         ClusterView cluster = fleet.cluster(call.path("cluster"));
         ControlReplicas replicas =
                 new ControlReplicas(cluster.topology(), settings.filters().hidesControlReplica());
-        boolean isForRowEvents = call.query(PURPOSE.name()).filter("rows"::equals).isPresent();
+        boolean isForRowEvents =
+                call.query(PURPOSE.name()).filter("rows"::equals).isPresent();
         List<InstanceKey> selectedKeys = (isForRowEvents ? replicas.rowLoggingReplicas() : replicas.selectedReplicas())
                 .stream().map(Member::key).collect(Collectors.toUnmodifiableList());
         return InstanceResource.list(
@@ -141,9 +145,10 @@ final class CandidateResource {
     }
 
     private Reply advertisedHosts(Call call) {
-        List<AdvertisedHostDocument> advertisedHosts = ports.log().state().metadata().hostnameOverrides().entrySet().stream()
-                .map(entry -> new AdvertisedHostDocument(entry.getKey().toString(), entry.getValue()))
-                .toList();
+        List<AdvertisedHostDocument> advertisedHosts =
+                ports.log().state().metadata().hostnameOverrides().entrySet().stream()
+                        .map(entry -> new AdvertisedHostDocument(entry.getKey().toString(), entry.getValue()))
+                        .toList();
         return Paging.byName(call, advertisedHosts, AdvertisedHostDocument::instance, host -> host);
     }
 }

@@ -6,9 +6,9 @@ import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 import static io.quorate.api.v2.ProblemCode.UNKNOWN_INSTANCE;
 import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
+import io.quorate.api.v2.ChangeRequestDocuments.DiscoveryRequest;
 import io.quorate.api.v2.DiscoveredServerDocument;
 import io.quorate.api.v2.InstanceDocument;
-import io.quorate.api.v2.ChangeRequestDocuments.DiscoveryRequest;
 import io.quorate.http.HttpSettings;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;

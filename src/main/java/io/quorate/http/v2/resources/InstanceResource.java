@@ -29,7 +29,8 @@ import java.util.stream.Stream;
 /** Reads and lists the known servers. */
 final class InstanceResource {
 
-    private static final QueryParameter CLUSTER = QueryParameter.text("cluster", "Filters by cluster name, alias or member server.");
+    private static final QueryParameter CLUSTER =
+            QueryParameter.text("cluster", "Filters by cluster name, alias or member server.");
 
     private final FleetLookup fleet;
     private final HttpSettings settings;

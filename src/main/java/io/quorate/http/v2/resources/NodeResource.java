@@ -14,7 +14,8 @@ import java.util.List;
 /** The status and probe timings of the responding node. */
 final class NodeResource {
 
-    private static final QueryParameter SECONDS = QueryParameter.number("seconds", "The time window in seconds; 60 by default.");
+    private static final QueryParameter SECONDS =
+            QueryParameter.number("seconds", "The time window in seconds; 60 by default.");
     private static final long DEFAULT_SECONDS = 60;
     private static final long MAX_SECONDS = 86_400;
 

@@ -6,12 +6,12 @@ import static io.quorate.api.v2.ProblemCode.UNKNOWN_DETECTION;
 import static io.quorate.api.v2.ProblemCode.UNKNOWN_RECOVERY;
 import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
+import io.quorate.api.v2.ChangeRequestDocuments.RecoveryRequest;
+import io.quorate.api.v2.ChangeRequestDocuments.RecoveryResponse;
 import io.quorate.api.v2.RecoveryDocument;
 import io.quorate.api.v2.RecoveryDocument.BlockedDocument;
 import io.quorate.api.v2.RecoveryDocument.DetectionDocument;
 import io.quorate.api.v2.RecoveryDocument.StepDocument;
-import io.quorate.api.v2.ChangeRequestDocuments.RecoveryRequest;
-import io.quorate.api.v2.ChangeRequestDocuments.RecoveryResponse;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
@@ -39,8 +39,10 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
 
     private static final QueryParameter CLUSTER =
             QueryParameter.text("cluster", "Filters by a cluster's current or former name or alias.");
-    private static final QueryParameter INSTANCE = QueryParameter.text("instance", "Filters by the failed or promoted server.");
-    private static final QueryParameter ACKNOWLEDGED = QueryParameter.flag("acknowledged", "Filters by whether the recovery is acknowledged.");
+    private static final QueryParameter INSTANCE =
+            QueryParameter.text("instance", "Filters by the failed or promoted server.");
+    private static final QueryParameter ACKNOWLEDGED =
+            QueryParameter.flag("acknowledged", "Filters by whether the recovery is acknowledged.");
     private static final QueryParameter STATE = QueryParameter.oneOf(
             "state",
             "Filters by state. An active recovery is one that currently blocks other recoveries.",

@@ -35,7 +35,8 @@ import java.util.function.Predicate;
 record RegistrationResource(FleetLookup fleet, Services services, TokenGenerator tokenGenerator) {
 
     private static final QueryParameter NAME = QueryParameter.text("name", "Only attributes with this name.");
-    private static final QueryParameter CONTAINS = QueryParameter.text("contains", "Only attributes whose value contains this text.");
+    private static final QueryParameter CONTAINS =
+            QueryParameter.text("contains", "Only attributes whose value contains this text.");
 
     List<Endpoint> endpoints() {
         String domainPath = "clusters/:cluster/domain-instance";

@@ -25,8 +25,10 @@ import java.util.concurrent.CompletionStage;
 /** Queries that help to prepare an operation, such as whether one server can replicate from another. */
 final class ServerQueryResource {
 
-    private static final QueryParameter SOURCE = QueryParameter.text("source", "host:port of the server to replicate from.");
-    private static final QueryParameter BY_GTID = QueryParameter.flag("byGtid", "Also checks that GTID auto-positioning is possible.");
+    private static final QueryParameter SOURCE =
+            QueryParameter.text("source", "host:port of the server to replicate from.");
+    private static final QueryParameter BY_GTID =
+            QueryParameter.flag("byGtid", "Also checks that GTID auto-positioning is possible.");
     private static final QueryParameter STATEMENT =
             QueryParameter.text("statement", "The statement to run while replication is stopped.");
 

@@ -34,8 +34,8 @@ public record LocateErrantGtids(InstanceKey key) {
                 ? Checked.of(errantTransactions.errant())
                 : Checked.refused(Refusal.of(
                                 RefusalCode.PURGED,
-                                "The binary logs of " + errantTransactions.key() + " that contained " + purgedErrant.toLine()
-                                        + " have been purged")
+                                "The binary logs of " + errantTransactions.key() + " that contained "
+                                        + purgedErrant.toLine() + " have been purged")
                         .because(Cause.ERRANT_GTIDS_PURGED.of(errantTransactions.key())));
     }
 }

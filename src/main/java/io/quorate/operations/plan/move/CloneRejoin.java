@@ -82,8 +82,9 @@ record CloneRejoin(Rejoin rejoin) {
         boolean allowsPatchDifference = recipient.isAtLeast(8, 0, 37) && donor.isAtLeast(8, 0, 37);
         return isSameVersion || (isSameSeries && allowsPatchDifference)
                 ? Optional.empty()
-                : Optional.of(recipient + " cannot clone " + donor
-                        + ": MySQL 8.0.36 and older need identical versions, and newer versions need the same release series");
+                : Optional.of(
+                        recipient + " cannot clone " + donor
+                                + ": MySQL 8.0.36 and older need identical versions, and newer versions need the same release series");
     }
 
     PlanningResult plan(Checked<RejoinServers> pair, PlanContext planContext) {

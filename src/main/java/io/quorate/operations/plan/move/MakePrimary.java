@@ -129,7 +129,10 @@ public record MakePrimary(InstanceKey replica) implements Operation {
                         FailurePolicy.ABORT,
                         new Step.SetReadOnly(replica, false, false, Step.STATEMENT_TIMEOUT)));
         return new PlanningResult.Ready(
-                Plan.of(detachStage, moveBatch.stage("Place the siblings of " + replica + " below it"), makeWritableStage),
+                Plan.of(
+                        detachStage,
+                        moveBatch.stage("Place the siblings of " + replica + " below it"),
+                        makeWritableStage),
                 moveBatch
                         .prediction()
                         .withoutSource(replica)

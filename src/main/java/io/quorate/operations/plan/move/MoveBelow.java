@@ -144,6 +144,7 @@ public record MoveBelow(InstanceKey replica, InstanceKey sibling) implements Ope
     private static List<String> risks(Replica source) {
         return source.instance().isReadOnly()
                 ? List.of()
-                : List.of(source.key() + " is writable: the moved replica would miss writes made to that server during the move");
+                : List.of(source.key()
+                        + " is writable: the moved replica would miss writes made to that server during the move");
     }
 }

@@ -125,7 +125,8 @@ record PseudoGtidMove(Replica replica, Instance source) {
                                         > 0,
                                 () -> true);
         if (isSourceLagging) {
-            risks.add(source.key() + " is lagging or not replicating: the move fails if that server is behind " + replica.key());
+            risks.add(source.key() + " is lagging or not replicating: the move fails if that server is behind "
+                    + replica.key());
         }
         if (Correlate.of(replica, source, planContext.policy(), PRECHECK_TIMEOUT, true)
                         .logKinds()

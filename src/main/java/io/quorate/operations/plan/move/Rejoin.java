@@ -277,7 +277,8 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
             steps.add(new SettingStep.SetEventsEnabled(server, events, false));
         }
         steps.add(new Step.ReadPositions(server));
-        steps.add(new Step.AwaitSourceCatchUp(server, below, planContext.policy().replicaTimeout()));
+        steps.add(
+                new Step.AwaitSourceCatchUp(server, below, planContext.policy().replicaTimeout()));
         accountSource.ifPresent(sibling -> steps.add(new Step.CopyAccount(
                 server, channel, sibling.key(), sibling.channel().name())));
         if (accountSource.isEmpty() && pair.rejoiningServer().replicationCredentialsAvailable()) {

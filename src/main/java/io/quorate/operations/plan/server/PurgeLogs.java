@@ -101,7 +101,7 @@ public record PurgeLogs(InstanceKey key, Optional<String> file, boolean isForced
                         "Purge the binary logs of " + key,
                         key,
                         new BinlogStep.PurgeBinaryLogs(key, firstRetainedFile, maxReaders)),
-                List.of("Replicas that have not read up to " + firstRetainedFile + " will no longer be able to replicate from "
-                        + key));
+                List.of("Replicas that have not read up to " + firstRetainedFile
+                        + " will no longer be able to replicate from " + key));
     }
 }

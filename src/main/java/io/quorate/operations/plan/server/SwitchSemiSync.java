@@ -71,7 +71,8 @@ public record SwitchSemiSync(InstanceKey key, Side side, boolean on) implements 
                 SingleServerPlans.ready("Change the semi-sync setting of " + key, key, steps, restartSteps),
                 instance.semiSync().isAvailable()
                         ? List.of()
-                        : List.of(key + " lacks at least one of the two semi-sync plugins: the operation fails without the "
+                        : List.of(key
+                                + " lacks at least one of the two semi-sync plugins: the operation fails without the "
                                 + (side == Side.SOURCE ? "source" : "replica") + " plugin"));
         return runningChannel
                 .map(channel -> RelayLogLossCheck.refuseIfDataLoss(

@@ -210,7 +210,8 @@ final class LinkRepair {
         }
         for (Action action : actions) {
             switch (action) {
-                case PING_MESSAGE_CONNECTION -> link.messagePingTarget.tell(new Identify(sentBytes + " " + address), self);
+                case PING_MESSAGE_CONNECTION ->
+                    link.messagePingTarget.tell(new Identify(sentBytes + " " + address), self);
                 case PING_CONTROL_CONNECTION ->
                     link.controlPingTarget.tell(new Identify(CONTROL_PING_PREFIX + " " + address), self);
                 case RESET_MESSAGE_CONNECTION -> artery.resetMessageConnection(peer);

@@ -109,7 +109,9 @@ public final class Log {
     public long totalBytes(long from, long to) {
         long first = Math.max(from, firstIndex());
         long last = Math.min(to, lastIndex());
-        return last < first ? 0 : sharedArray.bytesBefore(position(last) + 1) - sharedArray.bytesBefore(position(first));
+        return last < first
+                ? 0
+                : sharedArray.bytesBefore(position(last) + 1) - sharedArray.bytesBefore(position(first));
     }
 
     /**
@@ -163,8 +165,8 @@ public final class Log {
             index = entry.index();
             term = entry.term();
         }
-        boolean canAppendInPlace =
-                start + size == sharedArray.usedSlots && sharedArray.usedSlots + entries.size() <= sharedArray.entries.length;
+        boolean canAppendInPlace = start + size == sharedArray.usedSlots
+                && sharedArray.usedSlots + entries.size() <= sharedArray.entries.length;
         Log target = canAppendInPlace ? this : copyWithCapacity(2 * (size + entries.size()) + 16);
         target.sharedArray.append(entries);
         return new Log(target.sharedArray, target.start, size + entries.size(), baseIndex, baseTerm);
@@ -176,7 +178,9 @@ public final class Log {
             throw new IllegalArgumentException(
                     "cannot truncate at index " + from + ": the log starts after index " + baseIndex);
         }
-        return from > lastIndex() ? this : new Log(sharedArray, start, (int) (from - firstIndex()), baseIndex, baseTerm);
+        return from > lastIndex()
+                ? this
+                : new Log(sharedArray, start, (int) (from - firstIndex()), baseIndex, baseTerm);
     }
 
     /** Drops the entries before the given index. Throws if that index exceeds {@code lastIndex() + 1}. */

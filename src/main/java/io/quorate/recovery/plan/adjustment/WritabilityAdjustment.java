@@ -122,10 +122,12 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
                     .onlyUuids(Set.copyOf(primaryGtids.sourceUuids()))
                     .subtract(primaryGtids)
                     .subtract(transactionsWrittenBy(replica, replicaGtids));
-        } else if (executed instanceof MariaDbGtidSet primaryPosition && receivedGtids instanceof MariaDbGtidSet replicaPosition) {
+        } else if (executed instanceof MariaDbGtidSet primaryPosition
+                && receivedGtids instanceof MariaDbGtidSet replicaPosition) {
             missing = MariaDbGtidSet.of(replicaPosition.lastGtids().stream()
                     .filter(gtid -> gtid.server() != replica.serverId())
-                    .filter(gtid -> primaryPosition.last(gtid.domain())
+                    .filter(gtid -> primaryPosition
+                            .last(gtid.domain())
                             .filter(lastGtid -> lastGtid.sequence() < gtid.sequence())
                             .isPresent())
                     .toList());

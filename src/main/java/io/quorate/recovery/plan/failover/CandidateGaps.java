@@ -62,8 +62,9 @@ final class CandidateGaps {
 
     /** The transactions that the MariaDB replicas hold, without errant ones. */
     private static GtidSet gtidsOfMariaDbReplicas(PrimaryFailure failure, List<Candidate> candidates) {
-        Stream<GtidSet> candidateGtids =
-                candidates.stream().filter(Candidate::isProgressFreeOfErrantGtids).flatMap(c -> c.progressGtids().stream());
+        Stream<GtidSet> candidateGtids = candidates.stream()
+                .filter(Candidate::isProgressFreeOfErrantGtids)
+                .flatMap(c -> c.progressGtids().stream());
         Stream<GtidSet> indirectReplicaGtids = candidates.stream()
                 .filter(candidate -> !candidate.hasErrantTransactions())
                 .flatMap(candidate -> failure.topology().replicasOf(candidate.key()).stream())

@@ -180,7 +180,9 @@ public final class ReadinessEvaluator {
                         && !rules.analysis().refusalTimeout().isZero();
             default -> false;
         };
-        return shouldReplacePrimary ? Optional.of(RecoveryKind.PRIMARY) : diagnosis.code().recovery();
+        return shouldReplacePrimary
+                ? Optional.of(RecoveryKind.PRIMARY)
+                : diagnosis.code().recovery();
     }
 
     private Check checkKind(Diagnosis diagnosis, boolean isSimulated) {

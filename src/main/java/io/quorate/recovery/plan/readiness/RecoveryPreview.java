@@ -52,7 +52,8 @@ public record RecoveryPreview(Plan plan, Prediction prediction, List<String> not
         List<String> notes = new ArrayList<>();
         plan.verdicts().stream().map(CandidateVerdict::describe).forEach(notes::add);
         notes.addAll(plan.lossDescriptions());
-        notes.add("the replicas' positions are read after their I/O threads stop, so a different replica may be promoted");
+        notes.add(
+                "the replicas' positions are read after their I/O threads stop, so a different replica may be promoted");
         return new RecoveryPreview(fullPlan, prediction.withSkipped(plan.lostReplicas()), notes);
     }
 

@@ -54,10 +54,11 @@ record SemiSyncGuarantee(SemiSync primarySettings, SortedMap<InstanceKey, SemiSy
         if (!waitsForAcknowledgements()) {
             return "transactions that no replica has received: replication is asynchronous";
         }
-        String waitDescription = "commits wait for " + primarySettings.waitForReplicas() + " of " + primarySettings.sourceClients()
-                + " semi-synchronous replicas";
+        String waitDescription = "commits wait for " + primarySettings.waitForReplicas() + " of "
+                + primarySettings.sourceClients() + " semi-synchronous replicas";
         return mayFallBack()
-                ? "no acknowledged commit would be lost while semi-sync is active, but it can fall back to asynchronous: " + waitDescription
+                ? "no acknowledged commit would be lost while semi-sync is active, but it can fall back to asynchronous: "
+                        + waitDescription
                 : "no acknowledged commit would be lost: " + waitDescription;
     }
 

@@ -80,7 +80,8 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
             return resume(replica.key(), channel, shouldStartReplication);
         }
         return obstacle(new Replica(replica, channel), target.get())
-                .orElseGet(() -> repoint(new Replica(replica, channel), blockage, target.get(), shouldStartReplication));
+                .orElseGet(
+                        () -> repoint(new Replica(replica, channel), blockage, target.get(), shouldStartReplication));
     }
 
     private InstanceKey failedServer() {
@@ -155,7 +156,8 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
                 .filter(extraGtids -> !extraGtids.isEmpty());
     }
 
-    private Decision repoint(Replica replica, Optional<Blockage> blockage, Instance target, boolean shouldStartReplication) {
+    private Decision repoint(
+            Replica replica, Optional<Blockage> blockage, Instance target, boolean shouldStartReplication) {
         List<Step> steps = new ArrayList<>(repointSteps(replica, target));
         if (steps.isEmpty()) {
             return new GiveUp("without GTIDs or Pseudo-GTID its position on " + target.key() + " is not known");

@@ -74,7 +74,7 @@ public final class TakeoverPlanner {
                 .map(otherMember -> new Refusal(
                         RefusalCode.GROUP_MEMBER,
                         primary.key() + " is in a replication group with " + otherMember
-                        + ", and the group elects its own primary",
+                                + ", and the group elects its own primary",
                         "call group_replication_set_as_primary on a member to change the primary"));
     }
 
@@ -167,7 +167,11 @@ public final class TakeoverPlanner {
         List<Refusal> obstacles = new ArrayList<>(preFlight.obstacles());
         obstacles.addAll(siblingMoves.obstacles());
         RoleCheck roleCheck = new RoleCheck(
-                pair, request, takeoverProbe, policy, siblingMoves.replicasLeftBehind().keySet());
+                pair,
+                request,
+                takeoverProbe,
+                policy,
+                siblingMoves.replicasLeftBehind().keySet());
         obstacles.addAll(roleCheck.obstacles());
         obstacles.addAll(AccountCheck.checkReplicas(
                 takeoverProbe.topology(),

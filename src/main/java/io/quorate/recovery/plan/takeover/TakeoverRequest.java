@@ -10,4 +10,5 @@ import java.util.Optional;
  * @param mayChooseTarget whether the rules may choose among several replicas
  * @param startsOldPrimary whether to start replication on the old primary; otherwise it is repointed and left stopped
  */
-public record TakeoverRequest(Optional<InstanceKey> designatedTarget, boolean mayChooseTarget, boolean startsOldPrimary) {}
+public record TakeoverRequest(
+        Optional<InstanceKey> designatedTarget, boolean mayChooseTarget, boolean startsOldPrimary) {}

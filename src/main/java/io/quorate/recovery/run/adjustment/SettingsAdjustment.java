@@ -83,7 +83,8 @@ public final class SettingsAdjustment implements Procedure {
         List<InstanceKey> replicas = adjustment.serversToProbe(knownTopology).stream()
                 .filter(key -> !key.equals(primary))
                 .toList();
-        return context.refresh(context.refresh(knownTopology, replicas, PROBE_TIMEOUT), List.of(primary), PROBE_TIMEOUT);
+        return context.refresh(
+                context.refresh(knownTopology, replicas, PROBE_TIMEOUT), List.of(primary), PROBE_TIMEOUT);
     }
 
     /**

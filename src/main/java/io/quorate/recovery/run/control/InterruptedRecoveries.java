@@ -125,7 +125,8 @@ public final class InterruptedRecoveries {
         List<RecoveryRecord> unfinishedRecoveries = history.recoveries().stream()
                 .filter(recovery -> recovery.isRunning() || (recovery.hasPendingHooks() && recovery.epoch() != epoch))
                 .toList();
-        Set<String> uids = unfinishedRecoveries.stream().map(RecoveryRecord::uid).collect(Collectors.toSet());
+        Set<String> uids =
+                unfinishedRecoveries.stream().map(RecoveryRecord::uid).collect(Collectors.toSet());
         firstSeenAt.keySet().retainAll(uids);
         endProposedAt.keySet().retainAll(uids);
         lastIdleHistory = unfinishedRecoveries.isEmpty() ? history : null;

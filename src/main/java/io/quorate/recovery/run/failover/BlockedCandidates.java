@@ -108,7 +108,10 @@ final class BlockedCandidates {
             Map<InstanceKey, Blockage> blockages = Blockages.find(candidates, context);
             List<InstanceKey> unblockedKeys =
                     keys.stream().filter(key -> !blockages.containsKey(key)).toList();
-            if (!unblockedKeys.isEmpty() || hasDeadlinePassed() || returnPoll.evidence().isPresent() || context.mustStop()) {
+            if (!unblockedKeys.isEmpty()
+                    || hasDeadlinePassed()
+                    || returnPoll.evidence().isPresent()
+                    || context.mustStop()) {
                 return unblockedKeys;
             }
             context.tasks().sleep(CHECK_INTERVAL);

@@ -81,7 +81,11 @@ final class FailoverUndo {
         LOG.error("Recovery {} failed unexpectedly", request.uid(), error);
         return switch (phaseTimer.current()) {
             case INSPECT ->
-                new Aborted(request.inheritedIntent().isEmpty() ? Undo.RESTORE_WRITES : Undo.RESTART_REPLICAS_AND_RESTORE_WRITES, reason);
+                new Aborted(
+                        request.inheritedIntent().isEmpty()
+                                ? Undo.RESTORE_WRITES
+                                : Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
+                        reason);
             case FREEZE, SELECT, CATCH_UP, FENCE -> new Aborted(Undo.RESTART_REPLICAS_AND_RESTORE_WRITES, reason);
             case RESUME, PROMOTE, MAKE_WRITABLE, REPOINT ->
                 request.inheritedIntent().isEmpty() ? Aborted.interrupted(reason) : new Aborted(Undo.NOTHING, reason);

@@ -164,7 +164,9 @@ public final class PrimaryFailover implements Procedure {
             throw primaryBackBeforeFreeze(evidence.get());
         }
         if (preparation instanceof Refusal refusal) {
-            throw new Aborted(request.inheritedIntent().isEmpty() ? Undo.NOTHING : Undo.RESTART_REPLICAS_AND_RESTORE_WRITES, refusal);
+            throw new Aborted(
+                    request.inheritedIntent().isEmpty() ? Undo.NOTHING : Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
+                    refusal);
         }
         // Only the failures are kept: a position is not final until the freeze.
         Map<InstanceKey, String> failures = new TreeMap<>(state.measurement.failures());

@@ -262,7 +262,7 @@ final class Repointing {
 
     private void reportReplicaOfLostServer(InstanceKey replica, InstanceKey lostServer) {
         String warning = replica + " replicates from the lost server " + lostServer + ", and does not follow "
-        + successor + " until " + lostServer + " replicates again";
+                + successor + " until " + lostServer + " replicates again";
         progress.addError(warning);
         context.record(warning);
     }

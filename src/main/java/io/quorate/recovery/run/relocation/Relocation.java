@@ -98,8 +98,8 @@ public final class Relocation implements Procedure {
                 .withRestartableReplicas(diagnosedState, List.of())
                 .runningReplicas()));
 
-        CompletionStage<Boolean> isBack =
-                tasks.fork(() -> !wasReachableAtDiagnosis() && context.failedServerPing().isReachable());
+        CompletionStage<Boolean> isBack = tasks.fork(
+                () -> !wasReachableAtDiagnosis() && context.failedServerPing().isReachable());
         RelocationState probedState = probe();
         Optional<String> evidence = tasks.await(isBack)
                 ? Optional.of(diagnosedState.failed() + " is reachable again")

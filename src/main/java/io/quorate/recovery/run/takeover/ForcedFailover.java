@@ -83,7 +83,8 @@ final class ForcedFailover {
 
     /** The preview, or a refusal if no replica can be promoted. */
     RecoveryOutcome dryRun() {
-        PrimaryFailure failure = new PrimaryFailure(topology, primary(), command.designated()).withReprobedPositionsFromTopology();
+        PrimaryFailure failure =
+                new PrimaryFailure(topology, primary(), command.designated()).withReprobedPositionsFromTopology();
         return new DeadPrimaryPlanner(policy)
                 .preview(failure)
                 .fold(

@@ -60,7 +60,8 @@ public sealed interface TakeoverCommand {
             implements TakeoverCommand {}
 
     /** The entry for the recovery history and the hooks. As in orchestrator, its analysis is always {@code DeadMaster}. */
-    default FailureSummary summary(InstanceKey primary, Topology currentTopology, String description, List<String> evidence) {
+    default FailureSummary summary(
+            InstanceKey primary, Topology currentTopology, String description, List<String> evidence) {
         return new FailureSummary(
                 primary,
                 "DeadMaster",

@@ -131,8 +131,8 @@ final class TakeoverPreflight {
         Tasks tasks = services.tasks();
         CompletionStage<List<BusyClient>> busyClientsFuture =
                 tasks.fork(() -> busyClients(pair.primary().key()));
-        Optional<Boolean> hasReplicationPrivilege =
-                hasReplicationPrivilege(pair.target().key(), pair.targetChannel().user());
+        Optional<Boolean> hasReplicationPrivilege = hasReplicationPrivilege(
+                pair.target().key(), pair.targetChannel().user());
         List<BusyClient> clients = tasks.await(busyClientsFuture);
         return new TakeoverProbe(
                 PurgedGtids.addTo(currentTopology, List.of(pair.target().key()), connections),

@@ -68,7 +68,8 @@ final class TargetChecks {
         }
         GtidSet missing =
                 MissingTransactions.of(applied.get(), executed, plan.pair().targetChannel());
-        return Optional.of(plan.isByGtid() ? missing : MissingTransactions.beforeReplicaPosition(applied.get(), missing))
+        return Optional.of(
+                        plan.isByGtid() ? missing : MissingTransactions.beforeReplicaPosition(applied.get(), missing))
                 .filter(set -> !set.isEmpty())
                 .map(set -> plan.target() + " lacks transactions of " + plan.primary() + ": " + set.toLine()
                         + "; restore it from a new backup, or choose another target");

@@ -34,10 +34,11 @@ class MoveEquivalentTest {
                         .map(Instance::serverUuid)
                         .orElseThrow()
                 : uuidOverride;
-        EquivalentCoordinates equivalents = (server, coordinates) -> server.equals(key("db1"))
-                        && coordinates.equals(BinlogCoordinates.binary("bin.000009", 500))
-                ? List.of(new ServerCoordinates(key("db2"), recordedUuid, BinlogCoordinates.binary("db2-bin.000003", 600)))
-                : List.of();
+        EquivalentCoordinates equivalents = (server, coordinates) ->
+                server.equals(key("db1")) && coordinates.equals(BinlogCoordinates.binary("bin.000009", 500))
+                        ? List.of(new ServerCoordinates(
+                                key("db2"), recordedUuid, BinlogCoordinates.binary("db2-bin.000003", 600)))
+                        : List.of();
         PlanningResult planningResult =
                 move.plan(new PlanContext(topology, OperationPolicy.DEFAULTS, Topologies.NOW, equivalents));
         return planningResult.fold(
@@ -61,7 +62,8 @@ class MoveEquivalentTest {
     void ignoresCoordinatesOfAReplacedOrResetServer() {
         assertThat(planTextOrRefusalCode(STOPPED_REPLICA_TOPOLOGY, "11111111-2222-3333-4444-555555555555"))
                 .isEqualTo("too-complex");
-        assertThat(planTextOrRefusalCode(STOPPED_REPLICA_TOPOLOGY.replace("db2-bin.000003:700", "db2-bin.000001:200"), ""))
+        assertThat(planTextOrRefusalCode(
+                        STOPPED_REPLICA_TOPOLOGY.replace("db2-bin.000003:700", "db2-bin.000001:200"), ""))
                 .isEqualTo("too-complex");
     }
 

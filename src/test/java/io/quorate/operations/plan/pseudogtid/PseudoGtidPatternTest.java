@@ -26,8 +26,7 @@ class PseudoGtidPatternTest {
     void aRegexMatchesAnywhereInTheStatement() {
         PseudoGtidPattern pattern =
                 PseudoGtidPattern.ofRegex(UserPattern.compile("pseudo_gtid_hint__asc:[0-9a-f]+"), "");
-        assertThat(pattern.isEntry())
-                .accepts("use `meta`; drop view if exists `meta`.`_pseudo_gtid_hint__asc:5f`");
+        assertThat(pattern.isEntry()).accepts("use `meta`; drop view if exists `meta`.`_pseudo_gtid_hint__asc:5f`");
         assertThat(pattern.sortKey("anything asc:1")).isEmpty();
         assertThat(pattern.isConfigured()).isTrue();
     }

@@ -40,7 +40,8 @@ class TrimmedJournalTest {
 
     /** Appends and trims as {@link LogWriter} does. */
     private void append(List<Write> writes, boolean trimsJournal) {
-        boolean needsCheckpoint = writes.stream().anyMatch(w -> w instanceof Write.Compact || w instanceof Write.Install);
+        boolean needsCheckpoint =
+                writes.stream().anyMatch(w -> w instanceof Write.Compact || w instanceof Write.Install);
         writes.forEach(write -> durableState = durableState.with(write));
         Optional<JournalEvent.Checkpoint> checkpoint = needsCheckpoint ? Optional.of(checkpoint()) : Optional.empty();
         journal.put(

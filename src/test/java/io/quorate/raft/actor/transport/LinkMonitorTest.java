@@ -48,7 +48,8 @@ class LinkMonitorTest {
     @Test
     void repliesThatAreLateButWithinTheTimeoutCauseNoReconnect() {
         for (int round = 0; round < 20; round++) {
-            assertThat(runTicks(TIMEOUT_TICKS, false, false)).doesNotContain(RESET_MESSAGE_CONNECTION, RESET_CONTROL_CONNECTION);
+            assertThat(runTicks(TIMEOUT_TICKS, false, false))
+                    .doesNotContain(RESET_MESSAGE_CONNECTION, RESET_CONTROL_CONNECTION);
             monitor.onMessageReply(0);
             monitor.onControlReply();
         }
@@ -88,7 +89,9 @@ class LinkMonitorTest {
         assertThat(runTicks(TIMEOUT_TICKS, false, false)).contains(RESET_MESSAGE_CONNECTION);
 
         sentBytes += MEBIBYTE;
-        assertThat(runTicks(60, false, true)).as("actions while the transfer is resent").doesNotContain(RESET_MESSAGE_CONNECTION);
+        assertThat(runTicks(60, false, true))
+                .as("actions while the transfer is resent")
+                .doesNotContain(RESET_MESSAGE_CONNECTION);
         assertThat(runTicks(15, false, true)).contains(RESET_MESSAGE_CONNECTION);
     }
 

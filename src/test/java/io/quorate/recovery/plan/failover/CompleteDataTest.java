@@ -1,8 +1,8 @@
 package io.quorate.recovery.plan.failover;
 
+import static io.quorate.model.Topologies.key;
 import static io.quorate.recovery.plan.LastResortFixtures.withFilteredReplicasAllowed;
 import static io.quorate.recovery.plan.LastResortFixtures.withLastResortPromotionPrevented;
-import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
@@ -105,8 +105,8 @@ class CompleteDataTest {
     @ParameterizedTest
     @CsvSource({"+ b errant=1, REFUSED", "+ b errant=1;+ c gtid=1-970, c", "+ b version=8.4.3;+ c gtid=1-970, c"})
     void aPolicyForbidsLastResortCandidates(String replicas, String expected) {
-        PlanResult result =
-                Plans.result(topologyText(";" + replicas), policyWith(withLastResortPromotionPrevented(LastResort.DEFAULT, true)));
+        PlanResult result = Plans.result(
+                topologyText(";" + replicas), policyWith(withLastResortPromotionPrevented(LastResort.DEFAULT, true)));
 
         assertThat(result.<String>fold(plan -> plan.successor().host(), refusal -> "REFUSED"))
                 .isEqualTo(expected);
@@ -117,7 +117,9 @@ class CompleteDataTest {
     @ParameterizedTest
     @CsvSource({"+ b filtered, b", "+ b filtered rule=prefer;+ c errant=1, c"})
     void filteredReplicasRankLastWhenAllowed(String replicas, String expected) {
-        assertThat(Plans.plan(topologyText(";" + replicas), policyWith(withFilteredReplicasAllowed(LastResort.DEFAULT, true)))
+        assertThat(Plans.plan(
+                                topologyText(";" + replicas),
+                                policyWith(withFilteredReplicasAllowed(LastResort.DEFAULT, true)))
                         .successor())
                 .isEqualTo(key(expected));
     }

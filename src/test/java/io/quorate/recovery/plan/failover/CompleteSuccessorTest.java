@@ -1,7 +1,7 @@
 package io.quorate.recovery.plan.failover;
 
-import static io.quorate.recovery.plan.LastResortFixtures.withFilteredReplicasAllowed;
 import static io.quorate.model.Topologies.key;
+import static io.quorate.recovery.plan.LastResortFixtures.withFilteredReplicasAllowed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Blockage;

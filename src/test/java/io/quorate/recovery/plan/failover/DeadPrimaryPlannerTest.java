@@ -1,7 +1,7 @@
 package io.quorate.recovery.plan.failover;
 
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefuseKnownDataLoss;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIgnoredHosts;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefuseKnownDataLoss;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;

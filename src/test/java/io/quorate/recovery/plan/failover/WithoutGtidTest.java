@@ -1,8 +1,8 @@
 package io.quorate.recovery.plan.failover;
 
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefuseKnownDataLoss;
 import static io.quorate.operations.plan.OperationPolicyFixtures.withPseudoGtid;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefuseKnownDataLoss;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
@@ -249,7 +249,8 @@ class WithoutGtidTest {
                 + db2 io-error
                 + db3 io-error lag=900s
                 """));
-        assertThat(preparation.foldPreparation(ioThreadStop -> ioThreadStop.plan().toString(), Refusal::toString))
+        assertThat(preparation.foldPreparation(
+                        ioThreadStop -> ioThreadStop.plan().toString(), Refusal::toString))
                 .isEqualTo("""
                 1. Stop the replicas' I/O threads and read their positions
                    db2:3306: stop the I/O thread

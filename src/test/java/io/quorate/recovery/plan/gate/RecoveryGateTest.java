@@ -49,8 +49,10 @@ class RecoveryGateTest {
             promoted the failed server, true,  true
             other cluster,           false, true
             """)
-    void anEarlierRecoveryBlocksANewRecoveryDependingOnItsState(String earlierRecoveryCase, boolean isForced, boolean expected) {
-        List<RecoveryRecord> recoveries = earlierRecoveryCase.equals("none") ? List.of() : List.of(earlierRecovery(earlierRecoveryCase));
+    void anEarlierRecoveryBlocksANewRecoveryDependingOnItsState(
+            String earlierRecoveryCase, boolean isForced, boolean expected) {
+        List<RecoveryRecord> recoveries =
+                earlierRecoveryCase.equals("none") ? List.of() : List.of(earlierRecovery(earlierRecoveryCase));
         RecoveryGate.Decision decision = RecoveryGate.evaluate(
                 failure("db1"),
                 rule(ClusterFilter.ALL),

@@ -42,7 +42,8 @@ final class GateAndRecoveryFixtures {
     private GateAndRecoveryFixtures() {}
 
     static Check checkFor(Gate gate) {
-        ReadinessForecast readinessForecast = evaluatorBlockedBy(gate).currentFailures().get(0);
+        ReadinessForecast readinessForecast =
+                evaluatorBlockedBy(gate).currentFailures().get(0);
         return readinessForecast.checks().stream()
                 .filter(check -> check.gate() == gate)
                 .findFirst()

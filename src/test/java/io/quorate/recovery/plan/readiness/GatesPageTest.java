@@ -45,7 +45,9 @@ class GatesPageTest {
     void eachFixtureFailsExactlyOneGate(Gate gate) {
         ReadinessForecast readinessForecast = gate == Gate.MAINTENANCE
                 ? forecastInMaintenance()
-                : GateAndRecoveryFixtures.evaluatorBlockedBy(gate).currentFailures().get(0);
+                : GateAndRecoveryFixtures.evaluatorBlockedBy(gate)
+                        .currentFailures()
+                        .get(0);
         assertThat(readinessForecast.checks().stream().filter(Check::hasFailed).map(Check::gate))
                 .containsExactly(gate);
         assertThat(readinessForecast.isRecoveredAutomatically()).isFalse();

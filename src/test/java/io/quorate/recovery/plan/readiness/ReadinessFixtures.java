@@ -24,7 +24,8 @@ public final class ReadinessFixtures {
     /** Enables automatic recovery of primaries and intermediate sources in all clusters. */
     public static final RecoveryPolicy RECOVER_ALL = withScope(
             RecoveryPolicy.DEFAULT,
-            withIntermediateSourceFilter(withPrimaryFilter(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL), ClusterFilter.ALL));
+            withIntermediateSourceFilter(
+                    withPrimaryFilter(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL), ClusterFilter.ALL));
 
     private ReadinessFixtures() {}
 

@@ -1,8 +1,8 @@
 package io.quorate.recovery.plan.readiness;
 
+import static io.quorate.analysis.AnalysisSettingsFixtures.withConfirmation;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefuseKnownDataLoss;
-import static io.quorate.analysis.AnalysisSettingsFixtures.withConfirmation;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -70,11 +70,13 @@ class ReadinessForecastTest {
     void reportsTheEvidenceThatAFailoverWouldRequire() {
         Confirmation stricterConfirmation = new Confirmation(3, Duration.ofSeconds(5), 4);
         assertThat(evidenceMessage(Confirmation.DEFAULT))
-                .isEqualTo("2 of its 2 replicas would confirm the failure; if the server hangs, confirmation requires: 2"
-                        + " attempts, 1 replica");
+                .isEqualTo(
+                        "2 of its 2 replicas would confirm the failure; if the server hangs, confirmation requires: 2"
+                                + " attempts, 1 replica");
         assertThat(evidenceMessage(stricterConfirmation))
-                .isEqualTo("2 of its 2 replicas would confirm the failure; if the server hangs, confirmation requires: 3"
-                        + " attempts, 5.0 s, 2 replicas");
+                .isEqualTo(
+                        "2 of its 2 replicas would confirm the failure; if the server hangs, confirmation requires: 3"
+                                + " attempts, 5.0 s, 2 replicas");
     }
 
     private static String evidenceMessage(Confirmation confirmation) {
@@ -374,8 +376,9 @@ class ReadinessForecastTest {
     /** The previous recovery found no successor, and the next recovery would fail for the same reason. */
     @Test
     void reportsAMissingSuccessorRatherThanTheBlockByAnEarlierRecovery() {
-        ReadinessForecast readinessForecast =
-                GateAndRecoveryFixtures.evaluatorAfterFailedRecovery().currentFailures().get(0);
+        ReadinessForecast readinessForecast = GateAndRecoveryFixtures.evaluatorAfterFailedRecovery()
+                .currentFailures()
+                .get(0);
         assertThat(readinessForecast.checks().stream().filter(Check::hasFailed).map(Check::gate))
                 .containsExactly(Gate.EARLIER_RECOVERY, Gate.SUCCESSOR);
         assertThat(readinessForecast.obstacle().map(Check::gate)).contains(Gate.SUCCESSOR);
@@ -384,12 +387,15 @@ class ReadinessForecastTest {
     /** A running recovery must not be reported as blocking the recovery of the failure that it is handling. */
     @Test
     void readinessIsUndecidedWhileARecoveryRuns() {
-        ReadinessForecast readinessForecast =
-                GateAndRecoveryFixtures.evaluatorDuringRecovery().currentFailures().get(0);
+        ReadinessForecast readinessForecast = GateAndRecoveryFixtures.evaluatorDuringRecovery()
+                .currentFailures()
+                .get(0);
         assertThat(readinessForecast.obstacle().orElseThrow().message())
                 .isEqualTo("recovery 7 of db1:3306 (DeadMaster) is running");
         assertThat(readinessForecast.checks()).noneMatch(Check::hasFailed);
-        assertThat(Readiness.of(GateAndRecoveryFixtures.evaluatorDuringRecovery()).state()).isEqualTo(State.UNDECIDED);
+        assertThat(Readiness.of(GateAndRecoveryFixtures.evaluatorDuringRecovery())
+                        .state())
+                .isEqualTo(State.UNDECIDED);
     }
 
     @Test

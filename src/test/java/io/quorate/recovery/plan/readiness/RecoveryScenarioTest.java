@@ -1,9 +1,9 @@
 package io.quorate.recovery.plan.readiness;
 
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefuseKnownDataLoss;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIgnoredHosts;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withLostServers;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefuseKnownDataLoss;
 import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.readinessEvaluator;
 import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -150,7 +150,8 @@ class RecoveryScenarioTest {
             return List.of(GateAndRecoveryFixtures.runningRecovery("db9"));
         }
         return scenario.settings().contains("promoted-a-minute-ago")
-                ? List.of(GateAndRecoveryFixtures.completedWithSuccessor(GateAndRecoveryFixtures.runningRecovery("db9"), "db1"))
+                ? List.of(GateAndRecoveryFixtures.completedWithSuccessor(
+                        GateAndRecoveryFixtures.runningRecovery("db9"), "db1"))
                 : List.of();
     }
 

@@ -1,7 +1,7 @@
 package io.quorate.recovery.run.control;
 
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefuseKnownDataLoss;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withFailOnHookFailure;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefuseKnownDataLoss;
 import static io.quorate.recovery.run.Incident.result;
 import static org.assertj.core.api.Assertions.assertThat;
 

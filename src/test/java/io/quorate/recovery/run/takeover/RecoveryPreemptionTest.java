@@ -129,7 +129,15 @@ class RecoveryPreemptionTest {
 
     private void registerIntermediateRecovery(long epoch) {
         fixture.log.propose(new RecoveryChange.RegisterRecovery(
-                "intermediate", RecoveryKind.INTERMEDIATE_SOURCE, FAILURE, "n2", epoch, 0, true, Instant.now(), TIMEOUT));
+                "intermediate",
+                RecoveryKind.INTERMEDIATE_SOURCE,
+                FAILURE,
+                "n2",
+                epoch,
+                0,
+                true,
+                Instant.now(),
+                TIMEOUT));
     }
 
     /** Registers a recovery that this node cannot cancel, and returns tasks that run {@code onSleep} at each sleep. */
