@@ -20,8 +20,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * Pins every type, field and enum name that is stored or sent between nodes. To rename one in Java, keep its stored name
- * with {@code @JsonProperty}. {@code -Dquorate.write=true} appends new names and never removes one.
+ * Pins every type, field and enum name that is stored or sent between nodes. To rename one in Java, keep its stored
+ * name with {@code @JsonProperty}. {@code -Dquorate.write=true} appends new names and never removes one.
  */
 class StoredNamesTest {
 

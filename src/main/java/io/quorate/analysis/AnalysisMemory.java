@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the analysis remembers about one cluster from earlier probes, such as how long a replica has made no progress.
- * Immutable: for each new topology, the caller obtains an updated memory from {@link #updatedWith} and then analyzes that
- * topology.
+ * Immutable: for each new topology, the caller obtains an updated memory from {@link #updatedWith} and then analyzes
+ * that topology.
  *
  * <p>Observations from before this process started are not evidence and cannot confirm a failure. This rule replaces
  * orchestrator's fixed wait after startup.
@@ -214,8 +214,8 @@ public final class AnalysisMemory {
     }
 
     /**
-     * Whether the replica has received events after the given time. Only recent progress counts: at most {@code duration}
-     * may lie between the probe that showed the progress and the replica's latest probe.
+     * Whether the replica has received events after the given time. Only recent progress counts: at most
+     * {@code duration} may lie between the probe that showed the progress and the replica's latest probe.
      */
     boolean hasReceivedEvents(InstanceKey replica, Instant since, Duration duration) {
         IoThreadHistory history = ioThreadHistories.get(replica);

@@ -22,7 +22,8 @@ import java.util.List;
  *     ({@code ReplacePrimaryThatCannotWrite})
  * @param refusalTimeout how long a primary may refuse clients because of too many connections before it is replaced
  *     ({@code ReplacePrimaryRefusingClientsSeconds}); zero disables the replacement
- * @param skipsHealthyLeafServers whether to skip healthy servers without replicas ({@code ReduceReplicationAnalysisCount})
+ * @param skipsHealthyLeafServers whether to skip healthy servers without replicas
+ *     ({@code ReduceReplicationAnalysisCount})
  * @param ignoredHosts host name patterns; a matching server is neither recovered nor shown by the v1 API
  *     ({@code RecoveryIgnoreHostnameFilters})
  * @param confirmation the evidence that a recovery requires

@@ -68,7 +68,9 @@ public final class Analyzer {
         return diagnose(facts).orElseGet(() -> healthy(facts));
     }
 
-    /** Whether at least one probe of the server has finished. A newly discovered server is not diagnosed before that. */
+    /**
+     * Whether at least one probe of the server has finished. A newly discovered server is not diagnosed before that.
+     */
     private static boolean wasProbed(Observation observation) {
         return observation.lastChecked().isPresent();
     }

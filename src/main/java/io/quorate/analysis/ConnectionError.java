@@ -10,7 +10,8 @@ import java.util.Optional;
  * status until the next retry, by default a minute later, so it may be old. The probe times are used because MariaDB
  * reports no timestamp for the error, and MySQL's timestamp comes from the replica's own clock.
  *
- * @param lastProbeWithoutError the start of the last probe without the error; empty if the first probe already showed it
+ * @param lastProbeWithoutError the start of the last probe without the error; empty if the first probe already showed
+ *     it
  * @param firstSeenAt the start of the first probe that showed the error
  */
 record ConnectionError(ReplicationError error, Optional<Instant> lastProbeWithoutError, Instant firstSeenAt) {

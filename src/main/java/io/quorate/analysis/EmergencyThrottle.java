@@ -10,8 +10,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how often emergency actions run on a server. Immutable: the caller keeps {@link Decision#updatedThrottle}. Probes and I/O
- * thread restarts are limited separately. Probing a server as a source and probing it as a replica share one limit.
+ * Limits how often emergency actions run on a server. Immutable: the caller keeps {@link Decision#updatedThrottle}.
+ * Probes and I/O thread restarts are limited separately. Probing a server as a source and probing it as a replica share
+ * one limit.
  */
 public final class EmergencyThrottle {
 

@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
  * must be remembered: once the primary has assigned the same GTIDs to new transactions, the GTID sets no longer reveal
  * it. Immutable.
  *
- * @param receivedAtDisconnect what each replica had received when it lost the connection to its source; kept until the source
- *     is probed again
+ * @param receivedAtDisconnect what each replica had received when it lost the connection to its source; kept until the
+ *     source is probed again
  */
 record LostTransactionTracker(
         Map<InstanceKey, ReceivedTransactions> receivedAtDisconnect,
@@ -34,7 +34,8 @@ record LostTransactionTracker(
      *
      * @param reusedGtids the GTIDs of lost transactions that the primary has assigned to new transactions
      * @param hasDiverged whether replication has resumed since the primary reused the GTIDs. The replica then no
-     *     longer shares the cluster's history. Until then the replica is a consistent copy, and a forced failover can promote it
+     *     longer shares the cluster's history. Until then the replica is a consistent copy, and a forced failover can
+     *     promote it
      */
     record AffectedReplica(
             InstanceKey primary,

@@ -449,8 +449,8 @@ final class Rules {
     }
 
     /**
-     * Describes the replicas when none is replicating. Unreachable replicas are described only as unreachable, because the
-     * state of their threads is unknown.
+     * Describes the replicas when none is replicating. Unreachable replicas are described only as unreachable, because
+     * the state of their threads is unknown.
      */
     private static String describeNonReplicatingReplicas(Facts f) {
         if (noReplicaReachable(f)) {

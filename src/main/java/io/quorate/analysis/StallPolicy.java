@@ -64,12 +64,12 @@ public record StallPolicy(Kind kind, Duration delay) {
     }
 
     /**
-     * The earliest time at which an automatic recovery may promote a replica, given which replicas it has stopped. Empty
-     * if the primary has not timed out, or can no longer acknowledge commits.
+     * The earliest time at which an automatic recovery may promote a replica, given which replicas it has stopped.
+     * Empty if the primary has not timed out, or can no longer acknowledge commits.
      *
      * @param topology as diagnosed, before the recovery changed any server
-     * @param stoppedReplicas replicas whose I/O thread is verified to be stopped; a thread that is still connecting does not
-     *     count
+     * @param stoppedReplicas replicas whose I/O thread is verified to be stopped; a thread that is still connecting
+     *     does not count
      */
     public static Optional<Instant> earliestPromotionTime(
             Topology topology, InstanceKey primary, Set<InstanceKey> stoppedReplicas, AnalysisSettings settings) {

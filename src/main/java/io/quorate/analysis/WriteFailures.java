@@ -10,7 +10,8 @@ import java.time.Instant;
  *
  * @param since the start of the first probe
  * @param latestProbeAt the start of the latest probe
- * @param isServerFault whether the latest probe failed because of the server itself, and not because a session holds a lock
+ * @param isServerFault whether the latest probe failed because of the server itself, and not because a session holds a
+ *     lock
  * @param reason why the latest probe failed
  */
 record WriteFailures(Instant since, int attempts, Instant latestProbeAt, boolean isServerFault, String reason) {

@@ -3,8 +3,8 @@
  * and returns records or exceptions that tell the caller what to do next.
  *
  * <p>It depends only on Jackson and the JDK, not on the server or Akka. It caches no topology state, and leaves all
- * decisions to the node that receives a request. The API's legacy field names ({@code master}, {@code slave}) are mapped
- * to primary, source and replica.
+ * decisions to the node that receives a request. The API's legacy field names ({@code master}, {@code slave}) are
+ * mapped to primary, source and replica.
  *
  * <p>Read {@link io.quorate.client.QuorateClient} first, then {@link io.quorate.client.QuorateException}.
  */

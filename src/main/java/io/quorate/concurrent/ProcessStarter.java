@@ -13,9 +13,9 @@ import java.util.List;
 /**
  * Starts child processes, but not while a thread of this process is blocked in a page fault.
  *
- * <p>On a hung disk, SQLite blocks in a page fault on its memory-mapped index. A {@code fork()} would wait for that fault
- * while it holds the kernel's lock on the address space, which soon blocks every other thread. The node could then neither
- * answer a health check nor exit.
+ * <p>On a hung disk, SQLite blocks in a page fault on its memory-mapped index. A {@code fork()} would wait for that
+ * fault while it holds the kernel's lock on the address space, which soon blocks every other thread. The node could
+ * then neither answer a health check nor exit.
  */
 public final class ProcessStarter {
 
@@ -24,7 +24,10 @@ public final class ProcessStarter {
 
     private final File threadsDirectory;
 
-    /** @param threadsDirectory a directory in the format of Linux's {@code /proc/PID/task}; nothing is checked if it is missing */
+    /**
+     * @param threadsDirectory a directory in the format of Linux's {@code /proc/PID/task}; nothing is checked if it is
+     *     missing
+     */
     ProcessStarter(File threadsDirectory) {
         this.threadsDirectory = threadsDirectory;
     }

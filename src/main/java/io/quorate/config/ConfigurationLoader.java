@@ -51,8 +51,8 @@ public final class ConfigurationLoader {
     }
 
     /**
-     * Reads the files together with overlays, which are the extra files that reload requests have named. The files override
-     * {@code earlierOverlays}, and {@code newOverlays} override the files.
+     * Reads the files together with overlays, which are the extra files that reload requests have named. The files
+     * override {@code earlierOverlays}, and {@code newOverlays} override the files.
      */
     LoadResult load(List<SourceFile> earlierOverlays, List<Path> files, List<SourceFile> newOverlays) {
         Findings findings = new Findings(files);

@@ -28,7 +28,9 @@ final class Overlays {
                 .map(location -> initialConfiguration.get(ProcessKeys.RELOAD_CONFIG_DIRECTORIES));
     }
 
-    /** @throws IllegalArgumentException if the file is not allowed or not JSON; the message quotes none of its content */
+    /**
+     * @throws IllegalArgumentException if the file is not allowed or not JSON; the message quotes none of its content
+     */
     SourceFile read(String name, List<Path> regularFiles) {
         List<Path> allowedDirectories = directories
                 .map(names -> names.stream().map(Path::of).map(loader::resolvePath))

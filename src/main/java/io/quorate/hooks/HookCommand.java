@@ -40,7 +40,8 @@ public final class HookCommand {
     /**
      * Parses a hook's command.
      *
-     * @param point the hook point; hooks that run after a role swap support neither placeholders nor a trailing {@code &}
+     * @param point the hook point; hooks that run after a role swap support neither placeholders nor a trailing
+     *     {@code &}
      * @param position the one-based position in the hook list
      */
     public static HookCommand parse(HookPoint point, int position, String text) {

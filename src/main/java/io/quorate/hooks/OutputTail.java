@@ -32,8 +32,8 @@ final class OutputTail {
     }
 
     /**
-     * Waits for the output to end or the timeout to expire, and returns the retained text. It starts with '…' if earlier
-     * output was dropped.
+     * Waits for the output to end or the timeout to expire, and returns the retained text. It starts with '…' if
+     * earlier output was dropped.
      */
     String text(Duration timeout) throws InterruptedException {
         reader.join(timeout.toMillis());

@@ -38,8 +38,8 @@ record Shell(String program) {
     /**
      * Returns shell assignments to put before the script, for the variables that it references and for all variables
      * with non-ASCII values. The same variables are also passed in the environment, but the JVM corrupts non-ASCII
-     * text there when Quorate runs in the C locale. The assignments go on the script's first line, so that line numbers in error
-     * messages do not change.
+     * text there when Quorate runs in the C locale. The assignments go on the script's first line, so that line numbers
+     * in error messages do not change.
      */
     String preamble(List<Placeholder> usedPlaceholders, HookValues values) {
         if (!isPosix()) {

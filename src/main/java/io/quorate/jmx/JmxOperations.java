@@ -18,7 +18,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Calls the service layer and waits for the result. Failures are thrown as JDK exceptions, which every client can read. */
+/**
+ * Calls the service layer and waits for the result. Failures are thrown as JDK exceptions, which every client can read.
+ */
 public final class JmxOperations {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -21,8 +21,8 @@ import java.util.Optional;
  * @param disk this node's append latency; empty if it is not measured
  * @param removalMessage explains that this node was removed from the Raft cluster, and what to do; empty for a
  *     member
- * @param notReadyReason why the Raft cluster cannot rely on this node yet; empty for a leader and for a voter that has caught
- *     up
+ * @param notReadyReason why the Raft cluster cannot rely on this node yet; empty for a leader and for a voter that has
+ *     caught up
  */
 public record NodeClusterStatus(
         Optional<String> clusterId,

@@ -33,7 +33,10 @@ final class OrchestratorMetrics {
             "raft.is_leader",
             "recover.pending");
 
-    /** These measure orchestrator's probe queues and backend tables. Quorate has neither, but collectors expect the names. */
+    /**
+     * These measure orchestrator's probe queues and backend tables. Quorate has neither, but collectors expect the
+     * names.
+     */
     private static final List<String> ALWAYS_ZERO = List.of(
             "discoveries.queue_length",
             "discoveries.dead_instances_queue_length",

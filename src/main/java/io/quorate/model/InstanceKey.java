@@ -28,7 +28,9 @@ public record InstanceKey(String host, int port) implements Comparable<InstanceK
     private static final Pattern BARE_IPV6 = Pattern.compile("[:0-9a-fA-F]*:[:0-9a-fA-F]*");
     private static final Pattern IPV4 = Pattern.compile("[0-9]+\\.[0-9]+\\.[0-9]+\\.[0-9]+");
 
-    /** Parses {@code host}, {@code host:port}, {@code [v6]:port} or {@code v6}; empty when the text is none of these. */
+    /**
+     * Parses {@code host}, {@code host:port}, {@code [v6]:port} or {@code v6}; empty when the text is none of these.
+     */
     public static Optional<InstanceKey> parse(String text, int defaultPort) {
         Matcher hostPort = HOST_PORT.matcher(text);
         if (hostPort.matches()) {

@@ -47,7 +47,8 @@ public final class PersistedConflicts {
     /**
      * Like {@link #asPrimary(Instance, boolean)}.
      *
-     * @param willBeMadeWritable whether Quorate makes a read-only primary writable, so that starting read-only is intended
+     * @param willBeMadeWritable whether Quorate makes a read-only primary writable, so that starting read-only is
+     *     intended
      */
     public static List<String> asPrimary(Instance server, boolean usesSemiSync, boolean willBeMadeWritable) {
         PersistedConflicts conflicts = new PersistedConflicts(server);

@@ -15,7 +15,8 @@ import java.util.TreeMap;
  *     is waiting
  * @param heldLock a lock that a session holds on a replica; visible only in MySQL's performance schema
  * @param missingPrivileges the privileges that the topology account lacks; see {@link Privileges}
- * @param queryErrors the error of each probe statement that failed; a configured query is named by its configuration key
+ * @param queryErrors the error of each probe statement that failed; a configured query is named by its configuration
+ *     key
  * @param channelsWithoutAccount channels that would lose their replication account if stopped; see
  *     {@link Instance#losesAccountOnStop}
  * @param channelsNeverConnected channels that have not reached their source since the server started

@@ -38,8 +38,8 @@ public interface TransactionHistory {
     void setPurged(GtidSet set) throws ServerException;
 
     /**
-     * Sets each domain of MariaDB's {@code gtid_slave_pos} to the later of its present value and {@code gtid_binlog_pos}.
-     * Like every change of that variable, this pauses the channels that are running.
+     * Sets each domain of MariaDB's {@code gtid_slave_pos} to the later of its present value and
+     * {@code gtid_binlog_pos}. Like every change of that variable, this pauses the channels that are running.
      */
     void mergeBinlogPosition() throws ServerException;
 

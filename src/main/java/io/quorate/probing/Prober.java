@@ -122,8 +122,8 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     private int answerableRequestCount;
 
     /**
-     * The number of consecutive calls that failed or were made on demand. After {@code MAX_HIGH_PRIORITY_CALLS}, further calls
-     * get a lower priority.
+     * The number of consecutive calls that failed or were made on demand. After {@code MAX_HIGH_PRIORITY_CALLS},
+     * further calls get a lower priority.
      */
     private int consecutiveUrgentCalls;
 

@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Selects the servers that were probed since the previous call, so that each probe is examined once. Not thread-safe. */
+/**
+ * Selects the servers that were probed since the previous call, so that each probe is examined once. Not thread-safe.
+ */
 final class NewProbes {
 
     private Map<InstanceKey, Optional<Instant>> examinedProbeTimes = Map.of();

@@ -21,7 +21,9 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes to the audit log what an observe-only leader would have done. Each conclusion is recorded once per failure. */
+/**
+ * Writes to the audit log what an observe-only leader would have done. Each conclusion is recorded once per failure.
+ */
 public final class ObserverAudit {
 
     /** Short, because the tool that really performs failovers, such as orchestrator, may end a failure in seconds. */

@@ -41,8 +41,8 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
      * if some servers split off and report the same alias.
      *
      * @param rank the claim's priority. The criteria, most important first: (1) the cluster already has the alias;
-     *     (2) the alias was set manually; (3) after a split, the cluster has more of the original servers; (4) the server
-     *     that answered the alias query is reachable; (5) that server is writable; (6) it has more replicas
+     *     (2) the alias was set manually; (3) after a split, the cluster has more of the original servers; (4) the
+     *     server that answered the alias query is reachable; (5) that server is writable; (6) it has more replicas
      */
     record Claim(String clusterName, String alias, int rank) {
 

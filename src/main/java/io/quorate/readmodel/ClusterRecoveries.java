@@ -75,8 +75,8 @@ public final class ClusterRecoveries {
     }
 
     /**
-     * The scopes (selectors of recoveries) to acknowledge for the named cluster; empty if the name is unknown. A cluster
-     * may no longer exist after its failover, so the name or alias that it had at that time is accepted too.
+     * The scopes (selectors of recoveries) to acknowledge for the named cluster; empty if the name is unknown. A
+     * cluster may no longer exist after its failover, so the name or alias that it had at that time is accepted too.
      *
      * @param currentCluster the cluster to which the name resolves now
      */

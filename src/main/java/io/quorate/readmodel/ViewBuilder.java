@@ -103,8 +103,8 @@ final class ViewBuilder {
     }
 
     /**
-     * Whether the update would leave a cluster's primary in no topology, so that its alias and ID would resolve to nothing.
-     * A promoted server leaves its old topology and joins its new one in two separate updates.
+     * Whether the update would leave a cluster's primary in no topology, so that its alias and ID would resolve to
+     * nothing. A promoted server leaves its old topology and joins its new one in two separate updates.
      */
     private boolean dropsRecordedPrimary(String name, LiveReadModel.Update update, ReplicatedState state) {
         for (InstanceKey key : memberKeys(cluster(name))) {

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Enforces or ends the fence of one server. It probes the current primary first, because an operator may have switched roles
- * since the last poll. Blocks the calling thread.
+ * Enforces or ends the fence of one server. It probes the current primary first, because an operator may have switched
+ * roles since the last poll. Blocks the calling thread.
  */
 final class FenceAction {
 

@@ -98,8 +98,8 @@ final class RepairActions {
     }
 
     /**
-     * Retries fencing the old primary without waiting for its next probe, because a hung server can resume, and a crashed
-     * server can be restarted, at any moment. Does not block.
+     * Retries fencing the old primary without waiting for its next probe, because a hung server can resume, and a
+     * crashed server can be restarted, at any moment. Does not block.
      */
     void retryFence(FenceAttempt attempt) {
         services.tasks().schedule(FENCE_RETRY_INTERVAL, () -> {

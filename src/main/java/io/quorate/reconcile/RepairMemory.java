@@ -32,7 +32,9 @@ final class RepairMemory {
     /** The UID of the recovery whose timeline announces a clone of the server. */
     String cloneAnnouncedRecoveryUid = "";
 
-    /** The UID of the recovery whose automatic rejoin has ended. Prevents a repeat if the stored status is unchanged. */
+    /**
+     * The UID of the recovery whose automatic rejoin has ended. Prevents a repeat if the stored status is unchanged.
+     */
     String rejoinEndedRecoveryUid = "";
 
     Optional<RepointAttempts> repointAttempts = Optional.empty();

@@ -12,9 +12,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 
 /**
- * A loopback TCP proxy in front of a server that simulates network faults: stalls, disconnects and latency. It reads the user
- * name from each login, so it can stall Quorate and let replicas through, or the reverse. The user of an encrypted
- * connection is unreadable and matches no account.
+ * A loopback TCP proxy in front of a server that simulates network faults: stalls, disconnects and latency. It reads
+ * the user name from each login, so it can stall Quorate and let replicas through, or the reverse. The user of an
+ * encrypted connection is unreadable and matches no account.
  *
  * <p>While the server is down, the link accepts a client and closes the connection at once, whereas a direct connection
  * would be refused. Thread-safe.
@@ -94,8 +94,8 @@ public final class StallableLink implements AutoCloseable {
     }
 
     /**
-     * Adds network latency: data arrives half of the round-trip time later in each direction. Unlike {@link #slowBy}, this
-     * does not limit throughput. A new connection is also delayed by the TCP handshake. Zero turns latency off.
+     * Adds network latency: data arrives half of the round-trip time later in each direction. Unlike {@link #slowBy},
+     * this does not limit throughput. A new connection is also delayed by the TCP handshake. Zero turns latency off.
      */
     public void setRoundTrip(Duration time) {
         roundTrip = time;

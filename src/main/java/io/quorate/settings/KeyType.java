@@ -18,7 +18,9 @@ public enum KeyType {
     PATTERN("pattern"),
     /** {@link java.util.List} of {@link String}. */
     TEXTS("list of strings"),
-    /** {@link java.util.List} of {@link io.quorate.hooks.HookDefinition}: shell commands with placeholders, or webhooks. */
+    /**
+     * {@link java.util.List} of {@link io.quorate.hooks.HookDefinition}: shell commands with placeholders, or webhooks.
+     */
     COMMANDS("list of commands"),
     /** {@link java.util.List} of regular expressions, as text. */
     PATTERNS("list of patterns"),

@@ -8,7 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable list of the latest writes to the key-value store. It consists of two linked chains, newest first. When the newer chain is full, the older chain is dropped, so adding a write takes constant time.
+ * An immutable list of the latest writes to the key-value store. It consists of two linked chains, newest first. When
+ * the newer chain is full, the older chain is dropped, so adding a write takes constant time.
  */
 final class RecentWrites {
 

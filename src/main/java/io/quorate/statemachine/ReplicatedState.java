@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The whole replicated state, as one immutable value. It results from applying the Raft log, and is stored in snapshots.
- * States from older
+ * The whole replicated state, as one immutable value. It results from applying the Raft log, and is stored in
+ * snapshots. States from older
  * versions may lack {@code registrations} and the components after it, which then default to empty.
  *
  * @param fleet the monitored servers

@@ -16,8 +16,8 @@ import java.util.TreeSet;
 /**
  * Assigns servers to clusters. A cluster is named after its root, the server at the top of the replication chain. With
  * circular replication there is no root: the cluster keeps its name if the server of that name is in the ring, and is
- * otherwise named after the lowest key in the ring. The additional channels of a multi-source replica do not merge clusters;
- * they only add their sources to this map.
+ * otherwise named after the lowest key in the ring. The additional channels of a multi-source replica do not merge
+ * clusters; they only add their sources to this map.
  *
  * <p>Not thread-safe. A change takes time in proportion to the subtree that moves.
  */

@@ -68,7 +68,8 @@ public final class ClusterMatcher {
      *     primaries became unreachable
      * @param reachable the members whose last probe succeeded
      * @param wasReplaced whether a failover replaced the topology's root server, and that server has not rejoined since
-     * @param multiSourceReplicas the multi-source replicas, which are in several clusters and so do not identify this cluster
+     * @param multiSourceReplicas the multi-source replicas, which are in several clusters and so do not identify this
+     *     cluster
      */
     public record ObservedTopology(
             String name,
@@ -136,8 +137,8 @@ public final class ClusterMatcher {
      * The changes to propose, in order.
      *
      * @param knownServers all known servers
-     * @param primariesInRecovery primaries that a running recovery is replacing; that recovery records the cluster's new primary
-     *     itself
+     * @param primariesInRecovery primaries that a running recovery is replacing; that recovery records the cluster's
+     *     new primary itself
      */
     public List<ClusterChange> changes(
             Collection<ObservedTopology> topologies,

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Keeps the latest observation of each monitored server, and sends it to the {@link Supervisor} of the server's cluster.
- * Starts a supervisor for each new cluster. A multi-source replica is sent to each of its clusters ({@link
+ * Keeps the latest observation of each monitored server, and sends it to the {@link Supervisor} of the server's
+ * cluster. Starts a supervisor for each new cluster. A multi-source replica is sent to each of its clusters ({@link
  * MultiSourceViews}). Not thread-safe.
  */
 final class ClusterRouter {

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposes changes to the set of known servers, based on what probes report. Only the leader proposes, and each server is
- * in at most one proposal at a time. Not thread-safe.
+ * Proposes changes to the set of known servers, based on what probes report. Only the leader proposes, and each server
+ * is in at most one proposal at a time. Not thread-safe.
  */
 final class DiscoveryProposer {
     private static final Logger LOG = LoggerFactory.getLogger(DiscoveryProposer.class);

@@ -51,8 +51,8 @@ final class EmergencyProber {
     private EmergencyThrottle throttle = EmergencyThrottle.NONE;
 
     /**
-     * @param onEnded receives the result of a reconnect on another thread; must arrange for {@link #onReconnectEnded} to be called
-     *     on the supervisor's thread
+     * @param onEnded receives the result of a reconnect on another thread; must arrange for {@link #onReconnectEnded}
+     *     to be called on the supervisor's thread
      */
     EmergencyProber(
             RecoveryServices services,

@@ -27,10 +27,10 @@ final class ErrantCheck {
      * A replica that has transactions which its source's last probe lacks. They may be errant, or the source's probe
      * may just be older.
      *
-     * @param executedGtids the replica's GTID set at the time {@code probedAt}; to be compared with a later probe of the
-     *     source
-     * @param gtidsBeforeSourceProbe an earlier GTID set of the replica, which was read before the source's latest probe and can
-     *     therefore be compared with that probe
+     * @param executedGtids the replica's GTID set at the time {@code probedAt}; to be compared with a later probe of
+     *     the source
+     * @param gtidsBeforeSourceProbe an earlier GTID set of the replica, which was read before the source's latest probe
+     *     and can therefore be compared with that probe
      */
     private record Suspect(
             InstanceKey source, GtidSet executedGtids, Instant probedAt, Optional<GtidSet> gtidsBeforeSourceProbe) {}

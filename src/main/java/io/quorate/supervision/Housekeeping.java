@@ -44,8 +44,8 @@ public record Housekeeping(Duration forgetAfter, Duration candidateExpiry, Durat
 
     /**
      * The change that forgets servers which have been unreachable for too long. The time counts from the first failed
-     * probe and not from the last successful probe, because after this node restarts, the time of the last successful probe
-     * comes from a stored record and may be outdated.
+     * probe and not from the last successful probe, because after this node restarts, the time of the last successful
+     * probe comes from a stored record and may be outdated.
      */
     private Optional<Change> forgetUnreachable(
             ReplicatedState state, Map<InstanceKey, Observation> observations, Instant now) {

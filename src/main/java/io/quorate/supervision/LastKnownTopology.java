@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the last known topology in the replicated state, and supplies it for servers that this process has never reached.
- * The leader writes a server's record only when it has changed, one batch at a time. Thread-safe.
+ * Keeps the last known topology in the replicated state, and supplies it for servers that this process has never
+ * reached. The leader writes a server's record only when it has changed, one batch at a time. Thread-safe.
  */
 public final class LastKnownTopology {
 

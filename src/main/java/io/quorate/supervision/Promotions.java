@@ -14,8 +14,8 @@ import java.util.Optional;
 
 /**
  * Corrects the observation of a server that was promoted after its last successful probe and is now unreachable.
- * That probe still shows the old source, so the server would count as an intermediate source and would not be failed over as a
- * primary.
+ * That probe still shows the old source, so the server would count as an intermediate source and would not be failed
+ * over as a primary.
  */
 final class Promotions {
 

@@ -53,7 +53,9 @@ final class RecoveryScheduler {
     private final Consumer<String> onEnded;
     private final RecentRearrangement rearrangement = new RecentRearrangement();
 
-    /** The failed server of each recovery that this scheduler started, by uid, until {@link #onRecoveryEnded} is called. */
+    /**
+     * The failed server of each recovery that this scheduler started, by uid, until {@link #onRecoveryEnded} is called.
+     */
     private final Map<String, InstanceKey> startedRecoveries = new HashMap<>();
 
     private final Map<InstanceKey, Instant> earliestRetryAt = new HashMap<>();
@@ -66,8 +68,8 @@ final class RecoveryScheduler {
     private final Map<InstanceKey, Instant> noSettingToChangeSince = new HashMap<>();
 
     /**
-     * @param onEnded receives the UID of each ended recovery, on any thread; must arrange for {@link #onRecoveryEnded} to be
-     *     called on the supervisor's thread
+     * @param onEnded receives the UID of each ended recovery, on any thread; must arrange for {@link #onRecoveryEnded}
+     *     to be called on the supervisor's thread
      */
     RecoveryScheduler(SupervisionServices services, ClusterVotes votes, Consumer<String> onEnded) {
         this.services = services;
@@ -198,9 +200,9 @@ final class RecoveryScheduler {
     }
 
     /**
-     * Whether to wait before reporting that a recovery found no server setting to change. A primary and its replicas are
-     * probed at different times, so their states can briefly contradict each other. Once all have been probed again,
-     * either a setting needs to change or the failure is gone.
+     * Whether to wait before reporting that a recovery found no server setting to change. A primary and its replicas
+     * are probed at different times, so their states can briefly contradict each other. Once all have been probed
+     * again, either a setting needs to change or the failure is gone.
      */
     private boolean shouldWaitForFreshProbes(
             FailureSummary failure, RecoveryKind kind, Topology topology, Instant now) {

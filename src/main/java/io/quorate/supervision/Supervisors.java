@@ -91,7 +91,9 @@ public final class Supervisors {
 
     private OptionalLong caughtUpEpoch = OptionalLong.empty();
 
-    /** @param factory starts a cluster's supervisor, given its name and the action to run after an interrupted recovery */
+    /**
+     * @param factory starts a cluster's supervisor, given its name and the action to run after an interrupted recovery
+     */
     Supervisors(
             SupervisionServices services,
             Mailbox mailbox,
@@ -176,7 +178,8 @@ public final class Supervisors {
 
     /**
      * The observation of a multi-source replica as the listener should see it. If the replica still has an unresolved
-     * status from a recovery, the result shows the channel of the recovered cluster; otherwise the observation is unchanged.
+     * status from a recovery, the result shows the channel of the recovered cluster; otherwise the observation is
+     * unchanged.
      */
     private Observation recoveredClusterView(Observation observation) {
         InstanceKey key = observation.key();

@@ -97,7 +97,9 @@ class ScenarioTest {
         };
     }
 
-    /** Checks an indented line. Its first word selects the part of the diagnosis to compare with the rest of the line. */
+    /**
+     * Checks an indented line. Its first word selects the part of the diagnosis to compare with the rest of the line.
+     */
     private static void checkDetail(String line, Diagnosis diagnosis, String report) {
         String expectedText = line.substring(line.indexOf(' ') + 1);
         switch (line.substring(0, line.indexOf(' '))) {

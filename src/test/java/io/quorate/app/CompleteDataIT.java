@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks readiness predictions and failovers with replication filters, errant GTIDs, mixed binlog formats and missing grants. */
+/**
+ * Checks readiness predictions and failovers with replication filters, errant GTIDs, mixed binlog formats and missing
+ * grants.
+ */
 class CompleteDataIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A transaction that is only partly sent when the primary dies. The primary must be behind a StallableLink proxy, which slows the
- * transfer.
+ * A transaction that is only partly sent when the primary dies. The primary must be behind a StallableLink proxy, which
+ * slows the transfer.
  */
 final class LargeTransaction {
 

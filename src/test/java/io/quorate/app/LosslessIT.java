@@ -17,7 +17,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A primary with lossless semi-sync fails and is replaced. When it returns, no replica acknowledges its commits. */
 class LosslessIT {
 
-    /** PrimaryStallSeconds is an hour, so a hung primary is replaced only because lossless semi-sync skips that wait. */
+    /**
+     * PrimaryStallSeconds is an hour, so a hung primary is replaced only because lossless semi-sync skips that wait.
+     */
     private static FailoverFixture start(ServerDistribution distribution) {
         FailoverFixture fixture = FailoverFixture.start(
                 distribution,

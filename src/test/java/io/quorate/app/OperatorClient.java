@@ -54,7 +54,9 @@ public final class OperatorClient {
         command("begin-downtime/" + hostAndPort(key) + "/tester/" + reason + "/1h");
     }
 
-    /** Registers a promotion rule: {@code must}, {@code prefer}, {@code neutral}, {@code prefer_not}, {@code must_not}. */
+    /**
+     * Registers a promotion rule: {@code must}, {@code prefer}, {@code neutral}, {@code prefer_not}, {@code must_not}.
+     */
     public void setPromotionRule(InstanceKey key, String promotionRule) {
         command("register-candidate/" + hostAndPort(key) + "/" + promotionRule);
     }

@@ -12,7 +12,10 @@ import io.quorate.sandbox.TopologyBuilder;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** An idle primary with two replicas, and helpers for failovers, takeovers and rejoins. The fields name each server's initial role. */
+/**
+ * An idle primary with two replicas, and helpers for failovers, takeovers and rejoins. The fields name each server's
+ * initial role.
+ */
 final class ThreeServerFixture implements AutoCloseable {
 
     private static final Map<String, ?> SETTINGS =

@@ -11,7 +11,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The wall clock of the processes that are started with {@link #commandPrefix}, set by libfaketime. Their monotonic clock is real. */
+/**
+ * The wall clock of the processes that are started with {@link #commandPrefix}, set by libfaketime. Their monotonic
+ * clock is real.
+ */
 final class FakeClock implements AutoCloseable {
 
     private static final Optional<Path> LIBRARY = Stream.of("x86_64", "aarch64")

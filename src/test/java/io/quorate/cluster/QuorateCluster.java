@@ -51,7 +51,8 @@ public final class QuorateCluster implements AutoCloseable {
     /**
      * Configures one node on each host of the network, without starting any.
      *
-     * @param advertisedAddresses the addresses at which the nodes reach each other, which may differ from their listen addresses
+     * @param advertisedAddresses the addresses at which the nodes reach each other, which may differ from their listen
+     *     addresses
      * @param dataFolders data directories by node number, for nodes that should not use the default
      */
     public static QuorateCluster of(

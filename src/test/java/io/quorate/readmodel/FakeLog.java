@@ -186,7 +186,8 @@ public final class FakeLog implements ReplicatedLog {
     }
 
     /**
-     * Notifies listeners that this node is the leader. {@link #leadership} reports that only after {@link #confirmLeadership}.
+     * Notifies listeners that this node is the leader. {@link #leadership} reports that only after
+     * {@link #confirmLeadership}.
      */
     public synchronized void announceUnconfirmedLeadership(long epoch) {
         leadership = new Leadership(false, epoch, Optional.of(node));

@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
  * The clock and the event queue of one simulation. Exactly one thread runs at a time. When a task blocks, its
  * thread runs the due inline events (actions that never block), and then passes control to the next task's thread.
  *
- * <p>The thread that creates the loop is the <em>driver</em>: simulated time passes only while the driver sleeps or waits.
+ * <p>The thread that creates the loop is the <em>driver</em>: simulated time passes only while the driver sleeps or
+ * waits.
  */
 public final class EventLoop implements AutoCloseable {
 
@@ -29,7 +30,9 @@ public final class EventLoop implements AutoCloseable {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
     private static final int MAX_EVENTS_PER_SECOND = 20_000;
 
-    /** If no event runs for this long in real time, the running thread is assumed to be stuck on a real lock or future. */
+    /**
+     * If no event runs for this long in real time, the running thread is assumed to be stuck on a real lock or future.
+     */
     private static final Duration HANG_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Deque<Carrier> IDLE_CARRIERS = new ConcurrentLinkedDeque<>();

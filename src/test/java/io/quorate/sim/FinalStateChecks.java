@@ -257,7 +257,9 @@ final class FinalStateChecks implements SimRaft.Listener {
         return Optional.empty();
     }
 
-    /** Without a primary a replica cannot replicate, but it must keep trying, so that it follows a source that returns. */
+    /**
+     * Without a primary a replica cannot replicate, but it must keep trying, so that it follows a source that returns.
+     */
     private static boolean isLeftStopped(SimServer server) {
         return server.instance()
                 .channel()

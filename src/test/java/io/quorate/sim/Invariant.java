@@ -1,8 +1,8 @@
 package io.quorate.sim;
 
 /**
- * The invariants that every simulation checks. The exemptions stated here are known limitations, documented under {@code
- * docs/reference/recovery}. A server is <em>impaired</em> while it is down, hung or cut off from a node, and
+ * The invariants that every simulation checks. The exemptions stated here are known limitations, documented under
+ * {@code docs/reference/recovery}. A server is <em>impaired</em> while it is down, hung or cut off from a node, and
  * when a statement sent to it is lost or fails.
  */
 public enum Invariant {
@@ -19,7 +19,9 @@ public enum Invariant {
      */
     LEASE,
 
-    /** A failover stops no replica before its intent is committed, and promotes only the server that the intent names. */
+    /**
+     * A failover stops no replica before its intent is committed, and promotes only the server that the intent names.
+     */
     INTENT,
 
     /**
@@ -62,14 +64,15 @@ public enum Invariant {
     SUCCESSOR_IS_WRITABLE,
 
     /**
-     * If the primary fails and no other server does, the outcome matches the {@code readiness} forecast: whether a replica is promoted,
-     * which one, and whether a commit is lost. With a lagging replica or a failing node, another successor is allowed.
+     * If the primary fails and no other server does, the outcome matches the {@code readiness} forecast: whether a
+     * replica is promoted, which one, and whether a commit is lost. With a lagging replica or a failing node, another
+     * successor is allowed.
      */
     READINESS,
 
     /**
-     * After the faults end: no recovery runs, no hook is pending, no temporary tag or lock is left, and each unimpaired replica
-     * replicates or was reported, unless its source restarted without transactions that the replica has.
+     * After the faults end: no recovery runs, no hook is pending, no temporary tag or lock is left, and each unimpaired
+     * replica replicates or was reported, unless its source restarted without transactions that the replica has.
      * At most one server is writable. If none is, the leader must report the reason, must not call
      * the cluster "ready", and must report every replica that was left stopped.
      */

@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks each promotion and its recorded result: {@link Invariant#HEALTHY_PRIMARY_KEPT}, {@link Invariant#COMPLETE_SUCCESSOR}
- * and {@link Invariant#SUCCESSOR_IS_WRITABLE}.
+ * Checks each promotion and its recorded result: {@link Invariant#HEALTHY_PRIMARY_KEPT},
+ * {@link Invariant#COMPLETE_SUCCESSOR} and {@link Invariant#SUCCESSOR_IS_WRITABLE}.
  */
 final class PromotionChecks implements SimRaft.Listener {
 

@@ -372,8 +372,8 @@ final class Scenario {
     }
 
     /**
-     * The first candidate restarts without its last transactions. A slow fencing hook lets that happen between two statements
-     * of the failover, so that no statement fails.
+     * The first candidate restarts without its last transactions. A slow fencing hook lets that happen between two
+     * statements of the failover, so that no statement fails.
      */
     private void sometimesRestartCandidate() {
         if (rareFaultRandom.nextInt(10) != 0) {

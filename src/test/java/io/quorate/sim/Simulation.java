@@ -39,8 +39,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Three nodes, one cluster of servers and its clients, under simulated time. A script adds servers, calls {@link #start},
- * injects {@link #faults} and waits for their results. The {@link Invariant invariants} are checked throughout.
+ * Three nodes, one cluster of servers and its clients, under simulated time. A script adds servers, calls
+ * {@link #start}, injects {@link #faults} and waits for their results. The {@link Invariant invariants} are checked
+ * throughout.
  *
  * <pre>{@code
  * Simulation.run(sim -> {

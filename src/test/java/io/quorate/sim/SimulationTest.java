@@ -68,7 +68,9 @@ class SimulationTest {
         assertThat(Scenario.run(seed).trace().lines()).containsExactlyElementsOf(trace);
     }
 
-    /** Identity hash codes and the iteration order of {@code Set.of} are constant within a JVM, but differ between JVMs. */
+    /**
+     * Identity hash codes and the iteration order of {@code Set.of} are constant within a JVM, but differ between JVMs.
+     */
     @Test
     void aSeedGivesTheSameTraceInAnotherJvm(@TempDir Path folder) throws IOException, InterruptedException {
         long firstSeed = TestSeed.get();

@@ -136,7 +136,9 @@ final class RoundSetup {
         applyNetworkConditions();
     }
 
-    /** Removes the multi-source replica's second channel. Its first channel stays stopped until the replica is rebuilt. */
+    /**
+     * Removes the multi-source replica's second channel. Its first channel stays stopped until the replica is rebuilt.
+     */
     void removeSecondChannel() {
         affectedServer(Circumstance.MULTI_SOURCE)
                 .ifPresent(replica -> environment.secondSource().detach(replica));

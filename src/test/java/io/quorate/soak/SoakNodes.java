@@ -91,7 +91,9 @@ final class SoakNodes implements AutoCloseable {
         }
     }
 
-    /** Status 503 means that nothing was changed, as after an election, and that the client should repeat the request. */
+    /**
+     * Status 503 means that nothing was changed, as after an election, and that the client should repeat the request.
+     */
     private JsonNode command(String path, int attempts) {
         ClusterNode leader = quorateCluster.leader();
         try (PlainHttp http = leader.connect(OPERATION_TIMEOUT)) {

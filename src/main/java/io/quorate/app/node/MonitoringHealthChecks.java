@@ -44,7 +44,9 @@ final class MonitoringHealthChecks {
         return List.of(stalledProbesCheck, lateProbesCheck);
     }
 
-    /** @param hookExecutor the executor of the hooks, so that the check also fails if hung hooks occupy all its threads */
+    /**
+     * @param hookExecutor the executor of the hooks, so that the check also fails if hung hooks occupy all its threads
+     */
     static HealthCheck ofHooks(Supplier<HookSets> hooks, LiveConfiguration liveConfiguration, Executor hookExecutor) {
         RepeatedAttemptCheck shellCheck = new RepeatedAttemptCheck(
                 new HealthProblem(

@@ -96,7 +96,8 @@ final class PeerWiring implements Peers.Host {
     /**
      * Starts to measure how long probe work waits inside this node, and passes the measurements to the probe queue.
      *
-     * @param routingExecutor runs a task after the probe results that are already waiting to be routed to their supervisors
+     * @param routingExecutor runs a task after the probe results that are already waiting to be routed to their
+     *     supervisors
      */
     void startMeasuringDelay(Executor routingExecutor) {
         Executor pingExecutor = executor("quorate.ping-io");

@@ -32,8 +32,9 @@ public final class TerminalText {
     }
 
     /**
-     * Returns a copy of the JSON in which every string and field name is escaped by {@link #escapeSingleLine}. The values of the
-     * fields named in {@code multiLineFields} keep their line breaks, because the caller splits them into lines.
+     * Returns a copy of the JSON in which every string and field name is escaped by {@link #escapeSingleLine}. The
+     * values of the fields named in {@code multiLineFields} keep their line breaks, because the caller splits them into
+     * lines.
      */
     public static JsonNode escapeJson(JsonNode node, Set<String> multiLineFields) {
         if (node.isObject()) {

@@ -57,8 +57,8 @@ public final class ToHttp {
     }
 
     /**
-     * The node name that is prepended to API messages. The host name comes from the system; for a host without a domain,
-     * the FQDN and the plain name are the same.
+     * The node name that is prepended to API messages. The host name comes from the system; for a host without a
+     * domain, the FQDN and the plain name are the same.
      */
     private static Optional<String> identity(Configuration config) {
         return switch (config.get(ProcessKeys.PREPEND_MESSAGES_WITH_ORC_IDENTITY)) {

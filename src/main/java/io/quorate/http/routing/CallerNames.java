@@ -47,8 +47,9 @@ public final class CallerNames {
     }
 
     /**
-     * Like {@link #ofDirectRequest}, but describes a request that another node forwarded as {@code user@client via peer}. The
-     * forwarding headers are trusted only if the connection comes from an address of the member that they name.
+     * Like {@link #ofDirectRequest}, but describes a request that another node forwarded as {@code user@client via
+     * peer}. The forwarding headers are trusted only if the connection comes from an address of the member that they
+     * name.
      */
     CompletionStage<String> of(HttpRequest request, Caller caller) {
         String directName = ofDirectRequest(request, caller);

@@ -109,8 +109,8 @@ public final class MysqlConnections {
     }
 
     /**
-     * Like {@link #open}, but a statement fails within seconds if a network fault has broken the connection. Use it only in
-     * callers that reconnect.
+     * Like {@link #open}, but a statement fails within seconds if a network fault has broken the connection. Use it
+     * only in callers that reconnect.
      */
     public Connection openWithLossDetection() throws SQLException {
         Connection connection = open();
@@ -123,8 +123,8 @@ public final class MysqlConnections {
     }
 
     /**
-     * Opens a connection as {@link #openWithLossDetection} does, without autocommit and at READ COMMITTED. The caller must use it
-     * at least once per renewal interval, or the server closes it as idle.
+     * Opens a connection as {@link #openWithLossDetection} does, without autocommit and at READ COMMITTED. The caller
+     * must use it at least once per renewal interval, or the server closes it as idle.
      */
     Connection openForWriting() throws SQLException {
         Connection connection = openWithLossDetection();

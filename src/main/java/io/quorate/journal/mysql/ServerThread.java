@@ -11,8 +11,8 @@ import java.util.Optional;
  * The server-side thread of a connection.
  *
  * @param server the server's host name, port and {@code server_id}
- * @param client the client's address and port. They distinguish this thread from a later one that gets the same ID after a
- *     server restart
+ * @param client the client's address and port. They distinguish this thread from a later one that gets the same ID
+ *     after a server restart
  */
 record ServerThread(String server, long id, String client) {
 
@@ -49,7 +49,8 @@ record ServerThread(String server, long id, String client) {
     /**
      * Looks this thread up in the process list.
      *
-     * @param otherConnection another connection of the same account, which can see this thread without the PROCESS privilege
+     * @param otherConnection another connection of the same account, which can see this thread without the PROCESS
+     *     privilege
      */
     State state(Connection otherConnection) throws SQLException {
         try (Statement statement = otherConnection.createStatement();

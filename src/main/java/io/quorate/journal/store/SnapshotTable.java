@@ -48,8 +48,8 @@ public final class SnapshotTable {
     }
 
     /**
-     * Writes the first {@code length} bytes as chunks numbered from {@code firstChunkNr}. A length of 0 writes one empty
-     * chunk.
+     * Writes the first {@code length} bytes as chunks numbered from {@code firstChunkNr}. A length of 0 writes one
+     * empty chunk.
      */
     public void writeChunks(Session session, long id, int firstChunkNr, byte[] bytes, int length) throws SQLException {
         PreparedStatement insert =

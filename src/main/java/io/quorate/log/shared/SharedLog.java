@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log of nodes that share a MySQL backend. The holder of a lease appends; the others read the entries and send their
- * proposals through the backend. See docs/internals/adr/0012-shared-backend.md.
+ * The log of nodes that share a MySQL backend. The holder of a lease appends; the others read the entries and send
+ * their proposals through the backend. See docs/internals/adr/0012-shared-backend.md.
  */
 public final class SharedLog implements ReplicatedLog {
 

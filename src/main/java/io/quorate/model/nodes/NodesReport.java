@@ -47,7 +47,8 @@ public record NodesReport(
      * @param probedServerCount the number of servers assigned to the node; empty if the node does not answer
      * @param isImpaired whether the node cannot reach most servers while a majority of the nodes can
      * @param clockSkew how far the node's wall clock is ahead of the local node's; empty if unknown
-     * @param hasNodeClockMismatch whether the node's {@link io.quorate.model.NodeClock} differs widely from the local node's
+     * @param hasNodeClockMismatch whether the node's {@link io.quorate.model.NodeClock} differs widely from the local
+     *     node's
      */
     public record Entry(
             PeerNode node,

@@ -15,8 +15,8 @@ import java.util.UUID;
  * of a node reassigns only that node's servers.
  *
  * @param dataCenters the data center of each participating node; an empty string for a node without a data center
- * @param fallbackDataCenters for each data center, the other data centers whose nodes take over its servers, in order of
- *     preference
+ * @param fallbackDataCenters for each data center, the other data centers whose nodes take over its servers, in order
+ *     of preference
  */
 public record ProbePlan(
         Map<String, String> dataCenters,

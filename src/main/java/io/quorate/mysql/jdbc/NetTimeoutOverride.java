@@ -37,7 +37,10 @@ final class NetTimeoutOverride {
     private final InstanceKey server;
     private final Map<InstanceKey, TimeoutChange> unrestoredChanges;
 
-    /** @param unrestoredChanges changes whose connection failed before they were undone; shared by all gateways of a node */
+    /**
+     * @param unrestoredChanges changes whose connection failed before they were undone; shared by all gateways of a
+     *     node
+     */
     NetTimeoutOverride(InstanceKey server, Map<InstanceKey, TimeoutChange> unrestoredChanges) {
         this.server = server;
         this.unrestoredChanges = unrestoredChanges;

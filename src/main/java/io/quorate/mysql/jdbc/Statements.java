@@ -202,7 +202,9 @@ public final class Statements {
         return "SET GLOBAL gtid_slave_pos = " + SqlText.quote(position);
     }
 
-    /** Sent before making the server writable; see {@link io.quorate.mysql.TransactionHistory#continueSequenceNumbers}. */
+    /**
+     * Sent before making the server writable; see {@link io.quorate.mysql.TransactionHistory#continueSequenceNumbers}.
+     */
     public List<String> continueSequenceNumbers() {
         return version.isMariaDb()
                 ? List.of(setReplicaPosition("<applied GTID position; sent only if the binary log position is lower>"))

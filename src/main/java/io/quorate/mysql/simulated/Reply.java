@@ -8,7 +8,10 @@ import java.util.Map;
 /** Encodes a server's packets in the MySQL client/server protocol 4.1. All columns are text. */
 final class Reply {
 
-    /** PROTOCOL_41, TRANSACTIONS, SECURE_CONNECTION, MULTI_STATEMENTS, MULTI_RESULTS, PLUGIN_AUTH, DEPRECATE_EOF, LONG_FLAG. */
+    /**
+     * PROTOCOL_41, TRANSACTIONS, SECURE_CONNECTION, MULTI_STATEMENTS, MULTI_RESULTS, PLUGIN_AUTH, DEPRECATE_EOF,
+     * LONG_FLAG.
+     */
     private static final int CAPABILITIES = 0x200 | 0x2000 | 0x8000 | 0x10000 | 0x20000 | 0x80000 | 0x1000000 | 0x4;
 
     private static final int AUTOCOMMIT = 0x2;

@@ -7,8 +7,8 @@ import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 
 /**
- * Aborts a slow call by closing its connection. While the call runs, a second connection pings the server: a busy server
- * gets the full time limit, and the call to an unreachable server is aborted at once.
+ * Aborts a slow call by closing its connection. While the call runs, a second connection pings the server: a busy
+ * server gets the full time limit, and the call to an unreachable server is aborted at once.
  */
 final class CallWatchdog implements AutoCloseable {
 

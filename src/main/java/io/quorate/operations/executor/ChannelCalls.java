@@ -9,7 +9,10 @@ import io.quorate.operations.plan.ChannelStep;
 import java.util.Map;
 import java.util.Optional;
 
-/** Runs the channel steps that depend on the server's current state. Each method returns the reason for a failure, or empty on success. */
+/**
+ * Runs the channel steps that depend on the server's current state. Each method returns the reason for a failure, or
+ * empty on success.
+ */
 final class ChannelCalls {
 
     private ChannelCalls() {}

@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Decides whether a MariaDB channel keeps its {@code MASTER_USE_GTID} when it gets a new source, or uses {@code slave_pos}. */
+/**
+ * Decides whether a MariaDB channel keeps its {@code MASTER_USE_GTID} when it gets a new source, or uses
+ * {@code slave_pos}.
+ */
 final class GtidModes {
 
     private GtidModes() {}

@@ -31,8 +31,8 @@ final class RunUntilCall {
     /**
      * Returns why the replica did not reach the coordinates; empty if it did.
      *
-     * <p>When it returns a reason, both replication threads have been stopped. However, if {@code reasonToStop} ends the
-     * wait and the SQL thread has made no progress for {@code STALL_TIMEOUT}, only the I/O thread is stopped.
+     * <p>When it returns a reason, both replication threads have been stopped. However, if {@code reasonToStop} ends
+     * the wait and the SQL thread has made no progress for {@code STALL_TIMEOUT}, only the I/O thread is stopped.
      */
     Optional<String> run(Step.RunUntil step, BinlogCoordinates targetCoordinates) throws ServerException {
         if (hasReached(readExecutedCoordinates(step), targetCoordinates)) {

@@ -258,7 +258,8 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     }
 
     /**
-     * @param channelsKeepingGtidMode the MariaDB channels that keep their {@code MASTER_USE_GTID} mode, from {@link GtidModes#channelsKeepingMode}
+     * @param channelsKeepingGtidMode the MariaDB channels that keep their {@code MASTER_USE_GTID} mode, from
+     *     {@link GtidModes#channelsKeepingMode}
      */
     static Positioning positioning(Step.ChangeSource step, Set<String> channelsKeepingGtidMode) {
         boolean keepsMode = step.positioning() == ReplicationChannel.Positioning.MARIADB_GTID

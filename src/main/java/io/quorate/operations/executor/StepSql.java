@@ -24,7 +24,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/** The statements of a step in one server version's dialect, for previews. They contain no secrets. Values that are known only at run time appear in angle brackets. */
+/**
+ * The statements of a step in one server version's dialect, for previews. They contain no secrets. Values that are
+ * known only at run time appear in angle brackets.
+ */
 final class StepSql implements Step.Visitor<List<String>> {
 
     /**

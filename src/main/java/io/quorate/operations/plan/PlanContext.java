@@ -19,8 +19,8 @@ import java.util.Set;
  * @param now the time of those probes
  * @param offlineModeServers the servers on which a recovery enabled {@code offline_mode} and that have not rejoined
  *     since
- * @param failoverStartedAt for an operation that rejoins a server, the start time of the failover that left the server out of
- *     its cluster
+ * @param failoverStartedAt for an operation that rejoins a server, the start time of the failover that left the server
+ *     out of its cluster
  */
 public record PlanContext(
         Topology topology,

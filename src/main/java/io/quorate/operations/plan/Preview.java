@@ -27,8 +27,8 @@ public record Preview(
     }
 
     /**
-     * Returns a copy whose {@code operation} text also says why this plan was chosen. The reasons can change at any time, so they
-     * do not affect the plan ID.
+     * Returns a copy whose {@code operation} text also says why this plan was chosen. The reasons can change at any
+     * time, so they do not affect the plan ID.
      */
     public Preview withReasons(List<String> reasons) {
         String description = reasons.isEmpty() ? operation : operation + " (" + String.join("; ", reasons) + ")";

@@ -45,7 +45,9 @@ public enum RefusalCode {
     /** This node is not the leader. */
     NOT_LEADER;
 
-    /** The name in the API, such as {@code cannot-replicate}. Clients depend on these names, so they must not change. */
+    /**
+     * The name in the API, such as {@code cannot-replicate}. Clients depend on these names, so they must not change.
+     */
     public String apiName() {
         // The names listed here are older spellings of the constants, kept for API compatibility.
         return switch (this) {

@@ -8,7 +8,8 @@ import java.util.Optional;
 
 /**
  * One action or wait on one server. Channel names are those of {@link io.quorate.model.ReplicationChannel#name()}; the
- * default channel's name is empty. This file declares the steps that move and promote servers; the sub-interfaces group the other steps by topic.
+ * default channel's name is empty. This file declares the steps that move and promote servers; the sub-interfaces group
+ * the other steps by topic.
  */
 public sealed interface Step
         permits Step.StopReplication,

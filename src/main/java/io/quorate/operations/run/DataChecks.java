@@ -61,8 +61,8 @@ final class DataChecks {
     /**
      * Refuses if the replica would skip transactions that carry its own {@code server_id}.
      *
-     * @param dataOrigin the server whose data the replica will have when it connects: the clone donor if the plan clones,
-     *     otherwise the replica itself
+     * @param dataOrigin the server whose data the replica will have when it connects: the clone donor if the plan
+     *     clones, otherwise the replica itself
      */
     private Optional<Refusal> checkSameServerId(Step.ChangeSource change, InstanceKey dataOrigin) {
         Optional<Instance> replica = instance(change.key());

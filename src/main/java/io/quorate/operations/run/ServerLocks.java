@@ -44,8 +44,8 @@ final class ServerLocks implements StepGuard {
     private final Set<Long> borrowedIds;
 
     /**
-     * @param borrowedIds the IDs of the maintenance records that are currently borrowed; shared by this node's operations, so
-     *     that only one operation at a time uses each record
+     * @param borrowedIds the IDs of the maintenance records that are currently borrowed; shared by this node's
+     *     operations, so that only one operation at a time uses each record
      */
     ServerLocks(ReplicatedLog log, Tasks tasks, Set<Long> borrowedIds) {
         this.borrowedIds = borrowedIds;

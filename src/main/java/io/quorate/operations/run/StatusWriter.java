@@ -35,7 +35,9 @@ public record StatusWriter(ReplicatedLog log, Tasks tasks) {
         return isMigrated || log.supports(Formats.V2) ? change : StatusMigration.asSteps(change);
     }
 
-    /** Proposes the change, with retries for a few seconds while this node is the leader. Fails if it is not committed. */
+    /**
+     * Proposes the change, with retries for a few seconds while this node is the leader. Fails if it is not committed.
+     */
     public CompletionStage<Outcome> commit(String uid, InstanceKey key, ServerStatus.Event event, String message) {
         return commit(() -> statusChange(uid, key, event, message), LeaderLease.acquire(log), MAX_ATTEMPTS);
     }

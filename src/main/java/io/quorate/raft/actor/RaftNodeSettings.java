@@ -35,7 +35,8 @@ import java.util.function.Consumer;
  * @param tls the certificates for connections between nodes; if empty, connections are unencrypted
  * @param version Quorate's version, published as a label; empty if unknown
  * @param hostname the machine's host name, published as a label; empty if unknown
- * @param formsAkkaCluster whether to form an Akka cluster once Raft has a leader, and to advertise {@link #PEER_PROTOCOL}
+ * @param formsAkkaCluster whether to form an Akka cluster once Raft has a leader, and to advertise
+ *     {@link #PEER_PROTOCOL}
  * @param capabilities further labels, in which the state machine advertises what it supports
  */
 public record RaftNodeSettings(

@@ -32,7 +32,10 @@ final class Commitment {
         step.state.commitIndex = Math.max(step.state.commitIndex, index);
     }
 
-    /** The last index that the member has on disk. The leader's own entries also count only once on disk (thesis §10.2.1). */
+    /**
+     * The last index that the member has on disk. The leader's own entries also count only once on disk (thesis
+     * §10.2.1).
+     */
     private static long durableIndex(Step step, Member member) {
         if (step.isSelf(member)) {
             return step.state.durability.index();

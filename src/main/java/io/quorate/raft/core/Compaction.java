@@ -7,8 +7,8 @@ import io.quorate.raft.core.log.Write;
 final class Compaction {
 
     /**
-     * The "log tail" consists of entries that are kept although the snapshot covers them. While a follower is catching up, the
-     * leader keeps a tail up to this many times the usual length.
+     * The "log tail" consists of entries that are kept although the snapshot covers them. While a follower is catching
+     * up, the leader keeps a tail up to this many times the usual length.
      */
     private static final int CATCH_UP_TAIL_FACTOR = 4;
 

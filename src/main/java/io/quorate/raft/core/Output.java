@@ -57,7 +57,9 @@ public record Output(
     public sealed interface ProposalResult {
         long requestNumber();
 
-        /** The proposal was appended at this index. If an entry of another term is applied there, the proposal is lost. */
+        /**
+         * The proposal was appended at this index. If an entry of another term is applied there, the proposal is lost.
+         */
         record Appended(long requestNumber, long index, long term) implements ProposalResult {}
 
         /**

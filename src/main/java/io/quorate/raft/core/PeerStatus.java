@@ -12,7 +12,8 @@ import java.util.OptionalLong;
  * @param mode {@code probe}, {@code replicate} or {@code snapshot}
  * @param messagesInFlight the number of append requests that carry entries and are not acknowledged yet
  * @param caughtUp whether the peer is close enough to the end of the log to become a voter
- * @param lastResponseAtNanos the monotonic time of the peer's last response; empty if it has never responded to this leader
+ * @param lastResponseAtNanos the monotonic time of the peer's last response; empty if it has never responded to this
+ *     leader
  */
 public record PeerStatus(
         boolean isAdmitted,

@@ -47,8 +47,8 @@ public record RaftSettings(
     }
 
     /**
-     * The default settings for an election timeout ({@code RaftElectionTimeoutMillis}). The heartbeat interval is 10% of
-     * that timeout, and the lease is 80%.
+     * The default settings for an election timeout ({@code RaftElectionTimeoutMillis}). The heartbeat interval is 10%
+     * of that timeout, and the lease is 80%.
      */
     public static RaftSettings of(Duration electionTimeout) {
         return new RaftSettings(

@@ -136,8 +136,8 @@ final class Replication {
 
     /**
      * Handles a peer that has lost acknowledged entries. The peer's rejection shows that its log is behind what it
-     * acknowledged. The rejection cannot be a delayed old message, because the leader sent the rejected request after it
-     * had received the acknowledgement.
+     * acknowledged. The rejection cannot be a delayed old message, because the leader sent the rejected request after
+     * it had received the acknowledgement.
      */
     private static void onRolledBack(Step step, NodeId id, Progress progress) {
         if (progress.mode == Progress.Mode.SNAPSHOT) {

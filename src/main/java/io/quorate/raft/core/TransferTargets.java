@@ -15,8 +15,8 @@ final class TransferTargets {
     private TransferTargets() {}
 
     /**
-     * The voter with the longest log; ties go to the higher priority. A member of {@code avoidedMembers} is returned only
-     * if no other voter qualifies. Empty if this node is not the leader.
+     * The voter with the longest log; ties go to the higher priority. A member of {@code avoidedMembers} is returned
+     * only if no other voter qualifies. Empty if this node is not the leader.
      */
     static Optional<NodeId> mostAdvancedVoter(Step step) {
         return activeVoters(step)

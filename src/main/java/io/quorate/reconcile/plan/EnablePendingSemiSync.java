@@ -80,7 +80,8 @@ record EnablePendingSemiSync(InstanceKey key, SemiSyncSettings settings) impleme
     /**
      * The number of replicas that will acknowledge commits: the lower of the primary's semi-sync client count and the
      * number of running replicas with semi-sync enabled. Neither number is reliable alone. The primary still counts a
-     * dead replica for a while, and a replica on which semi-sync was just enabled acknowledges only after it reconnects.
+     * dead replica for a while, and a replica on which semi-sync was just enabled acknowledges only after it
+     * reconnects.
      */
     private static long acknowledgingReplicaCount(Instance primary, Topology topology) {
         long runningReplicaCount = topology.replicasOf(primary.key()).stream()

@@ -61,7 +61,9 @@ public record FenceEvidence(ServerStatus status, Function<InstanceKey, Optional<
                 .orElse(false);
     }
 
-    /** Whether the address now belongs to the primary of another cluster: it has replicas and an unrelated GTID history. */
+    /**
+     * Whether the address now belongs to the primary of another cluster: it has replicas and an unrelated GTID history.
+     */
     public boolean isAddressReused(Instance server) {
         List<UUID> serverUuids = gtidSourceUuids(server);
         List<UUID> clusterUuids = serverLookup

@@ -9,12 +9,15 @@ import io.quorate.model.Topology;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Cleans up after a Quorate process that stopped a replica's I/O thread or lowered its {@code replica_net_timeout}, and then died. */
+/**
+ * Cleans up after a Quorate process that stopped a replica's I/O thread or lowered its {@code replica_net_timeout}, and
+ * then died.
+ */
 final class ReconnectRules {
 
     /**
-     * How old the {@link OriginalNetTimeout} tag must be before {@code replica_net_timeout} is restored. The delay gives the
-     * step that lowered the timeout, if it is still running, time to restore the value and remove the tag.
+     * How old the {@link OriginalNetTimeout} tag must be before {@code replica_net_timeout} is restored. The delay
+     * gives the step that lowered the timeout, if it is still running, time to restore the value and remove the tag.
      */
     private static final Duration RESTORE_DELAY = Duration.ofSeconds(3);
 

@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * The background repairs, in order of precedence.
  *
- * <p>To add a repair, write a function from {@link ServerFacts} to a {@link ServerRepair} and list it in {@link Rule} and
- * {@link #nextRepair}. Most repairs are a {@link ServerRepair.RunOperation} and need no other code. A rule with
+ * <p>To add a repair, write a function from {@link ServerFacts} to a {@link ServerRepair} and list it in {@link Rule}
+ * and {@link #nextRepair}. Most repairs are a {@link ServerRepair.RunOperation} and need no other code. A rule with
  * {@link Trigger#PROBE} runs for every probe in the fleet, so it must do its cheap tests (observation, status, tag)
  * before it looks up a topology or a policy.
  */

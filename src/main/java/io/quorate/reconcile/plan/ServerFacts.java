@@ -24,7 +24,8 @@ import java.util.Optional;
  *     rejoins a server
  * @param startTimeWhenLastReadOnly for a former primary or lost replica, the start time of mysqld at the last probe
  *     that showed the server read-only; used to detect a restart since that probe
- * @param tagFirstSeenTimes when this leader first saw each of the {@link RepairRules#UNFINISHED_WORK_TAGS} on the server
+ * @param tagFirstSeenTimes when this leader first saw each of the {@link RepairRules#UNFINISHED_WORK_TAGS} on the
+ *     server
  */
 public record ServerFacts(
         InstanceKey key,

@@ -84,7 +84,8 @@ public sealed interface ServerRepair {
     /**
      * What to log for each outcome of an operation.
      *
-     * @param logsSuccessAsWarning whether to log a success as a warning, because an operator should still check the server
+     * @param logsSuccessAsWarning whether to log a success as a warning, because an operator should still check the
+     *     server
      * @param refusalMessage the message for a refusal; the reason is appended
      */
     record LogMessages(

@@ -5,7 +5,8 @@ package io.quorate.recovery.plan;
  *
  * @param isPrevented {@code PreventLastResortPromotion}: a replica that has errant GTIDs, or a version or binlog format
  *     that most replicas do not have, is promoted only when an operator names it
- * @param allowsFilteredReplicas {@code AllowFilteredPromotion}: the operator declares that filters exclude no needed data
+ * @param allowsFilteredReplicas {@code AllowFilteredPromotion}: the operator declares that filters exclude no needed
+ *     data
  */
 public record LastResort(boolean isPrevented, boolean allowsFilteredReplicas) {
 

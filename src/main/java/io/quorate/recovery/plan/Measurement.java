@@ -15,8 +15,8 @@ import java.util.TreeSet;
  * @param positions the positions of the replicas that could be read
  * @param failures the replicas that could not be read, each with the reason
  * @param excludedCandidates candidates whose promotion failed, with the reason; they may still be repointed
- * @param connectingReplicas replicas that were read although their I/O thread could not be stopped, usually because it is
- *     connecting to the failed primary
+ * @param connectingReplicas replicas that were read although their I/O thread could not be stopped, usually because it
+ *     is connecting to the failed primary
  * @param stalledCandidates candidates whose catch-up made no progress, with the state of their threads
  */
 public record Measurement(

@@ -146,8 +146,10 @@ public record RecoveryPolicy(
      *
      * @param primaryFilter {@code RecoverMasterClusterFilters}
      * @param intermediateSourceFilter {@code RecoverIntermediateMasterClusterFilters}
-     * @param recoveryBlockPeriod {@code RecoveryPeriodBlockSeconds}: how long a recovery blocks further automatic recoveries
-     * @param detectionBlockPeriod {@code FailureDetectionPeriodBlockMinutes}: how long the same failure is not reported again
+     * @param recoveryBlockPeriod {@code RecoveryPeriodBlockSeconds}: how long a recovery blocks further automatic
+     *     recoveries
+     * @param detectionBlockPeriod {@code FailureDetectionPeriodBlockMinutes}: how long the same failure is not reported
+     *     again
      */
     public record Scope(
             ClusterFilter primaryFilter,
@@ -297,7 +299,8 @@ public record RecoveryPolicy(
      *     server writable
      * @param detachesIfNotApplied {@code MasterFailoverDetachReplicaMasterHost}: if {@code isApplied} is false, detach
      *     the server from its old source
-     * @param movesScheduledEvents {@code MoveScheduledEvents}: run scheduled events on the new primary instead of the old one
+     * @param movesScheduledEvents {@code MoveScheduledEvents}: run scheduled events on the new primary instead of the
+     *     old one
      */
     public record Promotion(boolean isApplied, boolean detachesIfNotApplied, boolean movesScheduledEvents) {
 
@@ -377,11 +380,11 @@ public record RecoveryPolicy(
     /**
      * What is done about failures other than a dead primary.
      *
-     * @param mustPromoteOtherCoPrimary {@code CoMasterRecoveryMustPromoteOtherCoMaster}: only the other co-primary may replace
-     *     a dead co-primary
+     * @param mustPromoteOtherCoPrimary {@code CoMasterRecoveryMustPromoteOtherCoMaster}: only the other co-primary may
+     *     replace a dead co-primary
      * @param makesPrimaryWritable {@code RecoverNonWriteableMaster}: a read-only primary is made writable
-     * @param reconnectsStuckReplicas {@code ReconnectStuckReplicas}: a replica that has not noticed that its connection is dead
-     *     is made to reconnect
+     * @param reconnectsStuckReplicas {@code ReconnectStuckReplicas}: a replica that has not noticed that its connection
+     *     is dead is made to reconnect
      * @param recoversWritableReplicas {@code RecoverWritableReplicas}: a writable replica is set read-only
      * @param operationPolicy how replicas are moved and semi-sync is balanced; the same as for an operator's command
      */

@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
-/** Finds out what blocks replicas, such as a backup's lock. A replica that does not answer in time counts as not blocked. */
+/**
+ * Finds out what blocks replicas, such as a backup's lock. A replica that does not answer in time counts as not
+ * blocked.
+ */
 public final class Blockages {
 
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);

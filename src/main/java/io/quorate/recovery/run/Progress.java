@@ -14,7 +14,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Collects a recovery's result: its errors, the servers that it changed and the replicas that it lost. Not thread-safe. */
+/**
+ * Collects a recovery's result: its errors, the servers that it changed and the replicas that it lost. Not thread-safe.
+ */
 public final class Progress {
 
     private final List<String> errors = new ArrayList<>();

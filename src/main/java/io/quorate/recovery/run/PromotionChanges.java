@@ -28,8 +28,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The changes to the replicated state after a promotion: the cluster's new name, its key-value entries and domain, and the
- * downtimes of lost servers.
+ * The changes to the replicated state after a promotion: the cluster's new name, its key-value entries and domain, and
+ * the downtimes of lost servers.
  */
 public final class PromotionChanges {
 

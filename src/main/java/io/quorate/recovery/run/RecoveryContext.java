@@ -169,14 +169,16 @@ public final class RecoveryContext implements AutoCloseable {
         return instances;
     }
 
-    /** Returns the topology with new observations of these servers, probed in parallel on the recovery's connections. */
+    /**
+     * Returns the topology with new observations of these servers, probed in parallel on the recovery's connections.
+     */
     public Topology refresh(Topology knownTopology, Collection<InstanceKey> keys, Duration timeout) {
         return new TopologyProbe(connections, tasks, timeout).refresh(knownTopology, keys);
     }
 
     /**
-     * Reads in the background where a new source's binary log ends, for hooks that repoint further replicas. A failure is
-     * recorded in the timeline and does not fail the recovery.
+     * Reads in the background where a new source's binary log ends, for hooks that repoint further replicas. A failure
+     * is recorded in the timeline and does not fail the recovery.
      */
     public CompletionStage<BinlogCoordinates> readBinlogEnd(InstanceKey successor) {
         return tasks.fork(() -> {
@@ -196,7 +198,9 @@ public final class RecoveryContext implements AutoCloseable {
 
     // Running plans
 
-    /** Blocks until the plan has ended. Checks the lease and the cancellation before each change, and records each step. */
+    /**
+     * Blocks until the plan has ended. Checks the lease and the cancellation before each change, and records each step.
+     */
     public PlanReport run(Plan plan) {
         return run(plan, guard);
     }
@@ -261,7 +265,9 @@ public final class RecoveryContext implements AutoCloseable {
         journal.record(message + ", " + elapsed.toMillis() + " ms after the decision");
     }
 
-    /** Proposes the changes and returns at once. The recovery waits for them only at its end, in {@link #allCommitted}. */
+    /**
+     * Proposes the changes and returns at once. The recovery waits for them only at its end, in {@link #allCommitted}.
+     */
     public void propose(List<Change> changes) {
         for (Change change : changes) {
             CompletionStage<Outcome> outcome = change instanceof PublishSuccessor publication

@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /**
- * Writes the timeline of one recovery to the Raft log, in order and without blocking: while one batch is being committed,
- * the next one is collected. Thread-safe.
+ * Writes the timeline of one recovery to the Raft log, in order and without blocking: while one batch is being
+ * committed, the next one is collected. Thread-safe.
  *
  * <p>A batch that fails to commit is not retried; every step is also in this node's log file.
  */

@@ -166,7 +166,10 @@ record HistoryRestore(RestorePlan plan, LiveServers servers) {
                 .acknowledged(new RecoveryRecord.Acknowledgement("quorate", NOT_RESUMED, plan.now));
     }
 
-    /** Restores only as many audit records as the history has room for, so that old records do not displace current ones. */
+    /**
+     * Restores only as many audit records as the history has room for, so that old records do not displace current
+     * ones.
+     */
     void addAudits() {
         Set<AuditChange.Entry> currentEntries = audits(plan.currentState).collect(Collectors.toSet());
         List<AuditChange.Entry> missingRecords = audits(plan.savedState)

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 /**
  * Sends discovery requests to the supervisors.
  *
- * @param replyExecutor the executor on which the returned stages complete, so that the caller's callbacks do not run on a
- *     supervisor's thread
+ * @param replyExecutor the executor on which the returned stages complete, so that the caller's callbacks do not run on
+ *     a supervisor's thread
  */
 public record FleetDiscovery(Supervisors supervisors, Supplier<DiscoverySettings> settings, Executor replyExecutor)
         implements DiscoveryCommands {

@@ -22,8 +22,8 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 
 /**
- * Runs an operator's recovery or takeover once per request ID, across leader changes. A repeated request waits for the same
- * outcome, or is answered from the recovery history. Thread-safe.
+ * Runs an operator's recovery or takeover once per request ID, across leader changes. A repeated request waits for the
+ * same outcome, or is answered from the recovery history. Thread-safe.
  */
 public final class IdempotentRequests {
 
@@ -39,8 +39,8 @@ public final class IdempotentRequests {
     }
 
     /**
-     * Returns at once. The stage fails with {@link OutcomeUnknown} if the request was started before and has no recorded
-     * result.
+     * Returns at once. The stage fails with {@link OutcomeUnknown} if the request was started before and has no
+     * recorded result.
      *
      * @param work starts the recovery; not called for a repeated request
      */

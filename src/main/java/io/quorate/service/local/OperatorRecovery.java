@@ -27,8 +27,8 @@ public record OperatorRecovery(
         implements RecoveryCommands {
 
     /**
-     * How long the caller waits for the result. A recovery may wait a long time for relay logs and hooks, and keeps running
-     * after this timeout.
+     * How long the caller waits for the result. A recovery may wait a long time for relay logs and hooks, and keeps
+     * running after this timeout.
      */
     private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(30);
 

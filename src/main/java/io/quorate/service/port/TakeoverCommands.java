@@ -81,8 +81,8 @@ public interface TakeoverCommands {
     record Ended(String uid, RecoveryRecord.Result result) implements TakeoverOutcome {}
 
     /**
-     * This node had to stop the takeover, for example because it lost leadership. The next leader handles the unfinished
-     * takeover.
+     * This node had to stop the takeover, for example because it lost leadership. The next leader handles the
+     * unfinished takeover.
      */
     record Interrupted(String uid, String reason) implements TakeoverOutcome {}
 

@@ -10,8 +10,8 @@ import java.util.Optional;
 /**
  * Decides when a leader that fails a health check transfers leadership, and to which node. A transfer is considered if
  * the leader cannot run failovers, or is "disconnected", that is, fails to reach at least one other node.
- * Leadership moves only to a healthier node. Overload causes no transfer, because the load would move with the leadership. Not
- * thread-safe.
+ * Leadership moves only to a healthier node. Overload causes no transfer, because the load would move with the
+ * leadership. Not thread-safe.
  */
 final class LeadershipTransferPolicy {
 
@@ -28,8 +28,8 @@ final class LeadershipTransferPolicy {
     static final int DISCONNECTED_TICKS = 20;
 
     /**
-     * Replaces {@code CANNOT_FAIL_OVER_TICKS} while a recovery is running, because the recovery may be about to end. The wait is
-     * limited so that a recovery stuck in a hung hook cannot prevent the transfer.
+     * Replaces {@code CANNOT_FAIL_OVER_TICKS} while a recovery is running, because the recovery may be about to end.
+     * The wait is limited so that a recovery stuck in a hung hook cannot prevent the transfer.
      */
     static final int RECOVERY_TICKS = 10;
 

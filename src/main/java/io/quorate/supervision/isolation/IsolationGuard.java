@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fences (sets read-only) the primaries in this node's data center when the node has no Raft quorum and cannot reach
- * any of their replicas in other data centers. This class pings the servers itself, because regular probes are too slow and may be
- * assigned to other nodes.
+ * any of their replicas in other data centers. This class pings the servers itself, because regular probes are too slow
+ * and may be assigned to other nodes.
  */
 public final class IsolationGuard {
     public static final Duration TICK_INTERVAL = Duration.ofMillis(200);
@@ -49,8 +49,8 @@ public final class IsolationGuard {
     private static final Duration DOWN_AFTER_REFUSING_FOR = Duration.ofSeconds(3);
 
     /**
-     * As {@code DOWN_AFTER_REFUSING_FOR}, for a replica that timed out. Longer, because the links to other data centers can fail
-     * one after another.
+     * As {@code DOWN_AFTER_REFUSING_FOR}, for a replica that timed out. Longer, because the links to other data centers
+     * can fail one after another.
      */
     private static final Duration DOWN_AFTER_TIMING_OUT_FOR = Duration.ofSeconds(30);
 

@@ -60,7 +60,9 @@ final class Ballot {
     private final Map<String, ReceivedAnswer> answersByNode = new HashMap<>();
     private final Set<String> nodesAwaitingReply = new HashSet<>();
     private final Set<Tally.Verdict> reportedVerdicts = new HashSet<>();
-    /** When the tally was last seen to have a verdict; initially, when the vote opened. The timeout counts from here. */
+    /**
+     * When the tally was last seen to have a verdict; initially, when the vote opened. The timeout counts from here.
+     */
     private Instant decidedAt;
 
     Ballot(Observation failedObservation, long epoch, Instant now, Runnable onChange) {

@@ -25,8 +25,8 @@ final class NodeStatuses {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /**
-     * What a node reports about itself. {@code codesRequiringVote}, {@code plan} and {@code tallies} are ignored unless the
-     * node is the leader.
+     * What a node reports about itself. {@code codesRequiringVote}, {@code plan} and {@code tallies} are ignored unless
+     * the node is the leader.
      *
      * @param assignedServerCount the number of servers that the node probes regularly
      * @param cannotReachMostServers whether the node has been unable to reach more than half of all servers for a while
@@ -105,9 +105,9 @@ final class NodeStatuses {
     }
 
     /**
-     * The nodes that fail to reach most servers although a majority of the voters does reach them. Their votes that a server has failed are discarded.
-     * If no majority reaches most servers, the result is empty, because the servers may really be down and
-     * discarding votes would block their recovery.
+     * The nodes that fail to reach most servers although a majority of the voters does reach them. Their votes that a
+     * server has failed are discarded. If no majority reaches most servers, the result is empty, because the servers
+     * may really be down and discarding votes would block their recovery.
      */
     Set<String> impairedNodes(List<PeerNode> nodes) {
         List<PeerNode> voters = nodes.stream().filter(PeerNode::isVoter).toList();

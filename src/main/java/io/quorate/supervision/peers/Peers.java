@@ -46,8 +46,8 @@ public final class Peers {
     private static final int MAX_TALLIES_IN_STATUS = 200;
 
     /**
-     * The minimum time between two leadership transfers by a node that cannot reach most servers. A node that is configured as
-     * the preferred leader takes leadership back, so without this limit the transfers would never stop.
+     * The minimum time between two leadership transfers by a node that cannot reach most servers. A node that is
+     * configured as the preferred leader takes leadership back, so without this limit the transfers would never stop.
      */
     private static final Duration MIN_TRANSFER_INTERVAL = Duration.ofMinutes(5);
 

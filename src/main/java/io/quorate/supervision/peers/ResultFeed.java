@@ -15,7 +15,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** This node's latest probe of each server, in the order in which the probes ended. Other nodes read it from a cursor. */
+/**
+ * This node's latest probe of each server, in the order in which the probes ended. Other nodes read it from a cursor.
+ */
 final class ResultFeed {
 
     /** The size limit of a batch. Raft's messages use the same connection, and would be delayed by a large batch. */

@@ -1,4 +1,7 @@
-/** Simulated MySQL servers on loopback addresses, for benchmarks and tests of large fleets. Start with {@code SimulatedFleet}. */
+/**
+ * Simulated MySQL servers on loopback addresses, for benchmarks and tests of large fleets. Start with
+ * {@code SimulatedFleet}.
+ */
 @NullMarked
 package io.quorate.bench.fleet;
 

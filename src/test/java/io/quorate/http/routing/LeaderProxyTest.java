@@ -133,7 +133,9 @@ class LeaderProxyTest {
         }
     }
 
-    /** The leader may reject a request that this node accepts, because nodes can use different authentication methods. */
+    /**
+     * The leader may reject a request that this node accepts, because nodes can use different authentication methods.
+     */
     @Test
     void newlyStartedNodeAnswersLocallyWhenTheLeaderReturns401() throws IOException {
         var rejectingLeader =

@@ -109,7 +109,9 @@ class GtidSetServerIT {
                         new Pair(fullRange.toUpperCase(Locale.ROOT), " , " + fullRange + " ,")));
     }
 
-    /** For each pair, the server normalizes the left set and computes containment, difference, intersection and union. */
+    /**
+     * For each pair, the server normalizes the left set and computes containment, difference, intersection and union.
+     */
     private void assertAgreesWithServer(Connection connection, List<Pair> pairs) throws SQLException {
         String rows = String.join(" UNION ALL ", Collections.nCopies(pairs.size(), "SELECT ? AS n, ? AS a, ? AS b"));
         String sql = "SELECT a, b, GTID_SUBTRACT(a, ''), GTID_SUBSET(b, a), GTID_SUBTRACT(a, b),"

@@ -64,7 +64,10 @@ public final class ManualTasks implements Tasks {
         onSleep.run();
     }
 
-    /** Advances the clock to the next timer and returns that timer. If no timer is due by the given time, advances to that time. */
+    /**
+     * Advances the clock to the next timer and returns that timer. If no timer is due by the given time, advances to
+     * that time.
+     */
     private synchronized Optional<Timer> advanceToNextTimer(long endNanos) {
         Optional<Timer> dueTimer = Optional.ofNullable(timers.peek()).filter(timer -> timer.dueNanos() <= endNanos);
         dueTimer.ifPresent(timer -> timers.remove());

@@ -140,8 +140,8 @@ public final class FakeServer {
     }
 
     /**
-     * Blocks the SQL thread until {@link #unblockSqlThread} is called. Depending on the cause, the thread applies nothing,
-     * cannot be stopped, or both.
+     * Blocks the SQL thread until {@link #unblockSqlThread} is called. Depending on the cause, the thread applies
+     * nothing, cannot be stopped, or both.
      */
     public synchronized void blockSqlThread(Blockage cause) {
         blockage = Optional.of(cause);
@@ -163,7 +163,10 @@ public final class FakeServer {
         isFirstEventWithheld = true;
     }
 
-    /** Makes every GTID wait succeed, as MariaDB does once the sequence number is reached, even if transactions are missing. */
+    /**
+     * Makes every GTID wait succeed, as MariaDB does once the sequence number is reached, even if transactions are
+     * missing.
+     */
     public void makeGtidWaitsAlwaysSucceed() {
         gtidWaitsAlwaysSucceed = true;
     }

@@ -124,7 +124,9 @@ final class ManualCluster {
         return node;
     }
 
-    /** Starts a node from the given disk state. The start is backdated by one election timeout, so the node may vote. */
+    /**
+     * Starts a node from the given disk state. The start is backdated by one election timeout, so the node may vote.
+     */
     ManualNode start(String name, DurableState disk) {
         ManualNode node = start(name);
         node.disk = disk;

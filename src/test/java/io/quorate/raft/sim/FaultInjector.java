@@ -206,7 +206,9 @@ final class FaultInjector {
         }
     }
 
-    /** Isolates a minority first. A node of that minority then lacks entries, and the rolled-back node might elect it. */
+    /**
+     * Isolates a minority first. A node of that minority then lacks entries, and the rolled-back node might elect it.
+     */
     private void scheduleNextRollback() {
         world.schedule().runAfter(random.exponential(Schedule.SECOND), "chaos", "prepares a rollback", () -> {
             if (world.isHealed()) {

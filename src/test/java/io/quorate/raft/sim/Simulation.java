@@ -11,7 +11,9 @@ final class Simulation {
     /** A leader must be elected within this time after the faults end. */
     private static final long ELECTION_DEADLINE = 10 * SimulationPlan.ELECTION_TIMEOUT.toNanos();
 
-    /** All operations must be answered, and all nodes must have the same state, within this time after the faults end. */
+    /**
+     * All operations must be answered, and all nodes must have the same state, within this time after the faults end.
+     */
     private static final long CONVERGENCE_DEADLINE = 30 * SimulationPlan.ELECTION_TIMEOUT.toNanos();
 
     private final World world;

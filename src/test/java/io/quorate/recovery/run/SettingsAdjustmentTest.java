@@ -20,7 +20,10 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** Recoveries of a running primary that is read-only or has the wrong number of semi-sync replicas, on in-memory servers. */
+/**
+ * Recoveries of a running primary that is read-only or has the wrong number of semi-sync replicas, on in-memory
+ * servers.
+ */
 class SettingsAdjustmentTest {
 
     private static final String LOCKED_SEMI_SYNC = """

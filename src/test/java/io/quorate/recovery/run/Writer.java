@@ -11,7 +11,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 
-/** Inserts rows into {@code work.t}, one transaction each, as fast as the server accepts them, until an insert fails. */
+/**
+ * Inserts rows into {@code work.t}, one transaction each, as fast as the server accepts them, until an insert fails.
+ */
 final class Writer implements AutoCloseable {
 
     private final SandboxServer server;

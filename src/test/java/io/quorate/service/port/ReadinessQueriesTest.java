@@ -148,7 +148,9 @@ class ReadinessQueriesTest {
         assertThat(whyResponse.path("lastRecovery").isNull()).isTrue();
     }
 
-    /** A read-only primary counts as a failure only if RecoverNonWriteableMaster is set and it is not in maintenance. */
+    /**
+     * A read-only primary counts as a failure only if RecoverNonWriteableMaster is set and it is not in maintenance.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"", " maintenance"})
     void whyEndpointReportsAReadOnlyPrimary(String extraKeywords) {

@@ -90,7 +90,9 @@ class LostCandidateTest {
         });
     }
 
-    /** Once its replication is reset, the candidate and its replica no longer belong to the failed primary's cluster. */
+    /**
+     * Once its replication is reset, the candidate and its replica no longer belong to the failed primary's cluster.
+     */
     @ParameterizedTest
     @EnumSource(Flavor.class)
     void aResumedFailoverChecksTheCandidateThatThePreviousLeaderReset(Flavor flavor) {

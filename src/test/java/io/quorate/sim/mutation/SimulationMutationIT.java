@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * and must pass without the bug.
  *
  * <p>A change to the scenarios or to the product's timing changes what a seed does, so if the recorded seed fails to
- * catch the bug, the test searches from seed 1. To keep the test fast, copy the seeds that it prints into {@link Mutants}.
- * {@code -Dmutation.bugs=REGEX} selects bugs by name.
+ * catch the bug, the test searches from seed 1. To keep the test fast, copy the seeds that it prints into
+ * {@link Mutants}. {@code -Dmutation.bugs=REGEX} selects bugs by name.
  */
 @Tag("long")
 class SimulationMutationIT {

@@ -178,8 +178,8 @@ final class Channel {
     }
 
     /**
-     * Every {@code CHANGE REPLICATION SOURCE} deletes the relay log if both threads are stopped, whatever it changes. MariaDB
-     * always needs both threads stopped; MySQL needs only the affected thread stopped.
+     * Every {@code CHANGE REPLICATION SOURCE} deletes the relay log if both threads are stopped, whatever it changes.
+     * MariaDB always needs both threads stopped; MySQL needs only the affected thread stopped.
      */
     void beginChange(boolean affectsReceiver, boolean affectsApplier) throws ServerException {
         if (server.isMariaDb() || (affectsReceiver && affectsApplier)) {

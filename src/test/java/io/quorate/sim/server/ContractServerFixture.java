@@ -8,7 +8,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Three servers of one flavor, simulated or real, and the faults that {@link ServerContract} needs. Servers are numbered from 0. */
+/**
+ * Three servers of one flavor, simulated or real, and the faults that {@link ServerContract} needs. Servers are
+ * numbered from 0.
+ */
 interface ContractServerFixture extends AutoCloseable {
 
     int SERVER_COUNT = 3;

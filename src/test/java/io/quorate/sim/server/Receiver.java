@@ -154,7 +154,9 @@ final class Receiver {
         }
     }
 
-    /** Reconnects when the read timeout expires without an event or heartbeat. Until then the thread reports "running". */
+    /**
+     * Reconnects when the read timeout expires without an event or heartbeat. Until then the thread reports "running".
+     */
     private void scheduleReadTimeout() {
         long silenceStart = server.now();
         silentSince = silenceStart;

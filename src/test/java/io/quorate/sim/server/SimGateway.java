@@ -25,7 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A Quorate node's gateway to a {@link SimServer}. Calls block through the node's {@link io.quorate.concurrent.Tasks}. */
+/**
+ * A Quorate node's gateway to a {@link SimServer}. Calls block through the node's {@link io.quorate.concurrent.Tasks}.
+ */
 public final class SimGateway implements ServerGateway {
 
     /** Added to the timeout of a call that waits inside the server. */

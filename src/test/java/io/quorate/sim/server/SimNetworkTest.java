@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests the simulated faults that {@link ServerContract} cannot cause on real servers, such as partitions and power loss. */
+/**
+ * Tests the simulated faults that {@link ServerContract} cannot cause on real servers, such as partitions and power
+ * loss.
+ */
 class SimNetworkTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);

@@ -20,8 +20,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * One simulated server with one table. The public methods are for tests: they take effect at once, do not block, and are not
- * reported to the {@link StatementListener}. Quorate reaches the server through a {@link SimGateway}.
+ * One simulated server with one table. The public methods are for tests: they take effect at once, do not block, and
+ * are not reported to the {@link StatementListener}. Quorate reaches the server through a {@link SimGateway}.
  *
  * <p>Values that a test configures survive a restart, as if set in an option file. Values that Quorate sets do not.
  */
@@ -291,7 +291,9 @@ public final class SimServer {
         }
     }
 
-    /** Freezes the process, as SIGSTOP does. The host still accepts connections. Does nothing unless the server is up. */
+    /**
+     * Freezes the process, as SIGSTOP does. The host still accepts connections. Does nothing unless the server is up.
+     */
     public void hang() {
         network.changeReachability(() -> status = isUp() ? Status.HUNG : status);
     }

@@ -22,8 +22,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Finds events in binary and relay logs, and correlates coordinates between two servers. These endpoints change nothing,
- * but they require write access because a search can put load on a server.
+ * Finds events in binary and relay logs, and correlates coordinates between two servers. These endpoints change
+ * nothing, but they require write access because a search can put load on a server.
  */
 public record BinlogRoutes(PathLookup lookup, Ports ports) {
 

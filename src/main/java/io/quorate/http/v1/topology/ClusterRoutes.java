@@ -32,8 +32,8 @@ public record ClusterRoutes(
         PathLookup lookup, TopologyRenderer topologyRenderer, Clusters clusters, HttpSettings settings) {
 
     /**
-     * The upper limit of {@code ?at=}: a Unix time in the year 5138. Later times are not useful, and the largest numbers
-     * do not fit into an {@code Instant}.
+     * The upper limit of {@code ?at=}: a Unix time in the year 5138. Later times are not useful, and the largest
+     * numbers do not fit into an {@code Instant}.
      */
     private static final long MAX_EPOCH_SECONDS = 100_000_000_000L;
 

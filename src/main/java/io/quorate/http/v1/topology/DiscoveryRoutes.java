@@ -37,7 +37,9 @@ public record DiscoveryRoutes(PathLookup lookup, TopologyRenderer topologyRender
                         observation -> ApiResponse.ok("Instance discovered: " + observation.key(), body(observation)));
     }
 
-    /** Renders the server as a member of its cluster. If it is not in the read model yet, uses only the probe result. */
+    /**
+     * Renders the server as a member of its cluster. If it is not in the read model yet, uses only the probe result.
+     */
     private Json.Body body(Observation observation) {
         InstanceKey key = observation.key();
         return lookup.view()

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Replaces an intermediate source with one of its replicas. The replica moves below its grandparent and its siblings move below
- * the replica, by GTID or Pseudo-GTID. The old source is not modified and may be dead.
+ * Replaces an intermediate source with one of its replicas. The replica moves below its grandparent and its siblings
+ * move below the replica, by GTID or Pseudo-GTID. The old source is not modified and may be dead.
  */
 public record MakeLocalSource(InstanceKey replica) implements Operation {
 

@@ -24,7 +24,8 @@ import java.util.Optional;
  * Chooses the best replica of a server and moves the other replicas below the chosen replica.
  *
  * <p>While the source is reachable, even replicas that are ahead of the chosen replica can be moved, because
- * the chosen replica will catch up. If the source is dead, replicas that are ahead of the chosen replica are skipped and reported.
+ * the chosen replica will catch up. If the source is dead, replicas that are ahead of the chosen replica are skipped
+ * and reported.
  *
  * <p>Replicas of binlog servers are moved too. The binlog servers themselves are not moved, because they only relay the
  * source's binary log.

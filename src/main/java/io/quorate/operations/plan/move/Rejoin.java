@@ -43,8 +43,8 @@ import java.util.Set;
  * Makes a former primary replicate from its successor.
  *
  * <p>The former primary is set read-only and its executed GTIDs are read again. It is attached only if the successor
- * has all of those GTIDs, because its errant transactions would spread to all servers after a later promotion. The former
- * primary keeps its own replicas. If a recovery enabled {@code offline_mode} on it, the mode is disabled once it
+ * has all of those GTIDs, because its errant transactions would spread to all servers after a later promotion. The
+ * former primary keeps its own replicas. If a recovery enabled {@code offline_mode} on it, the mode is disabled once it
  * replicates.
  *
  * @param isCloned whether to replace all the server's data with a clone first; see {@link CloneRejoin}

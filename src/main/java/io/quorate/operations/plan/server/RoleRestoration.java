@@ -16,8 +16,8 @@ import java.util.Optional;
  * see {@link PrimaryRole}.
  *
  * @param semiSyncSteps the steps that restore semi-sync; they must succeed before the server is made writable
- * @param scheduledEventsPlan the plan that enables scheduled events. It runs after the server is writable, because an event that
- *     fires on a read-only server fails and can stop MySQL's event scheduler.
+ * @param scheduledEventsPlan the plan that enables scheduled events. It runs after the server is writable, because an
+ *     event that fires on a read-only server fails and can stop MySQL's event scheduler.
  */
 record RoleRestoration(List<Step> semiSyncSteps, Plan scheduledEventsPlan) {
 

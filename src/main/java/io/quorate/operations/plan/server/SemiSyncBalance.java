@@ -70,8 +70,8 @@ public record SemiSyncBalance(List<Candidate> eligible, List<Candidate> asynchro
     }
 
     /**
-     * Returns the changes that enable semi-sync on the best {@code requiredReplicas} replicas and disable it on all others.
-     * Changes that enable it come first.
+     * Returns the changes that enable semi-sync on the best {@code requiredReplicas} replicas and disable it on all
+     * others. Changes that enable it come first.
      */
     public List<SemiSyncChange> changesToEnableExactly(int requiredReplicas) {
         List<SemiSyncChange> enablingChanges = new ArrayList<>();

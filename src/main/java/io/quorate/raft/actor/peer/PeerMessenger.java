@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests and replies between the members of one Raft cluster, over Akka Cluster's transport. Actors are addressed by path,
- * which works before a node has joined and while gossip cannot converge. Thread-safe.
+ * Requests and replies between the members of one Raft cluster, over Akka Cluster's transport. Actors are addressed by
+ * path, which works before a node has joined and while gossip cannot converge. Thread-safe.
  */
 public final class PeerMessenger {
 

@@ -23,8 +23,8 @@ import org.pcollections.PQueue;
  * because a leader whose clock is hours ahead would otherwise clear the whole table. Adding a result takes logarithmic
  * time.
  *
- * <p>Call {@link #result} before applying a command with a request ID, and {@link #withResult} afterwards. The check must
- * happen when the command is applied, so that every node makes the same decision.
+ * <p>Call {@link #result} before applying a command with a request ID, and {@link #withResult} afterwards. The check
+ * must happen when the command is applied, so that every node makes the same decision.
  */
 public final class Sessions {
 
@@ -39,8 +39,8 @@ public final class Sessions {
     public static final int EXTENDED_MAX_REQUESTS = 50_000;
 
     /**
-     * The size limit of an extended table. It fits {@link #EXTENDED_MAX_REQUESTS} requests with IDs of the maximum length,
-     * unless their results contain long error messages.
+     * The size limit of an extended table. It fits {@link #EXTENDED_MAX_REQUESTS} requests with IDs of the maximum
+     * length, unless their results contain long error messages.
      */
     public static final long EXTENDED_MAX_BYTES = 16 * 1024 * 1024;
 

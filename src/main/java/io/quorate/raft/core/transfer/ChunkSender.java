@@ -31,9 +31,9 @@ public final class ChunkSender {
     private long highestAckOffset;
 
     /**
-     * The offset in the latest acknowledgement. It is below {@link #highestAckOffset} if the receiver restarted and lost
-     * its chunks, but also if acknowledgements arrived out of order. The sender therefore goes back to this offset only
-     * after progress has stopped.
+     * The offset in the latest acknowledgement. It is below {@link #highestAckOffset} if the receiver restarted and
+     * lost its chunks, but also if acknowledgements arrived out of order. The sender therefore goes back to this offset
+     * only after progress has stopped.
      */
     private long lastAckOffset;
 

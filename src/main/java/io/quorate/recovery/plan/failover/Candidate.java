@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
  *
  * @param instance the replica's state at its last probe
  * @param channel the channel from the failed primary, as most recently read from the replica
- * @param wasStoppedByOperator whether an operator had stopped the replica before the failure; it is then repointed but not
- *     started
+ * @param wasStoppedByOperator whether an operator had stopped the replica before the failure; it is then repointed but
+ *     not started
  * @param executed the executed GTID set; empty without GTIDs
  * @param errant executed transactions that the primary never had
  * @param binlogOwner the server whose binary log the replica reads, if replicas are compared by binlog coordinates;

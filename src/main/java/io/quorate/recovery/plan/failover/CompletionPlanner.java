@@ -19,8 +19,8 @@ import java.util.TreeMap;
 
 /**
  * Plans the rest of a failover that was interrupted after replication had been reset on the successor. No other server
- * may be promoted at that point. The plan makes the successor writable if necessary, and repoints the replicas that still
- * replicate from the dead primary.
+ * may be promoted at that point. The plan makes the successor writable if necessary, and repoints the replicas that
+ * still replicate from the dead primary.
  *
  * <p>Pure: the same arguments give the same plan.
  */
@@ -53,7 +53,8 @@ public final class CompletionPlanner {
      *
      * @param successor the current state of the promoted server
      * @param measurement the positions of the remaining replicas
-     * @param repointedReplicas replicas that are already repointed to the successor; the plan starts those that are stopped
+     * @param repointedReplicas replicas that are already repointed to the successor; the plan starts those that are
+     *     stopped
      */
     public RecoveryPlan plan(
             PrimaryFailure failure, Instance successor, Measurement measurement, List<Instance> repointedReplicas) {

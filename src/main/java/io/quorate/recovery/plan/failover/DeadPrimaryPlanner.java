@@ -151,7 +151,8 @@ public final class DeadPrimaryPlanner {
     /**
      * Makes the plan.
      *
-     * @param arePositionsFinal whether the replicas' positions are final; only then can a transaction be known to be lost
+     * @param arePositionsFinal whether the replicas' positions are final; only then can a transaction be known to be
+     *     lost
      */
     private PlanResult decide(PrimaryFailure failure, Measurement measurement, boolean arePositionsFinal) {
         CandidateSet candidateSet = CandidateSet.of(failure, measurement.positions());

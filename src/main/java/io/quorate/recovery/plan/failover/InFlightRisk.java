@@ -13,7 +13,8 @@ import java.util.List;
  * @param unusableDonors replicas from which no candidate could copy those transactions
  * @param canBlockFailover whether acknowledgements from the {@code unusableDonors} are enough for a semi-sync commit;
  *     the failover would then be refused, to avoid losing that commit
- * @param donorsWithErrantTransactions replicas whose errant transactions the successor would copy along with the last transactions
+ * @param donorsWithErrantTransactions replicas whose errant transactions the successor would copy along with the last
+ *     transactions
  */
 public record InFlightRisk(
         List<InstanceKey> alternativeSuccessors,

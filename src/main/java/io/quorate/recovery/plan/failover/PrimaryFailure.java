@@ -26,8 +26,8 @@ import java.util.Set;
  * @param reprobedPositions replicas that were probed again after the diagnosis, before any change; may be empty
  * @param stoppedByRecovery replicas that an interrupted recovery stopped, as opposed to an operator
  * @param otherCoPrimary empty if the failed server has no source
- * @param finalWrites everything that the failed server wrote, read after it stopped taking writes; empty if only its last
- *     probe is known
+ * @param finalWrites everything that the failed server wrote, read after it stopped taking writes; empty if only its
+ *     last probe is known
  */
 public record PrimaryFailure(
         Topology topology,

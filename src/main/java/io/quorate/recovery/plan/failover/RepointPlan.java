@@ -37,9 +37,9 @@ final class RepointPlan {
     /**
      * One replica to repoint.
      *
-     * @param appliesRelayLogsFirst whether the replica must apply its relay logs first, because changing the source discards
-     *     them. True if it cannot fetch all those transactions again, or starts at the end of the new primary's binary
-     *     log
+     * @param appliesRelayLogsFirst whether the replica must apply its relay logs first, because changing the source
+     *     discards them. True if it cannot fetch all those transactions again, or starts at the end of the new
+     *     primary's binary log
      */
     record Move(Candidate replica, PositioningMethod positioningMethod, boolean appliesRelayLogsFirst) {}
 

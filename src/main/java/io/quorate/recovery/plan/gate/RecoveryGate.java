@@ -285,8 +285,8 @@ public final class RecoveryGate {
 
     /**
      * Whether a takeover demoted the failed server but could not attach it to the new primary. Such a server looks like
-     * the primary of the replicas that stayed below it. Returns false if a probe has found the server writable since the
-     * takeover, because an operator has then put it back into service.
+     * the primary of the replicas that stayed below it. Returns false if a probe has found the server writable since
+     * the takeover, because an operator has then put it back into service.
      */
     private boolean isDemotedButNotAttached(ServerStatus status) {
         boolean wasWritableSince = failedMember()

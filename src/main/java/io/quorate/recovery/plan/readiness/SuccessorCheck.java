@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Evaluates the successor gate for the failure of a primary. For a simulated failure, the check passes only if the failover would succeed regardless of which replica received the last transactions.
+ * Evaluates the successor gate for the failure of a primary. For a simulated failure, the check passes only if the
+ * failover would succeed regardless of which replica received the last transactions.
  */
 final class SuccessorCheck {
 

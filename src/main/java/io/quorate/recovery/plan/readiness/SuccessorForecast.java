@@ -33,8 +33,8 @@ import java.util.TreeMap;
  * @param losses transactions that are known to be left behind, one sentence each
  * @param lostReplicas replicas that could not be repointed, each with the reason
  * @param preview the steps; empty if there would be none
- * @param inFlightRisk how the outcome could differ depending on which replica receives the last transactions; {@code NONE}
- *     once the primary has really failed
+ * @param inFlightRisk how the outcome could differ depending on which replica receives the last transactions;
+ *     {@code NONE} once the primary has really failed
  */
 public record SuccessorForecast(
         Check check,

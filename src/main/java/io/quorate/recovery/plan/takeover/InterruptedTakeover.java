@@ -201,8 +201,8 @@ public final class InterruptedTakeover {
     }
 
     /**
-     * Completes the takeover. The target stays the primary, the old primary is set read-only, and the old primary and its
-     * replicas move below the target.
+     * Completes the takeover. The target stays the primary, the old primary is set read-only, and the old primary and
+     * its replicas move below the target.
      */
     public Plan rollForward() {
         Plan plan = singleStepPlan(

@@ -120,8 +120,8 @@ public record TakeoverPlan(
     /**
      * Makes the old primary a replica of the new one.
      *
-     * @param startCoordinates the end of the new primary's binary log before it took writes; empty if unknown, which matters only
-     *     without GTIDs
+     * @param startCoordinates the end of the new primary's binary log before it took writes; empty if unknown, which
+     *     matters only without GTIDs
      */
     public Plan attachOldPrimary(Optional<BinlogCoordinates> startCoordinates) {
         return steps.attachOldPrimary(startCoordinates, request.startsOldPrimary());

@@ -26,8 +26,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Probes the servers again and changes the settings that are still wrong. The primary is reported as its own successor, as
- * hooks and clients written for orchestrator expect.
+ * Probes the servers again and changes the settings that are still wrong. The primary is reported as its own successor,
+ * as hooks and clients written for orchestrator expect.
  */
 public final class SettingsAdjustment implements Procedure {
 

@@ -210,8 +210,8 @@ public final class RecoveryRunner {
     }
 
     /**
-     * Like {@link #cancelMinorRecoveries}, but also reports a request for the same server whose detection hooks are still
-     * running.
+     * Like {@link #cancelMinorRecoveries}, but also reports a request for the same server whose detection hooks are
+     * still running.
      *
      * @return a description of the work that still blocks the new recovery and should end shortly; empty if there is
      *     none
@@ -226,8 +226,8 @@ public final class RecoveryRunner {
     }
 
     /**
-     * Cancels the recoveries that only move replicas or adjust settings, so that a cluster without a primary does not wait
-     * for them. Does nothing unless the kind replaces a primary. Does not block.
+     * Cancels the recoveries that only move replicas or adjust settings, so that a cluster without a primary does not
+     * wait for them. Does nothing unless the kind replaces a primary. Does not block.
      *
      * @return a description of a cancelled recovery that the Raft log still shows as running; empty if there is none
      */

@@ -25,8 +25,8 @@ final class IsolationWait {
      * How long to wait, counted from the start of the recovery, because any isolation began before then. Zero if
      * {@code FenceIsolatedPrimary} is off or the data center is not isolated.
      *
-     * @param respondingReplicas replicas that answered during the recovery; an answer from the primary's data center shows that
-     *     the data center is not isolated
+     * @param respondingReplicas replicas that answered during the recovery; an answer from the primary's data center
+     *     shows that the data center is not isolated
      */
     static Duration of(Values settings, Topology topology, InstanceKey primary, Set<InstanceKey> respondingReplicas) {
         String dataCenter = dataCenter(topology, primary);

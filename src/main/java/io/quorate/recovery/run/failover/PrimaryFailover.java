@@ -42,8 +42,8 @@ import java.util.concurrent.CompletionStage;
  * {@link Repointing} the work after the promotion. To "freeze" means to stop the replicas' I/O threads and read their
  * positions.
  *
- * <p>A phase ends in one of three ways. It succeeds; it returns {@code false}, so that the failover freezes the replicas and
- * selects a candidate again; or it throws {@link Aborted}, which {@link FailoverUndo} handles.
+ * <p>A phase ends in one of three ways. It succeeds; it returns {@code false}, so that the failover freezes the
+ * replicas and selects a candidate again; or it throws {@link Aborted}, which {@link FailoverUndo} handles.
  *
  * <p>If the old primary comes back before the candidate's replication is reset, the failover is aborted. If it comes
  * back later, it is set read-only before the candidate becomes writable.

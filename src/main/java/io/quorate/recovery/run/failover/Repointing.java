@@ -177,7 +177,9 @@ final class Repointing {
         });
     }
 
-    /** Sorts the replicas that do not follow the successor into {@link #pendingRetries} and {@link #replicasToDetach}. */
+    /**
+     * Sorts the replicas that do not follow the successor into {@link #pendingRetries} and {@link #replicasToDetach}.
+     */
     private void classifyUnmovedReplicas(ReplicaMoves.MoveOutcome moveOutcome) {
         pendingRetries.putAll(moveOutcome.deferred());
         pendingRetries.forEach(

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Transactions that a replica had when the first candidate was chosen, and that a later candidate cannot get because that
- * replica has failed or restarted. A later freeze no longer shows them.
+ * Transactions that a replica had when the first candidate was chosen, and that a later candidate cannot get because
+ * that replica has failed or restarted. A later freeze no longer shows them.
  */
 final class UnavailableTransactions {
 

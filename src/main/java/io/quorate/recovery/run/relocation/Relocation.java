@@ -31,9 +31,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Gives the replicas of a failed server a new source. Probes the replicas and the possible sources, then moves the replicas
- * in the planner's rounds until all have moved or nothing is left to try. If the server is back before the first round,
- * nothing is changed.
+ * Gives the replicas of a failed server a new source. Probes the replicas and the possible sources, then moves the
+ * replicas in the planner's rounds until all have moved or nothing is left to try. If the server is back before the
+ * first round, nothing is changed.
  *
  * <p>A replica that cannot be moved is reported with the reason, and does not stop the others. Blocked replicas are
  * moved last, so that none becomes the source of an unblocked replica. They are retried in the background if their

@@ -92,8 +92,8 @@ public final class ResumedTakeover implements Procedure {
     }
 
     /**
-     * Finishes an interrupted takeover under the same UID if this node turns out to be still the leader in the same epoch.
-     * Otherwise returns the outcome unchanged, and the Raft log shows the takeover as running until the next
+     * Finishes an interrupted takeover under the same UID if this node turns out to be still the leader in the same
+     * epoch. Otherwise returns the outcome unchanged, and the Raft log shows the takeover as running until the next
      * leader resumes it.
      *
      * @param resumptionFactory creates the procedure for the remaining steps from the takeover's own record

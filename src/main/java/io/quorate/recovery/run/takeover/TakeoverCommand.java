@@ -59,7 +59,9 @@ public sealed interface TakeoverCommand {
             Optional<String> planId)
             implements TakeoverCommand {}
 
-    /** The entry for the recovery history and the hooks. As in orchestrator, its analysis is always {@code DeadMaster}. */
+    /**
+     * The entry for the recovery history and the hooks. As in orchestrator, its analysis is always {@code DeadMaster}.
+     */
     default FailureSummary summary(
             InstanceKey primary, Topology currentTopology, String description, List<String> evidence) {
         return new FailureSummary(

@@ -99,8 +99,9 @@ final class TargetChecks {
     }
 
     /**
-     * Whether the primary accepts writes again, as after a restart without {@code read_only} in its option file. Sends no
-     * query if the write outage has been too short for a restart. A primary that does not answer counts as read-only.
+     * Whether the primary accepts writes again, as after a restart without {@code read_only} in its option file. Sends
+     * no query if the write outage has been too short for a restart. A primary that does not answer counts as
+     * read-only.
      */
     boolean hasPrimaryBecomeWritable(Deadline outage) {
         if (outage.elapsed().compareTo(MIN_RESTART_DURATION) < 0) {

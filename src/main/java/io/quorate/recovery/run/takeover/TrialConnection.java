@@ -19,7 +19,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The last pre-flight check: whether the primary can log in to the target as a replica. It runs on the caller's thread. */
+/**
+ * The last pre-flight check: whether the primary can log in to the target as a replica. It runs on the caller's thread.
+ */
 final class TrialConnection {
     private static final Logger LOG = LoggerFactory.getLogger(TrialConnection.class);
 

@@ -18,7 +18,9 @@ class CandidatesTest {
 
     private static final List<String> REPLICA_NAMES = List.of("i710", "i720", "i730", "i810", "i820", "i830");
 
-    /** @param overrides topology keywords for individual replicas, such as {@code i730:format=ROW|i720:rule=must_not} */
+    /**
+     * @param overrides topology keywords for individual replicas, such as {@code i730:format=ROW|i720:rule=must_not}
+     */
     private static Candidates candidates(String commonKeywords, String overrides) {
         StringBuilder topologyText = new StringBuilder("* no-gtid " + commonKeywords + "\ndb1 primary\n");
         for (String name : REPLICA_NAMES) {

@@ -144,7 +144,9 @@ class RecoveryScenarioTest {
                         NodesReport.NONE));
     }
 
-    /** If the scenario asks for one, a minute-old recovery of {@code db9} that still runs or has promoted {@code db1}. */
+    /**
+     * If the scenario asks for one, a minute-old recovery of {@code db9} that still runs or has promoted {@code db1}.
+     */
     private static List<RecoveryRecord> earlierRecoveries(Scenario scenario) {
         if (scenario.settings().contains("recovery-running")) {
             return List.of(GateAndRecoveryFixtures.runningRecovery("db9"));

@@ -44,7 +44,7 @@ class SemiSyncGuaranteeTest {
                 .asString()
                 .contains("rpl_semi_sync_source_timeout")
                 .endsWith("less than an hour on db1:3306, db2:3306");
-        assertThat(withDefaultTimeouts.risk()).contains("unless semi-sync fell back");
+        assertThat(withDefaultTimeouts.risk()).contains("can fall back to asynchronous");
         assertThat(guarantee(primary(HOUR, true), replica(Duration.ofSeconds(10), true))
                         .fallbackWarnings())
                 .singleElement()
@@ -58,7 +58,7 @@ class SemiSyncGuaranteeTest {
         assertThat(noWaitWithoutReplicas.fallbackWarnings())
                 .containsExactly("commits do not wait at all once too few replicas are connected:"
                         + " rpl_semi_sync_source_wait_no_replica is OFF on db1:3306");
-        assertThat(noWaitWithoutReplicas.risk()).contains("unless semi-sync fell back");
+        assertThat(noWaitWithoutReplicas.risk()).contains("can fall back to asynchronous");
     }
 
     @Test

@@ -69,6 +69,6 @@ class UnwritablePrimaryForecastTest {
                 forecast(true, WriteCheckResult.Result.FAILED).obstacle().orElseThrow();
         assertThat(blockingCheck.gate()).isEqualTo(Gate.EVIDENCE);
         assertThat(blockingCheck.remedy())
-                .isEqualTo("to fail over anyway, run: quorate-client force-master-failover db1:3306");
+                .isEqualTo("to start a recovery anyway, run: quorate-client force-master-failover db1:3306");
     }
 }

@@ -585,7 +585,10 @@ class TakeoverTest {
         assertThat(fixture.latestRecovery().kind()).isEqualTo(RecoveryKind.PRIMARY);
     }
 
-    /** The replication group would elect a new primary, which would accept writes at the same time as the promoted replica. */
+    /**
+     * The replication group would elect a new primary, which would accept writes at the same time as the promoted
+     * replica.
+     */
     @Test
     void aForcedFailoverIsRefusedIfThePrimaryIsInALiveReplicationGroup() {
         TakeoverFixture replicationGroup = new TakeoverFixture(EXECUTOR, "db1 group=g\n+ db2 group=g\n+ db3\n");
@@ -593,7 +596,7 @@ class TakeoverTest {
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
                         refused -> assertThat(refused.obstacles().get(0).reason())
-                                .isEqualTo("db1:3306 is in a replication group with db2:3306, which elects its own"
+                                .isEqualTo("db1:3306 is in a replication group with db2:3306, and the group elects its own"
                                         + " primary"));
         assertThat(replicationGroup.servers.server("db1").isWritable()).isTrue();
     }
