@@ -90,16 +90,24 @@ sealed interface Outcome {
     private static Outcome ofNonJsonReply(Call call, URI endpoint, Exchange.Reply reply) {
         String description = displayAddress(endpoint) + " answers " + reply.status();
         return switch (reply.status()) {
-            case 404 -> new Failed(new Unexpected(description + ": unknown API path " + call.path(), 404), false);
+            case 404 ->
+                new Failed(new Unexpected(description + ": unknown API path " + call.path(), 404, false), false);
             case 503 -> new Failed(new NoLeader(description), true);
             case 502, 504 -> ofLostConnection(call, description, Optional.empty());
             default ->
                 new Failed(
                         new Unexpected(
                                 description + " with a body that is not JSON: " + firstLineExcerpt(reply.body()),
-                                reply.status()),
+                                reply.status(),
+                                mayHaveTakenEffect(call, reply.status())),
                         false);
         };
+    }
+
+    /** A proxy may send its own success or server error page after it has forwarded a change. */
+    private static boolean mayHaveTakenEffect(Call call, int status) {
+        boolean isSuccessOrServerError = (status >= 200 && status < 300) || status >= 500;
+        return call.repeat() != Call.Repeat.READ && isSuccessOrServerError;
     }
 
     private static String firstLineExcerpt(String text) {

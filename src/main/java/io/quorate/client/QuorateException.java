@@ -122,15 +122,23 @@ public abstract sealed class QuorateException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         private final int status;
+        private final boolean mayHaveTakenEffect;
 
-        Unexpected(String message, int status) {
+        Unexpected(String message, int status, boolean mayHaveTakenEffect) {
             super(message);
             this.status = status;
+            this.mayHaveTakenEffect = mayHaveTakenEffect;
         }
 
         /** The HTTP status code. */
         public int status() {
             return status;
+        }
+
+        /** False if a change was answered with a 2xx or 5xx status, because a proxy may have forwarded the change. */
+        @Override
+        public boolean isCertainlyNotDone() {
+            return !mayHaveTakenEffect;
         }
     }
 }

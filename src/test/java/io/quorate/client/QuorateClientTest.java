@@ -341,6 +341,37 @@ class QuorateClientTest {
     }
 
     @Test
+    void aChangeMayHaveRunIfAProxyAnswersWithASuccessOrAServerError() {
+        for (int status : new int[] {200, 202, 500, 524}) {
+            firstNode.script(request -> Reply.text(status, "<html>proxy</html>"));
+            assertThatThrownBy(() -> await(singleNodeClient().notes().tag(new ServerKey("db1", 3306), "a")))
+                    .isInstanceOfSatisfying(
+                            QuorateException.Unexpected.class,
+                            exception -> assertThat(exception.isCertainlyNotDone())
+                                    .as("status %d", status)
+                                    .isFalse());
+        }
+    }
+
+    @Test
+    void aReadOrARejectedChangeWithANonJsonResponseIsCertainlyNotDone() {
+        firstNode.script(request -> Reply.text(500, "<html>proxy</html>"));
+        assertThatThrownBy(() -> await(singleNodeClient().clusters().all()))
+                .isInstanceOfSatisfying(
+                        QuorateException.Unexpected.class,
+                        exception -> assertThat(exception.isCertainlyNotDone()).isTrue());
+        for (int status : new int[] {400, 404}) {
+            firstNode.script(request -> Reply.text(status, "<html>proxy</html>"));
+            assertThatThrownBy(() -> await(singleNodeClient().notes().tag(new ServerKey("db1", 3306), "a")))
+                    .isInstanceOfSatisfying(
+                            QuorateException.Unexpected.class,
+                            exception -> assertThat(exception.isCertainlyNotDone())
+                                    .as("status %d", status)
+                                    .isTrue());
+        }
+    }
+
+    @Test
     void sendsCredentialsFromSettingsAndUrlAndHidesThemInToString() {
         firstNode.script(request -> Reply.json("[]"));
         ClientSettings settings = ClientSettings.of(firstNode.address().replace("http://", "http://me:p%40ss@"))
