@@ -74,8 +74,8 @@ final class HookReader {
     /** Empty if an error was reported. */
     Optional<List<HookDefinition>> read(JsonNode list) {
         List<HookDefinition> definitions = new ArrayList<>();
-        for (JsonNode element : list) {
-            new Element(element, definitions.size() + 1).read().ifPresent(definitions::add);
+        for (int index = 0; index < list.size(); index++) {
+            new Element(list.get(index), index + 1).read().ifPresent(definitions::add);
         }
         return definitions.size() == list.size() ? Optional.of(List.copyOf(definitions)) : Optional.empty();
     }

@@ -87,6 +87,13 @@ class HookReaderTest {
     }
 
     @Test
+    void reportsEachInvalidHookAtItsPositionInTheList() {
+        assertThat(files.errors("{\"PostFailoverProcesses\": [17, \"true\", {}]}")
+                        .toString())
+                .contains("hook 1 must be a string or an object", "hook 3 needs either");
+    }
+
+    @Test
     void hooksSampleHasNoFindings() {
         LoadResult result = new ConfigurationLoader(environmentWithoutDns(
                         Path.of(""), Path.of("no-etc"), Map.of("EVENTS_TOKEN", "x", "QUORATE_TOPOLOGY_PASSWORD", "x")))
