@@ -1,11 +1,16 @@
 package io.quorate.http.v2;
 
 import io.quorate.api.v2.Page;
+import io.quorate.model.InstanceKey;
 import io.quorate.service.Rejected;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -22,6 +27,10 @@ public final class Paging {
             "limit", "The maximum number of items; " + DEFAULT_LIMIT + " by default.", 1, MAX_LIMIT);
     static final QueryParameter CURSOR =
             QueryParameter.text("cursor", "The cursor from the 'next' link of the previous page.");
+
+    /** Always prints nine fractional digits, so that the order of the texts is the order of the times. */
+    private static final DateTimeFormatter SORTABLE_TIME =
+            new DateTimeFormatterBuilder().appendInstant(9).toFormatter(Locale.ROOT);
 
     private Paging() {}
 
@@ -79,6 +88,17 @@ public final class Paging {
     public static <T> Reply byName(Call call, List<T> items, Function<T, String> name, Function<T, ?> toDocument) {
         List<T> sortedItems = items.stream().sorted(Comparator.comparing(name)).toList();
         return page(call, sortedItems, name, Comparator.naturalOrder(), Optional::of, toDocument);
+    }
+
+    /** Returns a page of the items, oldest first. Items with the same time are sorted by server. */
+    public static <T> Reply byTime(
+            Call call,
+            List<T> items,
+            Function<T, Instant> time,
+            Function<T, InstanceKey> server,
+            Function<T, ?> toDocument) {
+        return byName(
+                call, items, item -> SORTABLE_TIME.format(time.apply(item)) + " " + server.apply(item), toDocument);
     }
 
     /** Returns a page of the items, sorted by ascending number (oldest first). */

@@ -134,7 +134,8 @@ final class ClusterResource {
         List<AnalysisChangelog.Entry> entries = fleet.view().clusters().stream()
                 .flatMap(cluster -> cluster.changelog().entries().stream())
                 .toList();
-        return Paging.byName(call, entries, entry -> entry.at() + " " + entry.key(), DiagnosisChange::of);
+        return Paging.byTime(
+                call, entries, AnalysisChangelog.Entry::at, AnalysisChangelog.Entry::key, DiagnosisChange::of);
     }
 
     private RecoveryFilters filters() {

@@ -7,6 +7,7 @@ import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
+import io.quorate.readmodel.ProbeSample;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.port.Ports;
 import java.util.List;
@@ -43,10 +44,11 @@ final class NodeResource {
 
     private Reply probes(Call call) {
         long seconds = Math.min(call.number(SECONDS.name()).orElse(DEFAULT_SECONDS), MAX_SECONDS);
-        return Paging.byName(
+        return Paging.byTime(
                 call,
                 ports.readModel().probes().since(fleet.now().minusSeconds(seconds)),
-                sample -> sample.endedAt() + " " + sample.key(),
+                ProbeSample::endedAt,
+                ProbeSample::key,
                 ProbeDocument::of);
     }
 
