@@ -130,7 +130,7 @@ final class HelpText {
 
     private static Optional<Option> optionOf(String variableName) {
         return switch (variableName) {
-            case "text" -> Optional.of(Option.INSTANCE);
+            case "server", "text" -> Optional.of(Option.INSTANCE);
             case "cluster", "cluster-name" -> Optional.of(Option.ALIAS);
             case "position" -> Optional.of(Option.BINLOG);
             case "length" -> Optional.of(Option.DURATION);

@@ -410,6 +410,12 @@ class CommandLineTest {
     }
 
     @Test
+    void helpListsTheInstanceOptionOfExportTransactions() {
+        assertThat(run("help", "export-transactions")).isZero();
+        assertThat(terminal.stdout()).contains("-c export-transactions -i HOST[:PORT]", "-i, --instance");
+    }
+
+    @Test
     void generatesCompletionForBashAndZsh() {
         for (String shell : List.of("bash", "zsh")) {
             terminal = RecordedTerminal.nonInteractive();
