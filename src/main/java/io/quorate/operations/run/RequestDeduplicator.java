@@ -1,6 +1,7 @@
 package io.quorate.operations.run;
 
 import io.quorate.concurrent.Tasks;
+import io.quorate.log.LogUnavailable;
 import io.quorate.model.WallTime;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanningResult.Refusal;
@@ -65,10 +66,21 @@ final class RequestDeduplicator {
         try {
             registrationResult = tasks.await(registration);
         } catch (RuntimeException e) {
-            return Optional.of(
-                    new OperationReport.Refused(request.operation(), ServerLocks.refusalForFailedProposal(e)));
+            return Optional.of(new OperationReport.Refused(
+                    request.operation(),
+                    failedRegistrationRefusal(identifiedRequest.get().id(), e)));
         }
         return reportFor(registrationResult, identifiedRequest.get().id());
+    }
+
+    private static Refusal failedRegistrationRefusal(String id, RuntimeException cause) {
+        String reason = cause instanceof LogUnavailable
+                ? "request id " + id + " cannot be registered: "
+                : "it is not known whether request id " + id + " was registered: ";
+        return new Refusal(
+                RefusalCode.NOT_LEADER,
+                reason + cause.getMessage(),
+                "this attempt changed no server; retry with the same id");
     }
 
     private Optional<OperationReport> reportFor(Registration registration, String id) {

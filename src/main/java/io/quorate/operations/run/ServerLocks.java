@@ -132,7 +132,7 @@ final class ServerLocks implements StepGuard {
     }
 
     /** Returns the refusal for a Raft proposal that failed or whose outcome is unknown. */
-    static Refusal refusalForFailedProposal(RuntimeException cause) {
+    private static Refusal refusalForFailedProposal(RuntimeException cause) {
         String message = String.valueOf(cause.getMessage());
         return cause instanceof LogUnavailable
                 ? Refusal.of(RefusalCode.NOT_LEADER, "the servers cannot be locked: " + message)

@@ -346,6 +346,27 @@ class OperationRunTest {
     }
 
     @Test
+    void refusesARequestWhoseIdCannotBeRegistered() {
+        log.rejectNext(OperationChange.BeginOperation.class);
+        OperationReport.Refused report = (OperationReport.Refused) run(withRequestId(relocation));
+        assertThat(report.refusal().code()).isEqualTo(RefusalCode.NOT_LEADER);
+        assertThat(report.refusal().message())
+                .startsWith("request id r1 cannot be registered: too many proposals are pending");
+        assertThat(changeSourceCount("db2")).isZero();
+    }
+
+    @Test
+    void refusesARequestWhoseRegistrationHasAnUnknownOutcome() {
+        log.makeOutcomesUnknown();
+        OperationReport.Refused report = (OperationReport.Refused) run(withRequestId(relocation));
+        assertThat(report.refusal().code()).isEqualTo(RefusalCode.NOT_LEADER);
+        assertThat(report.refusal().message())
+                .startsWith("it is not known whether request id r1 was registered")
+                .doesNotContain("lock");
+        assertThat(changeSourceCount("db2")).isZero();
+    }
+
+    @Test
     void aRefusedRequestCanBeRetriedWithTheSameId() {
         log.propose(new MetadataChange.BeginMaintenance(
                 key("db2"), "bob", "disk check", NOW, Optional.of(NOW.plusSeconds(60))));
