@@ -91,7 +91,8 @@ final class DemoFailover {
                 SandboxTopology.awaitCaughtUp(replica, promoted, TIMEOUT);
                 Optional<String> rows = replica.queryOne("SELECT COUNT(*) FROM shop.orders");
                 if (!rows.equals(Optional.of("2"))) {
-                    throw new DemoFailed(replica.key() + " is not replicating: its row count is " + rows + ", not 2");
+                    throw new DemoFailed(replica.key() + " is not replicating: its row count is "
+                            + rows.orElse("unknown") + ", not 2");
                 }
                 console.printTimed(
                         timeline.elapsedMillis(clock.instant()), "the replica " + replica.key() + " has both rows");
