@@ -1,5 +1,6 @@
 package io.quorate.hooks;
 
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.function.Function;
@@ -136,7 +137,10 @@ public record HookOutcome(Hook hook, Termination termination, Duration elapsed, 
 
         @Override
         public String describe() {
-            return "was killed for exceeding its timeout of " + timeout.toSeconds() + " s,";
+            String seconds = BigDecimal.valueOf(timeout.toMillis(), 3)
+                    .stripTrailingZeros()
+                    .toPlainString();
+            return "was killed for exceeding its timeout of " + seconds + " s";
         }
     }
 
