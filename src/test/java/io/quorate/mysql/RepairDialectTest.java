@@ -65,7 +65,7 @@ class RepairDialectTest {
         assertThat(dialect("10.11.6-MariaDB").setCredentials("", tlsCredentials))
                 .isEqualTo("CHANGE MASTER '' TO MASTER_USER = 'repl', MASTER_SSL_CA = '/ca.pem',"
                         + " MASTER_SSL_CERT = '/cert.pem', MASTER_SSL = 1, MASTER_SSL_KEY = '/key.pem'");
-        assertThat(tlsCredentials.toString()).doesNotContain("it's");
+        assertThat(passwordCredentials.toString()).doesNotContain("it's");
         assertThatThrownBy(() -> ReplicationCredentials.of("", Secret.NONE))
                 .isInstanceOf(IllegalArgumentException.class);
     }
