@@ -120,18 +120,6 @@ public record RaftNodeSettings(
         return copyWith(builder -> builder.raft = raftSettings);
     }
 
-    public RaftNodeSettings withWaitToJoin() {
-        return copyWith(builder -> builder.waitToJoin = true);
-    }
-
-    public RaftNodeSettings withTls(Tls files) {
-        return copyWith(builder -> builder.tls = Optional.of(files));
-    }
-
-    public RaftNodeSettings withDataFolder(Path folder) {
-        return copyWith(builder -> builder.dataFolder = Optional.of(folder));
-    }
-
     public RaftNodeSettings withVersion(String text) {
         return copyWith(builder -> builder.version = Optional.of(text));
     }
@@ -142,10 +130,6 @@ public record RaftNodeSettings(
 
     public RaftNodeSettings withCapabilities(Map<String, String> labels) {
         return copyWith(builder -> builder.capabilities = Map.copyOf(labels));
-    }
-
-    public RaftNodeSettings withAkkaCluster() {
-        return copyWith(builder -> builder.formsAkkaCluster = true);
     }
 
     private RaftNodeSettings copyWith(Consumer<Builder> change) {
@@ -160,25 +144,17 @@ public record RaftNodeSettings(
     private static final class Builder {
         private final RaftNodeSettings original;
 
-        private boolean waitToJoin;
         private RaftSettings raft;
-        private Optional<Path> dataFolder;
-        private Optional<Tls> tls;
         private Optional<String> version;
         private Optional<String> hostname;
-        private boolean formsAkkaCluster;
         private Map<String, String> capabilities;
 
         Builder(RaftNodeSettings original) {
             this.original = original;
 
-            this.waitToJoin = original.waitToJoin;
             this.raft = original.raft;
-            this.dataFolder = original.dataFolder;
-            this.tls = original.tls;
             this.version = original.version;
             this.hostname = original.hostname;
-            this.formsAkkaCluster = original.formsAkkaCluster;
             this.capabilities = original.capabilities;
         }
 
@@ -192,18 +168,18 @@ public record RaftNodeSettings(
                     original.dataCenter,
                     original.httpUri,
                     original.nodes,
-                    waitToJoin,
+                    original.waitToJoin,
                     raft,
                     original.proposalTimeout,
                     original.logName,
                     original.journalPlugin,
                     original.snapshotPlugin,
-                    dataFolder,
+                    original.dataFolder,
                     original.snapshotBytesPerSecond,
-                    tls,
+                    original.tls,
                     version,
                     hostname,
-                    formsAkkaCluster,
+                    original.formsAkkaCluster,
                     capabilities);
         }
     }

@@ -194,7 +194,7 @@ class RaftNodeLifecycleIT {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return settings.withDataFolder(dataFolder);
+        return RaftNodeSettingsFixtures.withDataFolder(settings, dataFolder);
     }
 
     private static Object incarnation(InProcessNodes nodes, String address) {
@@ -287,9 +287,9 @@ class RaftNodeLifecycleIT {
             String secondAddress = "127.0.0.1:" + FreePort.allocate();
             RaftNode<List<String>> joiningNode = nodes.start(
                     secondAddress,
-                    settings -> RaftNodeSettingsFixtures.defaults("127.0.0.1", settings.advertisedPort(), List.of())
-                            .withRaft(InProcessNodes.FAST_SETTINGS)
-                            .withWaitToJoin());
+                    settings -> RaftNodeSettingsFixtures.withWaitToJoin(
+                            RaftNodeSettingsFixtures.defaults("127.0.0.1", settings.advertisedPort(), List.of())
+                                    .withRaft(InProcessNodes.FAST_SETTINGS)));
             Member learner = new Member(
                     new NodeId(secondAddress),
                     Optional.empty(),
@@ -348,7 +348,7 @@ class RaftNodeLifecycleIT {
     @Test
     void aNodeShutsDownWithinTenSecondsWhenItsPeersAreDown() {
         try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
-            nodes.addresses().forEach(address -> nodes.start(address, RaftNodeSettings::withAkkaCluster));
+            nodes.addresses().forEach(address -> nodes.start(address, RaftNodeSettingsFixtures::withAkkaCluster));
             InProcessNodes.waitUntil(
                     "all three nodes are up in the Akka cluster",
                     () -> nodes.addresses().stream().allMatch(address -> nodes.akkaClusterSize(address) == 3));
@@ -365,7 +365,7 @@ class RaftNodeLifecycleIT {
     void aMemberWithAnInvalidAddressDoesNotPreventStartup() {
         try (InProcessNodes nodes = new InProcessNodes(folder, 1)) {
             String address = nodes.addresses().get(0);
-            nodes.start(address, RaftNodeSettings::withAkkaCluster);
+            nodes.start(address, RaftNodeSettingsFixtures::withAkkaCluster);
             changeMembership(
                     nodes.leader(),
                     new MembershipChange.AddLearner(new Member(
@@ -375,7 +375,7 @@ class RaftNodeLifecycleIT {
                             0,
                             new TreeMap<>(Map.of(RaftNodeSettings.ADDRESS, "node_4:1")))));
             nodes.stop(address);
-            nodes.start(address, RaftNodeSettings::withAkkaCluster);
+            nodes.start(address, RaftNodeSettingsFixtures::withAkkaCluster);
             InProcessNodes.waitUntil("the node has joined its Akka cluster", () -> nodes.akkaClusterSize(address) == 1);
             assertThat(InProcessNodes.propose(nodes.leader(), "one")).isEqualTo("1");
         }

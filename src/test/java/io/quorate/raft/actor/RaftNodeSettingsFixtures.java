@@ -2,6 +2,7 @@ package io.quorate.raft.actor;
 
 import io.quorate.raft.core.RaftSettings;
 import io.quorate.raft.core.membership.NodeId;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -35,5 +36,56 @@ public final class RaftNodeSettingsFixtures {
                 Optional.empty(),
                 false,
                 Map.of());
+    }
+
+    public static RaftNodeSettings withWaitToJoin(RaftNodeSettings settings) {
+        return copy(settings, true, settings.dataFolder(), settings.tls(), settings.formsAkkaCluster());
+    }
+
+    public static RaftNodeSettings withDataFolder(RaftNodeSettings settings, Path folder) {
+        return copy(settings, settings.waitToJoin(), Optional.of(folder), settings.tls(), settings.formsAkkaCluster());
+    }
+
+    public static RaftNodeSettings withTls(RaftNodeSettings settings, RaftNodeSettings.Tls files) {
+        return copy(
+                settings,
+                settings.waitToJoin(),
+                settings.dataFolder(),
+                Optional.of(files),
+                settings.formsAkkaCluster());
+    }
+
+    public static RaftNodeSettings withAkkaCluster(RaftNodeSettings settings) {
+        return copy(settings, settings.waitToJoin(), settings.dataFolder(), settings.tls(), true);
+    }
+
+    private static RaftNodeSettings copy(
+            RaftNodeSettings settings,
+            boolean waitToJoin,
+            Optional<Path> dataFolder,
+            Optional<RaftNodeSettings.Tls> tls,
+            boolean formsAkkaCluster) {
+        return new RaftNodeSettings(
+                settings.node(),
+                settings.bindHost(),
+                settings.bindPort(),
+                settings.advertisedHost(),
+                settings.advertisedPort(),
+                settings.dataCenter(),
+                settings.httpUri(),
+                settings.nodes(),
+                waitToJoin,
+                settings.raft(),
+                settings.proposalTimeout(),
+                settings.logName(),
+                settings.journalPlugin(),
+                settings.snapshotPlugin(),
+                dataFolder,
+                settings.snapshotBytesPerSecond(),
+                tls,
+                settings.version(),
+                settings.hostname(),
+                formsAkkaCluster,
+                settings.capabilities());
     }
 }

@@ -134,14 +134,14 @@ class ThreeNodesIT {
     @Test
     void theAkkaClusterFormsAfterTheElectionAndReadmitsARestartedNode() {
         try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
-            nodes.addresses().forEach(address -> nodes.start(address, RaftNodeSettings::withAkkaCluster));
+            nodes.addresses().forEach(address -> nodes.start(address, RaftNodeSettingsFixtures::withAkkaCluster));
             InProcessNodes.waitUntil(
                     "all three nodes are up in the Akka cluster",
                     () -> nodes.addresses().stream().allMatch(nodeAddress -> nodes.akkaClusterSize(nodeAddress) == 3));
             String address = nodes.leader().settings().address();
             nodes.stop(address);
             InProcessNodes.propose(nodes.leader(), "one");
-            nodes.start(address, RaftNodeSettings::withAkkaCluster);
+            nodes.start(address, RaftNodeSettingsFixtures::withAkkaCluster);
             InProcessNodes.waitUntil(
                     "the restarted node has rejoined the Akka cluster", () -> nodes.akkaClusterSize(address) == 3);
         }

@@ -20,7 +20,8 @@ class TlsTest {
         createAuthority("ca");
         RaftNodeSettings.Tls tlsFiles = certificate("ca", "node", "IP:127.0.0.1");
         try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
-            nodes.addresses().forEach(address -> nodes.start(address, s -> s.withTls(tlsFiles)));
+            nodes.addresses()
+                    .forEach(address -> nodes.start(address, s -> RaftNodeSettingsFixtures.withTls(s, tlsFiles)));
             assertThat(InProcessNodes.propose(nodes.leader(), "one")).isEqualTo("1");
             InProcessNodes.waitUntil(
                     "all nodes have the entry",
@@ -36,10 +37,10 @@ class TlsTest {
         RaftNodeSettings.Tls otherCaCertificate = certificate("other", "foreign", "IP:127.0.0.1");
         RaftNodeSettings.Tls wrongHostCertificate = certificate("ca", "misnamed", "DNS:elsewhere.example");
         try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
-            nodes.start(nodes.addresses().get(0), s -> s.withTls(validCertificate));
-            nodes.start(nodes.addresses().get(1), s -> s.withTls(otherCaCertificate));
-            RaftNode<List<String>> wrongHostNode =
-                    nodes.start(nodes.addresses().get(2), s -> s.withTls(wrongHostCertificate));
+            nodes.start(nodes.addresses().get(0), s -> RaftNodeSettingsFixtures.withTls(s, validCertificate));
+            nodes.start(nodes.addresses().get(1), s -> RaftNodeSettingsFixtures.withTls(s, otherCaCertificate));
+            RaftNode<List<String>> wrongHostNode = nodes.start(
+                    nodes.addresses().get(2), s -> RaftNodeSettingsFixtures.withTls(s, wrongHostCertificate));
             for (RaftNode<List<String>> node : nodes.allNodes()) {
                 InProcessNodes.awaitResult(node.ready());
             }

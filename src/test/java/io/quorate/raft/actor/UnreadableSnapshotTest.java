@@ -26,7 +26,7 @@ class UnreadableSnapshotTest {
      */
     private UnaryOperator<RaftNodeSettings> withRetainedEntries(int entries) {
         RaftSettings defaults = InProcessNodes.FAST_SETTINGS;
-        return settings -> settings.withDataFolder(folder)
+        return settings -> RaftNodeSettingsFixtures.withDataFolder(settings, folder)
                 .withRaft(new RaftSettings(
                         defaults.electionTimeout(),
                         defaults.heartbeat(),

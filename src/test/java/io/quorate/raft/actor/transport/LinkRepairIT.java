@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.cluster.MemberStatus;
 import io.quorate.cluster.Certificates;
 import io.quorate.raft.actor.RaftNodeSettings;
+import io.quorate.raft.actor.RaftNodeSettingsFixtures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -77,8 +78,8 @@ class LinkRepairIT {
         Certificates.IssuedCertificate issuedCertificate = certificates.issue("ca", "node", "IP:127.0.0.1");
         RaftNodeSettings.Tls tls = new RaftNodeSettings.Tls(
                 issuedCertificate.certificate(), issuedCertificate.key(), issuedCertificate.authority());
-        TransportEndpoint a = start(true, settings -> settings.withTls(tls));
-        TransportEndpoint b = start(false, settings -> settings.withTls(tls));
+        TransportEndpoint a = start(true, settings -> RaftNodeSettingsFixtures.withTls(settings, tls));
+        TransportEndpoint b = start(false, settings -> RaftNodeSettingsFixtures.withTls(settings, tls));
         awaitExchange(a, b);
 
         b.faultyTcpProxy.blackHole(stream -> true);

@@ -43,8 +43,8 @@ final class TransportEndpoint implements AutoCloseable {
     TransportEndpoint(boolean hasLinkRepair, UnaryOperator<RaftNodeSettings> customizer) throws IOException {
         int port = FreePort.allocate();
         faultyTcpProxy = new FaultyTcpProxy(port);
-        RaftNodeSettings settings = customizer.apply(
-                RaftNodeSettingsFixtures.defaults("127.0.0.1", port, List.of()).withAkkaCluster());
+        RaftNodeSettings settings = customizer.apply(RaftNodeSettingsFixtures.withAkkaCluster(
+                RaftNodeSettingsFixtures.defaults("127.0.0.1", port, List.of())));
         CompletableFuture<ArteryTransport> startedTransport = new CompletableFuture<>();
         Behavior<Void> raftBehavior = Behaviors.setup(context -> {
             ArteryTransport artery = ArteryTransport.start(context);
