@@ -4,7 +4,6 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import java.time.InstantSource;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -22,22 +21,4 @@ public record ProbeServices(
         ProbeQueue queue,
         ProbeSharing sharing,
         Function<InstanceKey, Optional<String>> clusterIds,
-        InstantSource clock) {
-
-    /** Creates services with fixed settings, no throttling of probes and no recorded clusters. */
-    ProbeServices(
-            Consumer<Observation> sink,
-            ProbeSettings settings,
-            Executor routineExecutor,
-            Executor urgentExecutor,
-            ProbeSharing sharing,
-            InstantSource clock) {
-        this(
-                sink,
-                () -> settings,
-                new ProbeQueue(() -> settings, routineExecutor, urgentExecutor, System::nanoTime),
-                sharing,
-                key -> Optional.empty(),
-                clock);
-    }
-}
+        InstantSource clock) {}

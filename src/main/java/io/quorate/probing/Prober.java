@@ -152,10 +152,6 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
         this.state = ProberState.ofUnprobed(gateway.key());
     }
 
-    static Behavior<Command> create(ServerGateway gateway, ProbeServices services) {
-        return create(gateway, services, new Sources(), Duration.ZERO);
-    }
-
     /**
      * Creates a prober whose first probe is delayed.
      *

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.model.Secret;
 import io.quorate.mysql.Accounts.Account;
-import io.quorate.mysql.jdbc.JdbcServerGateways;
+import io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
@@ -21,7 +21,8 @@ class AccountsIT {
     private static final Account BILLING_ACCOUNT = new Account("billing", Secret.of("b"));
 
     private static ServerGateway gateway(SandboxServer server, Account... accounts) {
-        return new JdbcServerGateways(MySqlFixture.settings(), key -> List.of(accounts), InstantSource.system())
+        return JdbcServerGatewaysFixtures.gateways(
+                        MySqlFixture.settings(), key -> List.of(accounts), InstantSource.system())
                 .forProbing(server.key());
     }
 

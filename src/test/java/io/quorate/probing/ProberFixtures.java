@@ -3,7 +3,9 @@ package io.quorate.probing;
 import akka.actor.typed.Behavior;
 import io.quorate.model.Observation;
 import io.quorate.mysql.ServerGateway;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -18,8 +20,29 @@ public final class ProberFixtures {
             ProbeSettings settings,
             Executor blockingExecutor,
             InstantSource clock) {
-        return Prober.create(
-                gateway,
-                new ProbeServices(sink, settings, blockingExecutor, blockingExecutor, ProbeSharing.NONE, clock));
+        return create(
+                gateway, fixedServices(sink, settings, blockingExecutor, blockingExecutor, ProbeSharing.NONE, clock));
+    }
+
+    /** Creates a prober whose first probe starts immediately. */
+    static Behavior<Prober.Command> create(ServerGateway gateway, ProbeServices services) {
+        return Prober.create(gateway, services, new Sources(), Duration.ZERO);
+    }
+
+    /** Creates services with fixed settings, no throttling of probes and no recorded clusters. */
+    static ProbeServices fixedServices(
+            Consumer<Observation> sink,
+            ProbeSettings settings,
+            Executor routineExecutor,
+            Executor urgentExecutor,
+            ProbeSharing sharing,
+            InstantSource clock) {
+        return new ProbeServices(
+                sink,
+                () -> settings,
+                new ProbeQueue(() -> settings, routineExecutor, urgentExecutor, System::nanoTime),
+                sharing,
+                key -> Optional.empty(),
+                clock);
     }
 }

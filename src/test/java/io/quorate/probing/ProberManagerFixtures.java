@@ -20,6 +20,7 @@ public final class ProberManagerFixtures {
             InstantSource clock) {
         return ProberManager.create(
                 gateways,
-                new ProbeServices(sink, settings, blockingExecutor, blockingExecutor, ProbeSharing.NONE, clock));
+                ProberFixtures.fixedServices(
+                        sink, settings, blockingExecutor, blockingExecutor, ProbeSharing.NONE, clock));
     }
 }

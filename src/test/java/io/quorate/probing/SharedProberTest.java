@@ -39,7 +39,7 @@ class SharedProberTest {
     }
 
     private void startProber(ProbeSharing.Role role) {
-        ProbeServices services = new ProbeServices(
+        ProbeServices services = ProberFixtures.fixedServices(
                 observations::add,
                 ProbeSettings.DEFAULT,
                 pendingCalls::add,
@@ -47,7 +47,8 @@ class SharedProberTest {
                 (observation, isSource) -> role,
                 () -> now);
         prober = kit.spawn(
-                Prober.create(server, services), DispatcherSelector.fromConfig("akka.test.calling-thread-dispatcher"));
+                ProberFixtures.create(server, services),
+                DispatcherSelector.fromConfig("akka.test.calling-thread-dispatcher"));
         runCalls();
     }
 

@@ -21,7 +21,6 @@ import io.quorate.mysql.resolve.KnownPeers;
 import io.quorate.mysql.resolve.NameService;
 import io.quorate.mysql.resolve.RegisteredNames;
 import io.quorate.mysql.resolve.SourceIdentifier;
-import io.quorate.mysql.resolve.SystemNameService;
 import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,25 +51,9 @@ public final class JdbcServerGateways implements ServerGateways {
 
     /**
      * @param accounts overrides the account from {@code settings}
-     * @param clock for the expiry of resolved names
-     */
-    public JdbcServerGateways(MySqlSettings settings, Accounts accounts, InstantSource clock) {
-        this(settings, accounts, Map::of, clock);
-    }
-
-    /**
-     * @param accounts overrides the account from {@code settings}
      * @param registeredNames the names by which replicas should connect to servers; called often, from any thread
      * @param clock for the expiry of resolved names
      */
-    public JdbcServerGateways(
-            MySqlSettings settings,
-            Accounts accounts,
-            Supplier<? extends Map<InstanceKey, String>> registeredNames,
-            InstantSource clock) {
-        this(settings, accounts, registeredNames, new SystemNameService(), clock);
-    }
-
     public JdbcServerGateways(
             MySqlSettings settings,
             Accounts accounts,

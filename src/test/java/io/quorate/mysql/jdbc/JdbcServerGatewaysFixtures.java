@@ -2,8 +2,10 @@ package io.quorate.mysql.jdbc;
 
 import io.quorate.mysql.Accounts;
 import io.quorate.mysql.MySqlSettings;
+import io.quorate.mysql.resolve.SystemNameService;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 
 /** Test shorthands for {@link JdbcServerGateways}. */
 public final class JdbcServerGatewaysFixtures {
@@ -11,7 +13,11 @@ public final class JdbcServerGatewaysFixtures {
     private JdbcServerGatewaysFixtures() {}
 
     public static JdbcServerGateways singleAccountGateways(MySqlSettings settings, InstantSource clock) {
-        return new JdbcServerGateways(
-                settings, key -> List.of(new Accounts.Account(settings.user(), settings.password())), clock);
+        return gateways(settings, key -> List.of(new Accounts.Account(settings.user(), settings.password())), clock);
+    }
+
+    /** Creates gateways that use the system's name service and have no registered names. */
+    public static JdbcServerGateways gateways(MySqlSettings settings, Accounts accounts, InstantSource clock) {
+        return new JdbcServerGateways(settings, accounts, Map::of, new SystemNameService(), clock);
     }
 }
