@@ -26,11 +26,6 @@ public interface ViewPublisher {
         publish(topology, diagnoses, changelog, Map.of());
     }
 
-    /** Publishes a topology that has not been analyzed yet. */
-    default void publish(Topology topology) {
-        publish(topology, List.of(), AnalysisChangelog.EMPTY);
-    }
-
     /** Removes a cluster that no longer exists or was renamed. */
     void withdraw(String clusterName);
 

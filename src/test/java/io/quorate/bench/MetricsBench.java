@@ -1,5 +1,6 @@
 package io.quorate.bench;
 
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
 
 import io.quorate.analysis.AnalysisSettings;
@@ -69,7 +70,7 @@ public final class MetricsBench {
             List<Topology> fleet = IntStream.range(0, servers / FleetServer.CLUSTER_SIZE)
                     .mapToObj(FleetServer::cluster)
                     .toList();
-            fleet.forEach(node.readModel::publish);
+            fleet.forEach(cluster -> publishUnanalyzed(node.readModel, cluster));
             Ports ports = ports(node);
             for (boolean isPerServer : List.of(false, true)) {
                 Samples samples = new Samples();
@@ -174,7 +175,7 @@ public final class MetricsBench {
                 Instant startedAt = Instant.now();
                 samples.recordProbe(
                         Observation.unprobed(gateway.key()).succeeded(gateway.probe(), startedAt, Instant.now()));
-                readModel.publish(fleet.get(probe % fleet.size()));
+                publishUnanalyzed(readModel, fleet.get(probe % fleet.size()));
                 if (probe % (probesPerSecond * SCRAPE_INTERVAL_SECONDS) == 0) {
                     http.get("/metrics");
                 }

@@ -1,5 +1,6 @@
 package io.quorate.http;
 
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpMethods;
@@ -28,7 +29,7 @@ class AcknowledgementsTest {
         pastRecoveries.addCompleted(RecoveryKind.INTERMEDIATE_SOURCE, "db5:3306", "db6:3306");
         pastRecoveries.addCompleted("db7:3306", "db8:3306");
         pastRecoveries.addCompleted("db9:3306", "db10:3306");
-        node.readModel.publish(Topologies.parse("db8 primary writable\n+ db6", TestNode.NOW));
+        publishUnanalyzed(node.readModel, Topologies.parse("db8 primary writable\n+ db6", TestNode.NOW));
     }
 
     @AfterEach

@@ -1,5 +1,6 @@
 package io.quorate.http;
 
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
 
 import akka.actor.typed.ActorSystem;
@@ -160,8 +161,8 @@ public final class TestNode implements AutoCloseable {
                 InstantSource.fixed(NOW),
                 localMember,
                 isAudited ? audit() : Audit.NONE);
-        readModel.publish(SampleServers.shop());
-        readModel.publish(SampleServers.payments());
+        publishUnanalyzed(readModel, SampleServers.shop());
+        publishUnanalyzed(readModel, SampleServers.payments());
         rootHandler = new RootHandler(system, settings, ports, Telemetry.NONE);
         rootHandler.events().start();
     }

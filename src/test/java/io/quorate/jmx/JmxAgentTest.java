@@ -1,5 +1,6 @@
 package io.quorate.jmx;
 
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -78,7 +79,8 @@ class JmxAgentTest {
     void registersClusterBeansAndSharesTheMBeanServerWithAnotherNode() throws JMException {
         String alias = "a,b=\"c\":*";
         node.readModel.withdraw(SampleServers.payments().name());
-        node.readModel.publish(
+        publishUnanalyzed(
+                node.readModel,
                 SampleServers.topology("odd:3306", SampleServers.successfulProbe(SampleServers.primary("odd", alias))));
         ObjectName quotedBeanName = JmxClient.objectName("Cluster,name=" + ObjectName.quote(alias));
         await().atMost(Duration.ofSeconds(60)).until(() -> server.isRegistered(quotedBeanName));
@@ -116,7 +118,8 @@ class JmxAgentTest {
      * unregisters obsolete beans before it registers new ones.
      */
     private void awaitRefresh() throws JMException {
-        node.readModel.publish(
+        publishUnanalyzed(
+                node.readModel,
                 SampleServers.topology("new:3306", SampleServers.successfulProbe(SampleServers.primary("new", "new"))));
         ObjectName newBeanName = JmxClient.objectName("Cluster,name=new");
         await().atMost(Duration.ofSeconds(60)).until(() -> server.isRegistered(newBeanName));

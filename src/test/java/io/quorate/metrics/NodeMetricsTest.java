@@ -1,5 +1,6 @@
 package io.quorate.metrics;
 
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.PlainHttp;
@@ -101,8 +102,10 @@ class NodeMetricsTest {
     @Test
     void escapesAliasesAndDropsTheSeriesOfAForgottenCluster() {
         NodeMetrics metrics = metrics(true, true);
-        node.readModel.publish(SampleServers.topology(
-                "odd:3306", SampleServers.successfulProbe(SampleServers.primary("odd", "odd\"\\é"))));
+        publishUnanalyzed(
+                node.readModel,
+                SampleServers.topology(
+                        "odd:3306", SampleServers.successfulProbe(SampleServers.primary("odd", "odd\"\\é"))));
         assertThat(scrape(metrics)).contains("{cluster=\"odd\\\"\\\\é\"}");
 
         node.readModel.withdraw("odd:3306");
@@ -180,10 +183,13 @@ class NodeMetricsTest {
                 Downtime.LOST_IN_RECOVERY,
                 TestNode.NOW,
                 TestNode.NOW.plusSeconds(60))));
-        node.readModel.publish(
+        publishUnanalyzed(
+                node.readModel,
                 SampleServers.topology("db1:3306", SampleServers.failedProbe(SampleServers.primary("db1", ""))));
-        node.readModel.publish(SampleServers.topology(
-                "db2:3306", SampleServers.successfulProbe(SampleServers.primary("db2", "shop"))));
+        publishUnanalyzed(
+                node.readModel,
+                SampleServers.topology(
+                        "db2:3306", SampleServers.successfulProbe(SampleServers.primary("db2", "shop"))));
         return recoveryUid;
     }
 

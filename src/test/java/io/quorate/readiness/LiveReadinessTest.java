@@ -1,6 +1,7 @@
 package io.quorate.readiness;
 
 import static io.quorate.readmodel.SampleServers.key;
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -51,8 +52,10 @@ class LiveReadinessTest {
 
     @Test
     void fleetReadinessIsCachedUntilAPolicyChanges() {
-        readModel.publish(SampleServers.topology(
-                "db1:3306", SampleServers.successfulProbe(SampleServers.primary("db1", "shop", "db2", "db3"))));
+        publishUnanalyzed(
+                readModel,
+                SampleServers.topology(
+                        "db1:3306", SampleServers.successfulProbe(SampleServers.primary("db1", "shop", "db2", "db3"))));
         log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
 
         liveReadiness.readiness(readModel.view());
@@ -68,7 +71,7 @@ class LiveReadinessTest {
 
     @Test
     void aReplicaIsNotTheSuccessorIfTheLeaderCannotReachIt() {
-        readModel.publish(Topologies.parse("db1 primary\n+ db2\n+ db3"));
+        publishUnanalyzed(readModel, Topologies.parse("db1 primary\n+ db2\n+ db3"));
         assertThat(successorIfUnreachable("db2")).contains("db3:3306");
         assertThat(successorIfUnreachable("db3")).contains("db2:3306");
     }
@@ -88,7 +91,8 @@ class LiveReadinessTest {
             String nodeDataCenter,
             boolean isNodeActive,
             boolean isWarningExpected) {
-        readModel.publish(Topologies.parse("db1 primary " + primaryLocation + "\n+ db2 dc=north\n+ db3 dc=south"));
+        publishUnanalyzed(
+                readModel, Topologies.parse("db1 primary " + primaryLocation + "\n+ db2 dc=north\n+ db3 dc=south"));
         List<NodesReport.Entry> entries = Stream.of(
                         PeerNode.voter("n", Optional.of("north"), true),
                         PeerNode.voter("o", Optional.of(nodeDataCenter), isNodeActive))

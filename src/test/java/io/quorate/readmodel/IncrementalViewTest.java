@@ -1,5 +1,6 @@
 package io.quorate.readmodel;
 
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Instance;
@@ -45,7 +46,7 @@ class IncrementalViewTest {
             for (int step = 0; step < 40; step++) {
                 applyRandomChange(log, model, publishedTopologies);
                 LiveReadModel rebuiltModel = SampleServers.readModel(log);
-                publishedTopologies.values().forEach(rebuiltModel::publish);
+                publishedTopologies.values().forEach(cluster -> publishUnanalyzed(rebuiltModel, cluster));
                 assertThat(lookupResults(model.view()))
                         .as("round %d, step %d", round, step)
                         .isEqualTo(lookupResults(rebuiltModel.view()));
@@ -83,7 +84,7 @@ class IncrementalViewTest {
                         SampleServers.successfulProbe(primary),
                         SampleServers.successfulProbe(SampleServers.replica(otherName, name)));
                 publishedTopologies.put(name, topology);
-                model.publish(topology);
+                publishUnanalyzed(model, topology);
             }
         }
     }

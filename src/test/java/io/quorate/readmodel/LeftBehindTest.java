@@ -6,6 +6,7 @@ import static io.quorate.readmodel.SampleServers.key;
 import static io.quorate.readmodel.SampleServers.primary;
 import static io.quorate.readmodel.SampleServers.successfulProbe;
 import static io.quorate.readmodel.SampleServers.topology;
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
@@ -34,9 +35,9 @@ class LeftBehindTest {
     void failOver() {
         apply(new RecoveryChange.MigrateServerStatuses(NOW));
         recoveryUid = new PastRecoveries(log).addCompleted("db1", "db2", "db3");
-        model.publish(topology("db1:3306", failedProbe(primary("db1", ""))));
-        model.publish(topology("db2:3306", successfulProbe(primary("db2", "shop"))));
-        model.publish(topology("db3:3306", successfulProbe(primary("db3", ""))));
+        publishUnanalyzed(model, topology("db1:3306", failedProbe(primary("db1", ""))));
+        publishUnanalyzed(model, topology("db2:3306", successfulProbe(primary("db2", "shop"))));
+        publishUnanalyzed(model, topology("db3:3306", successfulProbe(primary("db3", ""))));
     }
 
     private void apply(Change change) {
@@ -60,7 +61,7 @@ class LeftBehindTest {
 
     @Test
     void aTopologyThatStillContainsTheNewPrimaryIsNotLeftBehind() {
-        model.publish(SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.shop());
         assertThat(currentPrimaryOf("db1")).isEmpty();
     }
 

@@ -2,6 +2,7 @@ package io.quorate.readmodel;
 
 import static io.quorate.readmodel.SampleServers.NOW;
 import static io.quorate.readmodel.SampleServers.key;
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.ClusterDowntime;
@@ -31,8 +32,8 @@ class LiveReadModelTest {
 
     @Test
     void findsServersAndClustersThatWerePublished() {
-        model.publish(SampleServers.shop());
-        model.publish(SampleServers.payments());
+        publishUnanalyzed(model, SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.payments());
 
         FleetView view = model.view();
         assertThat(view.clusters()).extracting(ClusterView::name).containsExactly("db1:3306", "pay1:3306");
@@ -44,11 +45,11 @@ class LiveReadModelTest {
 
     @Test
     void reusesTheSameViewWhileNothingChanges() {
-        model.publish(SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.shop());
         FleetView firstView = model.view();
         assertThat(model.view()).isSameAs(firstView);
 
-        model.publish(SampleServers.payments());
+        publishUnanalyzed(model, SampleServers.payments());
         assertThat(model.view()).isNotSameAs(firstView);
         assertThat(model.view().cluster("db1:3306"))
                 .containsSame(firstView.cluster("db1:3306").orElseThrow());
@@ -56,8 +57,8 @@ class LiveReadModelTest {
 
     @Test
     void showsMetadataChangesImmediately() {
-        model.publish(SampleServers.shop());
-        model.publish(SampleServers.payments());
+        publishUnanalyzed(model, SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.payments());
         ClusterView unaffectedCluster = model.view().cluster("pay1:3306").orElseThrow();
 
         log.propose(
@@ -71,8 +72,8 @@ class LiveReadModelTest {
 
     @Test
     void aClusterDowntimeCoversAllMembersAndSurvivesRepublishing() {
-        model.publish(SampleServers.shop());
-        model.publish(SampleServers.payments());
+        publishUnanalyzed(model, SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.payments());
         log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>()));
         log.propose(new ClusterChange.SetDowntime(
                 "c-1", Optional.of(new ClusterDowntime("me", "because", NOW, NOW.plusSeconds(60)))));
@@ -83,7 +84,7 @@ class LiveReadModelTest {
         assertThat(model.view().cluster("pay1:3306").orElseThrow().topology().downtimeAt(NOW))
                 .isEmpty();
 
-        model.publish(SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.shop());
         assertThat(model.view().cluster("db1:3306").orElseThrow().topology().downtimeAt(NOW))
                 .isPresent();
 
@@ -94,21 +95,21 @@ class LiveReadModelTest {
 
     @Test
     void metadataChangesDoNotRebuildTheLookupView() {
-        model.publish(SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.shop());
         FleetView viewBeforeChange = model.lookupView();
         assertThat(viewBeforeChange.clusterOf(key("db2"))).isPresent();
 
         log.propose(new MetadataChange.PutTag(key("db2"), "role", "reports"));
         assertThat(model.lookupView()).isSameAs(viewBeforeChange);
 
-        model.publish(SampleServers.payments());
+        publishUnanalyzed(model, SampleServers.payments());
         assertThat(model.lookupView().clusterOf(key("pay2"))).isPresent();
     }
 
     @Test
     void forgetsTheServersOfAWithdrawnCluster() {
-        model.publish(SampleServers.shop());
-        model.publish(SampleServers.payments());
+        publishUnanalyzed(model, SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.payments());
         model.view();
         model.withdraw("db1:3306");
         assertThat(model.view().clusters()).hasSize(1);
@@ -120,8 +121,8 @@ class LiveReadModelTest {
     void prefersAManualAliasThenTheReportedAliasThenThePattern() {
         LiveReadModel modelWithPattern =
                 model(new ClusterNaming(new TreeMap<>(java.util.Map.of("^(db|pay)", "by-pattern"))));
-        modelWithPattern.publish(SampleServers.shop());
-        modelWithPattern.publish(SampleServers.payments());
+        publishUnanalyzed(modelWithPattern, SampleServers.shop());
+        publishUnanalyzed(modelWithPattern, SampleServers.payments());
         assertThat(modelWithPattern.view().clusters())
                 .extracting(ClusterView::alias)
                 .containsExactly("shop", "by-pattern");
@@ -135,36 +136,44 @@ class LiveReadModelTest {
 
     @Test
     void anAliasReportedByTwoClustersGoesToTheClusterWithTheHealthierPrimary() {
-        model.publish(
+        publishUnanalyzed(
+                model,
                 SampleServers.topology("db1:3306", SampleServers.failedProbe(SampleServers.primary("db1", "shop"))));
         assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db1:3306");
 
-        model.publish(SampleServers.topology(
-                "db2:3306",
-                SampleServers.successfulProbe(SampleServers.primary("db2", "shop", "db3")),
-                SampleServers.successfulProbe(SampleServers.replica("db3", "db2"))));
+        publishUnanalyzed(
+                model,
+                SampleServers.topology(
+                        "db2:3306",
+                        SampleServers.successfulProbe(SampleServers.primary("db2", "shop", "db3")),
+                        SampleServers.successfulProbe(SampleServers.replica("db3", "db2"))));
         assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db2:3306");
         assertThat(model.view().cluster("db1:3306")).map(ClusterView::alias).contains("db1:3306");
     }
 
     @Test
     void anAliasStaysWithItsOwnerAndTheOtherClusterReportsAConflict() {
-        model.publish(SampleServers.topology(
-                "db1:3306", SampleServers.successfulProbe(SampleServers.primary("db1", "shop"))));
+        publishUnanalyzed(
+                model,
+                SampleServers.topology(
+                        "db1:3306", SampleServers.successfulProbe(SampleServers.primary("db1", "shop"))));
         log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
         log.propose(
                 new ClusterChange.RegisterCluster("db2:3306", "c-2", "db2:3306", new TreeSet<>(List.of(key("db2")))));
-        model.publish(SampleServers.topology(
-                "db2:3306",
-                SampleServers.successfulProbe(SampleServers.primary("db2", "shop", "db3")),
-                SampleServers.successfulProbe(SampleServers.replica("db3", "db2"))));
+        publishUnanalyzed(
+                model,
+                SampleServers.topology(
+                        "db2:3306",
+                        SampleServers.successfulProbe(SampleServers.primary("db2", "shop", "db3")),
+                        SampleServers.successfulProbe(SampleServers.replica("db3", "db2"))));
 
         assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db1:3306");
         ClusterView otherCluster = model.view().clusterById("c-2").orElseThrow();
         assertThat(otherCluster.alias()).isEqualTo("db2:3306");
         assertThat(otherCluster.aliasConflict()).contains(new AliasConflict("shop", "db1:3306"));
 
-        model.publish(
+        publishUnanalyzed(
+                model,
                 SampleServers.topology("db1:3306", SampleServers.failedProbe(SampleServers.primary("db1", "shop"))));
         assertThat(model.view().clusterByAlias("shop"))
                 .as("the owner keeps the alias when its primary is unreachable")
@@ -182,12 +191,16 @@ class LiveReadModelTest {
     void aDetachedWritableReplicaDoesNotTakeTheAlias() {
         log.propose(new ClusterChange.RegisterCluster(
                 "db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1"), key("db2"), key("db3")))));
-        model.publish(SampleServers.topology(
-                "db1:3306",
-                SampleServers.failedProbe(SampleServers.primary("db1", "shop", "db2")),
-                SampleServers.successfulProbe(SampleServers.replica("db2", "db1"))));
-        model.publish(SampleServers.topology(
-                "db3:3306", SampleServers.successfulProbe(SampleServers.primary("db3", "shop"))));
+        publishUnanalyzed(
+                model,
+                SampleServers.topology(
+                        "db1:3306",
+                        SampleServers.failedProbe(SampleServers.primary("db1", "shop", "db2")),
+                        SampleServers.successfulProbe(SampleServers.replica("db2", "db1"))));
+        publishUnanalyzed(
+                model,
+                SampleServers.topology(
+                        "db3:3306", SampleServers.successfulProbe(SampleServers.primary("db3", "shop"))));
 
         assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db1:3306");
         assertThat(model.view().cluster("db3:3306")).map(ClusterView::alias).contains("db3:3306");
@@ -197,12 +210,16 @@ class LiveReadModelTest {
     void theAliasMovesWhenTheNewPrimaryIsRecorded() {
         log.propose(new ClusterChange.RegisterCluster(
                 "db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1"), key("db2"), key("db3")))));
-        model.publish(SampleServers.topology(
-                "db1:3306", SampleServers.successfulProbe(SampleServers.primary("db1", "shop"))));
-        model.publish(SampleServers.topology(
-                "db2:3306",
-                SampleServers.successfulProbe(SampleServers.primary("db2", "shop", "db3")),
-                SampleServers.successfulProbe(SampleServers.replica("db3", "db2"))));
+        publishUnanalyzed(
+                model,
+                SampleServers.topology(
+                        "db1:3306", SampleServers.successfulProbe(SampleServers.primary("db1", "shop"))));
+        publishUnanalyzed(
+                model,
+                SampleServers.topology(
+                        "db2:3306",
+                        SampleServers.successfulProbe(SampleServers.primary("db2", "shop", "db3")),
+                        SampleServers.successfulProbe(SampleServers.replica("db3", "db2"))));
         assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db1:3306");
         log.propose(new ClusterChange.RenameCluster("db1:3306", "db2:3306", ""));
 
@@ -211,7 +228,7 @@ class LiveReadModelTest {
 
     @Test
     void findsAClusterByIdAfterItsPrimaryChanges() {
-        model.publish(SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.shop());
         log.propose(new ClusterChange.RegisterCluster("db0:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
         assertThat(NameLookup.resolveCluster(model.view(), "c-1", 3306)).isEmpty();
 
@@ -223,7 +240,7 @@ class LiveReadModelTest {
 
     @Test
     void findsAClusterByIdWhileItsNewPrimaryIsStillSeenAsAReplica() {
-        model.publish(SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.shop());
         log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
         log.propose(new ClusterChange.RenameCluster("db1:3306", "db2:3306", ""));
         assertThat(model.view().clusterById("c-1")).map(ClusterView::name).contains("db1:3306");
@@ -236,7 +253,7 @@ class LiveReadModelTest {
         });
         List<FleetEvent> events = new ArrayList<>();
         ReadModel.Subscription subscription = model.subscribe(events::add);
-        model.publish(SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.shop());
         log.propose(new MetadataChange.PutTag(key("db1"), "name", "value"));
         model.withdraw("db1:3306");
         assertThat(events)
@@ -246,17 +263,20 @@ class LiveReadModelTest {
                         FleetEvent.ClusterRemoved.class);
 
         subscription.close();
-        model.publish(SampleServers.payments());
+        publishUnanalyzed(model, SampleServers.payments());
         assertThat(events).hasSize(3);
     }
 
     @Test
     void aFencedServerNeverHasTheAlias() {
-        model.publish(SampleServers.topology(
-                "db1:3306",
-                SampleServers.successfulProbe(SampleServers.primary("db1", "shop", "db3")),
-                SampleServers.successfulProbe(SampleServers.replica("db3", "db1"))));
-        model.publish(
+        publishUnanalyzed(
+                model,
+                SampleServers.topology(
+                        "db1:3306",
+                        SampleServers.successfulProbe(SampleServers.primary("db1", "shop", "db3")),
+                        SampleServers.successfulProbe(SampleServers.replica("db3", "db1"))));
+        publishUnanalyzed(
+                model,
                 SampleServers.topology("db2:3306", SampleServers.failedProbe(SampleServers.primary("db2", "shop"))));
         assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db1:3306");
         new PastRecoveries(log).addCompleted("db1", "db2");
@@ -268,7 +288,7 @@ class LiveReadModelTest {
         log.propose(new ClusterChange.RegisterCluster(
                 "db2:3306", "c-1", "store", new TreeSet<>(List.of(key("db1"), key("db2")))));
         log.propose(new MetadataChange.SetAliasOverride("db2:3306", "store"));
-        model.publish(SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.shop());
         assertThat(model.view().cluster("db1:3306")).map(ClusterView::alias).contains("store");
     }
 }

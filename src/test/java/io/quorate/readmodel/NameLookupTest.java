@@ -1,6 +1,7 @@
 package io.quorate.readmodel;
 
 import static io.quorate.readmodel.SampleServers.key;
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
@@ -21,8 +22,8 @@ class NameLookupTest {
 
     private static LiveReadModel model(FakeLog log) {
         LiveReadModel model = SampleServers.readModel(log);
-        model.publish(SampleServers.shop());
-        model.publish(SampleServers.payments());
+        publishUnanalyzed(model, SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.payments());
         return model;
     }
 

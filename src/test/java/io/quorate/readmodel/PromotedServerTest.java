@@ -6,6 +6,7 @@ import static io.quorate.readmodel.SampleServers.primary;
 import static io.quorate.readmodel.SampleServers.replica;
 import static io.quorate.readmodel.SampleServers.successfulProbe;
 import static io.quorate.readmodel.SampleServers.topology;
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.metrics.ClusterMetrics;
@@ -40,11 +41,15 @@ class PromotedServerTest {
         TreeSet<InstanceKey> members = new TreeSet<>(List.of(key("db1"), key("db2")));
         log.propose(new FleetChange.Discover(members));
         log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", members));
-        model.publish(topology(
-                "db1:3306", failedProbe(primary("db1", "shop", "db2")), successfulProbe(replica("db2", "db1"))));
+        publishUnanalyzed(
+                model,
+                topology(
+                        "db1:3306",
+                        failedProbe(primary("db1", "shop", "db2")),
+                        successfulProbe(replica("db2", "db1"))));
         log.propose(new ClusterChange.RenameCluster("db1:3306", "db2:3306", "shop"));
         assertThat(model.view().clusterByAlias("shop")).isPresent();
-        model.publish(OLD_PRIMARY_ONLY);
+        publishUnanalyzed(model, OLD_PRIMARY_ONLY);
     }
 
     @Test
@@ -56,7 +61,7 @@ class PromotedServerTest {
                 .extracting(ClusterView::alias)
                 .contains("shop");
 
-        model.publish(topology("db2:3306", successfulProbe(primary("db2", "shop"))));
+        publishUnanalyzed(model, topology("db2:3306", successfulProbe(primary("db2", "shop"))));
 
         assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db2:3306");
         assertThat(model.view().cluster("db1:3306").orElseThrow().member(key("db2")))
@@ -77,7 +82,7 @@ class PromotedServerTest {
         assertThat(model.view().member(key("db2"))).isPresent();
 
         now = now.plusSeconds(3);
-        model.publish(OLD_PRIMARY_ONLY);
+        publishUnanalyzed(model, OLD_PRIMARY_ONLY);
 
         assertThat(model.view().member(key("db2"))).isEmpty();
     }

@@ -1,5 +1,6 @@
 package io.quorate.readmodel;
 
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Topologies;
@@ -29,7 +30,7 @@ class QuarantinedServerTest {
     private List<String> describeQuarantinedServers(String... topologyTexts) {
         for (String topologyText : topologyTexts) {
             Topology topology = Topologies.parse(topologyText);
-            model.publish(topology);
+            publishUnanalyzed(model, topology);
         }
         return QuarantinedServer.of(model.view()).stream()
                 .map(server -> server.key().host() + " diverged from "

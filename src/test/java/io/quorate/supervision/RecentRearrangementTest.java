@@ -2,6 +2,7 @@ package io.quorate.supervision;
 
 import static io.quorate.model.Topologies.NOW;
 import static io.quorate.model.Topologies.key;
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
@@ -28,7 +29,7 @@ class RecentRearrangementTest {
         log.propose(new FleetChange.Discover(members));
         log.propose(new ClusterChange.RegisterCluster("db3:3306", "c-1", "shop", members));
         LiveReadModel model = SampleServers.readModel(log);
-        model.publish(Topologies.parse(otherTopologyText));
+        publishUnanalyzed(model, Topologies.parse(otherTopologyText));
         Topology topology = Topologies.parse(TOPOLOGY_WITHOUT_DB3);
         RecentRearrangement rearrangement = new RecentRearrangement();
         rearrangement.update(topology, changedAt);

@@ -1,6 +1,7 @@
 package io.quorate.app.node;
 
 import static io.quorate.readmodel.SampleServers.key;
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Secret;
@@ -37,9 +38,11 @@ class PolicyAccountsTest {
 
     @Test
     void aClusterSpecificAccountIsTriedFirstAndOnlyWithinThatCluster() {
-        readModel.publish(SampleServers.topology(
-                "db1:3306", SampleServers.successfulProbe(SampleServers.primary("db1", "shop", "db2", "db3"))));
-        readModel.publish(SampleServers.payments());
+        publishUnanalyzed(
+                readModel,
+                SampleServers.topology(
+                        "db1:3306", SampleServers.successfulProbe(SampleServers.primary("db1", "shop", "db2", "db3"))));
+        publishUnanalyzed(readModel, SampleServers.payments());
         log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
         assertThat(accounts.forServer(key("db1"))).containsExactly(COMMON_ACCOUNT);
 

@@ -1,5 +1,6 @@
 package io.quorate.dashboard.web;
 
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Annotations;
@@ -38,7 +39,7 @@ class ActionsPageIT {
     @BeforeEach
     void start() {
         node = new WebUiNode();
-        node.readModel.publish(SampleServers.shop());
+        publishUnanalyzed(node.readModel, SampleServers.shop());
         browser.navigateTo(node.address() + "web/cluster/db1:3306");
         user.sees(".card [data-menu]");
     }
@@ -175,7 +176,7 @@ class ActionsPageIT {
 
     @Test
     void groupsTwoHundredReplicasAndShowsTheirProblems() {
-        node.readModel.publish(SampleFleet.largeCluster());
+        publishUnanalyzed(node.readModel, SampleFleet.largeCluster());
         user.sees(".clusters", "orders");
         user.click(".brand");
         user.sees(".worst");

@@ -6,6 +6,7 @@ import static io.quorate.readmodel.SampleServers.primary;
 import static io.quorate.readmodel.SampleServers.replica;
 import static io.quorate.readmodel.SampleServers.successfulProbe;
 import static io.quorate.readmodel.SampleServers.topology;
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -48,8 +49,8 @@ class FleetPageIT {
     @BeforeEach
     void startNode() {
         node = new WebUiNode();
-        node.readModel.publish(SampleServers.shop());
-        node.readModel.publish(SampleServers.payments());
+        publishUnanalyzed(node.readModel, SampleServers.shop());
+        publishUnanalyzed(node.readModel, SampleServers.payments());
         browser.resize(1440, 900);
         browser.emulateColorScheme("light");
         browser.consoleMessages();
@@ -110,10 +111,12 @@ class FleetPageIT {
     void warnsWhenTwoClustersClaimOneAlias() {
         node.apply(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>()));
         node.apply(new ClusterChange.RegisterCluster("out1:3306", "c-2", "out1:3306", new TreeSet<>()));
-        node.readModel.publish(topology(
-                "out1:3306",
-                successfulProbe(primary("out1", "shop", "out2")),
-                successfulProbe(replica("out2", "out1"))));
+        publishUnanalyzed(
+                node.readModel,
+                topology(
+                        "out1:3306",
+                        successfulProbe(primary("out1", "shop", "out2")),
+                        successfulProbe(replica("out2", "out1"))));
         open("");
 
         assertThat(browser.texts(".cluster-title")).contains("shop", "out1:3306");
@@ -149,11 +152,13 @@ class FleetPageIT {
     void showsAPrimaryFailureWithoutAPageReload() {
         open("#/cluster/shop");
 
-        node.readModel.publish(topology(
-                "db1:3306",
-                failedProbe(primary("db1", "shop", "db2", "db3")),
-                successfulProbe(brokenReplica("db2", "db1")),
-                successfulProbe(replica("db3", "db1"))));
+        publishUnanalyzed(
+                node.readModel,
+                topology(
+                        "db1:3306",
+                        failedProbe(primary("db1", "shop", "db2", "db3")),
+                        successfulProbe(brokenReplica("db2", "db1")),
+                        successfulProbe(replica("db3", "db1"))));
 
         eventually(() -> assertThat(serverRowText("db1:3306")).contains("Unreachable", "writable when last seen"));
         assertThat(browser.text(".verdict")).contains("Failing", "The primary db1:3306 is unreachable");
@@ -168,9 +173,13 @@ class FleetPageIT {
         open("#/cluster/shop");
         node.beginRecovery("connection refused");
 
-        node.readModel.publish(topology(
-                "db2:3306", successfulProbe(primary("db2", "shop", "db3")), successfulProbe(replica("db3", "db2"))));
-        node.readModel.publish(topology("db1:3306", failedProbe(primary("db1", ""))));
+        publishUnanalyzed(
+                node.readModel,
+                topology(
+                        "db2:3306",
+                        successfulProbe(primary("db2", "shop", "db3")),
+                        successfulProbe(replica("db3", "db2"))));
+        publishUnanalyzed(node.readModel, topology("db1:3306", failedProbe(primary("db1", ""))));
         node.endRecovery(612, "db2", "db1");
 
         eventually(() -> assertThat(browser.texts(".server-cell .server-name"))
@@ -213,10 +222,12 @@ class FleetPageIT {
 
     @Test
     void escapesHtmlInAliasesDowntimesAndRecoverySteps() {
-        node.readModel.publish(topology(
-                "odd1:3306",
-                successfulProbe(primary("odd1", HTML_INJECTION, "odd2")),
-                successfulProbe(replica("odd2", "odd1"))));
+        publishUnanalyzed(
+                node.readModel,
+                topology(
+                        "odd1:3306",
+                        successfulProbe(primary("odd1", HTML_INJECTION, "odd2")),
+                        successfulProbe(replica("odd2", "odd1"))));
         node.apply(new MetadataChange.BeginDowntime(new Downtime(
                 SampleServers.key("odd2"),
                 HTML_INJECTION,
@@ -308,7 +319,7 @@ class FleetPageIT {
         node.stopServer();
         eventually(() -> assertThat(browser.text(".connection")).startsWith("Disconnected"));
         eventually(() -> assertThat(browser.text(".notices")).contains("may be out of date"));
-        node.readModel.publish(topology("db1:3306", successfulProbe(primary("db1", "shop"))));
+        publishUnanalyzed(node.readModel, topology("db1:3306", successfulProbe(primary("db1", "shop"))));
         node.startServerAgain();
 
         eventually(() -> assertThat(browser.text(".connection")).startsWith("Live"));

@@ -1,5 +1,7 @@
 package io.quorate.dashboard.web;
 
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
+
 import io.quorate.model.Instance;
 import io.quorate.model.Observation;
 import io.quorate.model.ReplicationLag;
@@ -19,8 +21,8 @@ public final class SampleFleet implements AutoCloseable {
     private final WebUiNode node = new WebUiNode();
 
     public SampleFleet() {
-        node.readModel.publish(largeCluster());
-        IntStream.range(0, 80).forEach(i -> node.readModel.publish(cluster("shard" + i, i == 0 ? 8 : 9)));
+        publishUnanalyzed(node.readModel, largeCluster());
+        IntStream.range(0, 80).forEach(i -> publishUnanalyzed(node.readModel, cluster("shard" + i, i == 0 ? 8 : 9)));
     }
 
     public String address() {

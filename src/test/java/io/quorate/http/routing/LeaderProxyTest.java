@@ -1,5 +1,6 @@
 package io.quorate.http.routing;
 
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpRequest;
@@ -104,7 +105,7 @@ class LeaderProxyTest {
 
     @Test
     void aReadIsAnsweredFromTheFollowersOwnView() {
-        follower.readModel.publish(io.quorate.readmodel.SampleServers.payments());
+        publishUnanalyzed(follower.readModel, io.quorate.readmodel.SampleServers.payments());
         assertThat(get("/api/clusters")).startsWith("HTTP/1.1 200");
         assertThat(get("/api/leader-check")).startsWith("HTTP/1.1 404");
         assertThat(get("/api/routed-leader-check")).startsWith("HTTP/1.1 200").endsWith("\"OK\"");

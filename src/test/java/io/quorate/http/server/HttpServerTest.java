@@ -1,6 +1,7 @@
 package io.quorate.http.server;
 
 import static io.quorate.readmodel.SampleServers.key;
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpRequest;
@@ -159,8 +160,10 @@ class HttpServerTest {
             client.send("GET /api/v2/events HTTP/1.1\r\nHost: x\r\n\r\n");
             String greeting = client.readUntil(text -> text.contains("event: hello"));
             assertThat(greeting).contains("Content-Type: text/event-stream");
-            node.readModel.publish(SampleServers.topology(
-                    "new1:3306", SampleServers.successfulProbe(SampleServers.primary("new1", "fresh"))));
+            publishUnanalyzed(
+                    node.readModel,
+                    SampleServers.topology(
+                            "new1:3306", SampleServers.successfulProbe(SampleServers.primary("new1", "fresh"))));
             recordRecovery();
             String events = client.readUntil(text -> text.contains("event: recovery-ended"));
             assertThat(events)

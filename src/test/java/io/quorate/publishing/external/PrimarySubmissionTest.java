@@ -1,6 +1,7 @@
 package io.quorate.publishing.external;
 
 import static io.quorate.readmodel.SampleServers.NOW;
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.kv.Publication;
@@ -40,7 +41,7 @@ class PrimarySubmissionTest {
     @Test
     void publishesAnUnpublishedPrimary() throws UnknownHostException {
         resolver.addresses = CompletableFuture.completedFuture(List.of(InetAddress.getByName("10.1.2.3")));
-        readModel.publish(SampleServers.shop());
+        publishUnanalyzed(readModel, SampleServers.shop());
 
         submission.updateClusters();
 
@@ -54,7 +55,7 @@ class PrimarySubmissionTest {
 
     @Test
     void doesNotRewriteAnUnchangedPrimary() {
-        readModel.publish(SampleServers.shop());
+        publishUnanalyzed(readModel, SampleServers.shop());
         submission.updateClusters();
         long revision = log.state().keyValues().revision();
 
@@ -65,7 +66,7 @@ class PrimarySubmissionTest {
 
     @Test
     void replacesAPublishedServerThatIsReadOnly() {
-        readModel.publish(SampleServers.shop());
+        publishUnanalyzed(readModel, SampleServers.shop());
         storePrimary("db2:3306");
 
         submission.updateClusters();
@@ -75,7 +76,7 @@ class PrimarySubmissionTest {
 
     @Test
     void updatesTheKeyOfAFormerAlias() {
-        readModel.publish(SampleServers.shop());
+        publishUnanalyzed(readModel, SampleServers.shop());
         storePrimary("db2:3306");
         log.propose(new PutKeyValues(new TreeMap<>(Map.of("mysql/master/store", "db2:3306"))));
 
@@ -86,7 +87,7 @@ class PrimarySubmissionTest {
 
     @Test
     void replacesAPublishedServerThatIsNotMonitored() {
-        readModel.publish(SampleServers.shop());
+        publishUnanalyzed(readModel, SampleServers.shop());
         storePrimary("unmonitored:3306");
 
         submission.updateClusters();
@@ -96,8 +97,8 @@ class PrimarySubmissionTest {
 
     @Test
     void keepsAPublishedServerThatIsWritable() {
-        readModel.publish(SampleServers.shop());
-        readModel.publish(SampleServers.payments());
+        publishUnanalyzed(readModel, SampleServers.shop());
+        publishUnanalyzed(readModel, SampleServers.payments());
         storePrimary("pay1:3306");
 
         submission.updateClusters();
@@ -107,8 +108,9 @@ class PrimarySubmissionTest {
 
     @Test
     void keepsAPublishedServerThatIsUnreachable() {
-        readModel.publish(SampleServers.shop());
-        readModel.publish(
+        publishUnanalyzed(readModel, SampleServers.shop());
+        publishUnanalyzed(
+                readModel,
                 SampleServers.topology("dead:3306", SampleServers.failedProbe(SampleServers.primary("dead", "other"))));
         storePrimary("dead:3306");
 
@@ -119,7 +121,8 @@ class PrimarySubmissionTest {
 
     @Test
     void doesNotPublishAnUnreachablePrimary() {
-        readModel.publish(
+        publishUnanalyzed(
+                readModel,
                 SampleServers.topology("dead:3306", SampleServers.failedProbe(SampleServers.primary("dead", "shop"))));
 
         submission.updateClusters();
@@ -129,7 +132,7 @@ class PrimarySubmissionTest {
 
     @Test
     void publishesNothingDuringARecovery() {
-        readModel.publish(SampleServers.shop());
+        publishUnanalyzed(readModel, SampleServers.shop());
         FailureSummary failure = new FailureSummary(
                 SampleServers.key("db1"),
                 "DeadMaster",
@@ -153,7 +156,7 @@ class PrimarySubmissionTest {
     @Test
     void doesNotOverwriteAPrimaryPublishedDuringTheAddressLookup() {
         resolver.addresses = new CompletableFuture<>();
-        readModel.publish(SampleServers.shop());
+        publishUnanalyzed(readModel, SampleServers.shop());
         submission.updateClusters();
         storePrimary("db2:3306");
 
@@ -176,8 +179,9 @@ class PrimarySubmissionTest {
 
     @Test
     void publishesAManuallyPromotedPrimaryWhileTheOldPrimaryIsDead() {
-        readModel.publish(SampleServers.shop());
-        readModel.publish(
+        publishUnanalyzed(readModel, SampleServers.shop());
+        publishUnanalyzed(
+                readModel,
                 SampleServers.topology("dead:3306", SampleServers.failedProbe(SampleServers.primary("dead", "shop"))));
         log.propose(new ClusterChange.RegisterCluster(
                 "dead:3306",
@@ -194,7 +198,7 @@ class PrimarySubmissionTest {
 
     @Test
     void aFencedServerIsNeverPublished() {
-        readModel.publish(SampleServers.shop());
+        publishUnanalyzed(readModel, SampleServers.shop());
         String uid = new PastRecoveries(log).addRunning(RecoveryKind.PRIMARY, "db9");
         log.propose(
                 new RecoveryChange.SetServerStatus(uid, SampleServers.key("db1"), ServerStatus.Event.FENCE, NOW, ""));

@@ -1,5 +1,6 @@
 package io.quorate.service.port;
 
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -154,24 +155,26 @@ class ReadinessQueriesTest {
     @ParameterizedTest
     @ValueSource(strings = {"", " maintenance"})
     void whyEndpointReportsAReadOnlyPrimary(String extraKeywords) {
-        node.readModel.publish(Topologies.parse("db7 primary read-only" + extraKeywords + "\n+ db8", TestNode.NOW));
+        publishUnanalyzed(
+                node.readModel, Topologies.parse("db7 primary read-only" + extraKeywords + "\n+ db8", TestNode.NOW));
         assertThat(remarks("db7:3306"))
                 .containsExactly("writes are unavailable: the primary db7:3306 is read-only; run: quorate-client"
                         + " set-writeable db7:3306");
-        node.readModel.publish(Topologies.parse("db7 primary writable" + extraKeywords + "\n+ db8", TestNode.NOW));
+        publishUnanalyzed(
+                node.readModel, Topologies.parse("db7 primary writable" + extraKeywords + "\n+ db8", TestNode.NOW));
         assertThat(remarks("db7:3306")).isEmpty();
     }
 
     @Test
     void whyEndpointNamesTheSuccessorOfAReplacedPrimary() {
         new PastRecoveries(node.log).addCompleted("db7:3306", "db8:3306", "db7:3306");
-        node.readModel.publish(Topologies.parse("db8 primary writable gtid=1-900\n+ db9", TestNode.NOW));
-        node.readModel.publish(Topologies.parse("db7 primary refused", TestNode.NOW));
+        publishUnanalyzed(node.readModel, Topologies.parse("db8 primary writable gtid=1-900\n+ db9", TestNode.NOW));
+        publishUnanalyzed(node.readModel, Topologies.parse("db7 primary refused", TestNode.NOW));
         assertThat(remarks("db7:3306"))
                 .containsExactly("db7:3306 was replaced by db8:3306; once it is reachable again, make it a"
                         + " replica: quorate-client rejoin db7:3306");
         assertThat(remarks("db8:3306")).isEmpty();
-        node.readModel.publish(Topologies.parse("db7 primary read-only gtid=1-905", TestNode.NOW));
+        publishUnanalyzed(node.readModel, Topologies.parse("db7 primary read-only gtid=1-905", TestNode.NOW));
         assertThat(remarks("db7:3306"))
                 .singleElement()
                 .asString()
@@ -182,7 +185,8 @@ class ReadinessQueriesTest {
     @Test
     void whyEndpointReportsThatAReplacedCoPrimaryRejoinsAutomatically() {
         new PastRecoveries(node.log).addCompleted(RecoveryKind.CO_PRIMARY, "db7:3306", "db8:3306");
-        node.readModel.publish(
+        publishUnanalyzed(
+                node.readModel,
                 Topologies.parse("db8 writable co-primary=db7\n+ db7 refused writable\n+ db9", TestNode.NOW));
         assertThat(remarks("db8:3306"))
                 .containsExactly("db7:3306 was replaced by db8:3306; once started, it rejoins automatically as a"
@@ -192,17 +196,21 @@ class ReadinessQueriesTest {
     /** A dead server without replicas is not a failure, but an operator will still ask about it. */
     @Test
     void whyEndpointExplainsADeadServerThatNeedsNoRecovery() {
-        node.readModel.publish(Topologies.parse(
-                "db7 refused writable group=g group-role=PRIMARY\n+ db8 group=g\n+ db9 group=g", TestNode.NOW));
+        publishUnanalyzed(
+                node.readModel,
+                Topologies.parse(
+                        "db7 refused writable group=g group-role=PRIMARY\n+ db8 group=g\n+ db9 group=g", TestNode.NOW));
         assertThat(remarks("db7:3306"))
                 .containsExactly("db7:3306 is unreachable; Group Replication elects a new primary if a majority of"
                         + " members remains");
-        node.readModel.publish(Topologies.parse(
-                "db7 writable group=g group-role=PRIMARY\n+ db8 refused group=g\n+ db9 group=g", TestNode.NOW));
+        publishUnanalyzed(
+                node.readModel,
+                Topologies.parse(
+                        "db7 writable group=g group-role=PRIMARY\n+ db8 refused group=g\n+ db9 group=g", TestNode.NOW));
         assertThat(remarks("db7:3306"))
                 .containsExactly("db8:3306 is unreachable; its replication group continues if a majority of"
                         + " members remains");
-        node.readModel.publish(Topologies.parse("db7 writable\n+ db8 refused\n+ db9 refused", TestNode.NOW));
+        publishUnanalyzed(node.readModel, Topologies.parse("db7 writable\n+ db8 refused\n+ db9 refused", TestNode.NOW));
         assertThat(node.get("/api/begin-downtime/db9/3306/me/broken/1h").status())
                 .isEqualTo(200);
         assertThat(remarks("db7:3306")).containsExactly("db8:3306 is unreachable; no recovery is needed");
@@ -214,8 +222,9 @@ class ReadinessQueriesTest {
         PastRecoveries pastRecoveries = new PastRecoveries(node.log);
         pastRecoveries.addCompleted(RecoveryKind.CO_PRIMARY, "db7:3306", "db8:3306");
         pastRecoveries.addCompleted(RecoveryKind.CO_PRIMARY, "db8:3306", "db9:3306");
-        node.readModel.publish(Topologies.parse("db9 primary writable", TestNode.NOW));
-        node.readModel.publish(Topologies.parse("db8 read-only co-primary=db7\n+ db7 read-only", TestNode.NOW));
+        publishUnanalyzed(node.readModel, Topologies.parse("db9 primary writable", TestNode.NOW));
+        publishUnanalyzed(
+                node.readModel, Topologies.parse("db8 read-only co-primary=db7\n+ db7 read-only", TestNode.NOW));
         assertThat(remarks("db8:3306"))
                 .containsExactlyInAnyOrder(
                         "db7:3306 was replaced by db9:3306; make it a replica: quorate-client relocate"

@@ -1,6 +1,7 @@
 package io.quorate.http.v1.recovery;
 
 import static io.quorate.readmodel.SampleServers.key;
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -195,7 +196,7 @@ class RecoveryAuditRoutesTest {
                 new BlockedRecovery(key("db1"), "db1:3306", "DeadMaster", NOW, 0, "recoveries are disabled"));
         assertThat(node.get("/api/blocked-recoveries").body())
                 .contains("\"BlockingRecoveryId\":0,\"Reason\":\"recoveries are disabled\"");
-        node.readModel.publish(SampleServers.shop());
+        publishUnanalyzed(node.readModel, SampleServers.shop());
         assertThat(node.get("/api/blocked-recoveries").body()).isEqualTo("[]");
     }
 
