@@ -32,7 +32,7 @@ class CompoundFaultTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void aPromotedReplicaStaysTheSuccessorWhenResumingLeadersCrashToo(int resumptions) {
+    void aPromotedReplicaStaysTheSuccessorWhenLaterLeadersAlsoCrash(int resumptions) {
         Simulation.run(sim -> {
             startCluster(sim, "db1", "db2", "db3");
             sim.setPromotionRule("db3", PromotionRule.PREFER);
@@ -198,7 +198,7 @@ class CompoundFaultTest {
     }
 
     @Test
-    void startsAReplicaAwaitingARepointThatAnInterruptedReconnectLeftStopped() {
+    void aPendingReplicaIsStartedAgainAfterAnInterruptedReconnect() {
         Simulation.run(sim -> {
             startCluster(sim, "db1", "db2", "db3");
             sim.faults()

@@ -80,7 +80,7 @@ public final class SimNode {
                 tasks,
                 tasks,
                 new RecoveryActivity((phase, duration) -> {}),
-                failure -> peers.flatMap(votingPeers -> votingPeers.refutation(failure)));
+                failure -> peers.flatMap(votingPeers -> votingPeers.objectionToFailure(failure)));
         this.controlPlane = new ControlPlane(new ControlPlane.Dependencies(
                 services,
                 LiveConfiguration.fixed(configuration),

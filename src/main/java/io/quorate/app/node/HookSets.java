@@ -21,10 +21,10 @@ import org.slf4j.LoggerFactory;
  * The configured hooks: the default hooks, and the named sets that cluster policies select. If a policy names a set
  * that this node does not define, the default hooks run.
  *
- * @param missingShellVeto the warning that every recovery would be vetoed because the shell that runs hooks is
+ * @param missingShellWarning the warning that every recovery would be vetoed because the shell that runs hooks is
  *     missing; empty if there is no such veto
  */
-record HookSets(HookRunner defaultHooks, Map<String, HookRunner> sets, Optional<String> missingShellVeto)
+record HookSets(HookRunner defaultHooks, Map<String, HookRunner> sets, Optional<String> missingShellWarning)
         implements RecoveryServices.Hooks {
 
     private static final Logger LOG = LoggerFactory.getLogger(HookSets.class);

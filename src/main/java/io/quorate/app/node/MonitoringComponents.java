@@ -288,7 +288,7 @@ public final class MonitoringComponents {
                     return new ReadinessEvaluator.Rules(
                             policy.recovery(),
                             policy.analysis(),
-                            hooks.get().missingShellVeto(),
+                            hooks.get().missingShellWarning(),
                             !liveConfiguration
                                     .current()
                                     .get(ClassificationKeys.REPLICATION_LAG_QUERY)
@@ -324,7 +324,7 @@ public final class MonitoringComponents {
                 new ThreadTasks(executor("quorate.procedures"), clock),
                 executor("quorate.hook-io"),
                 new RecoveryActivity(metrics::recordPhase),
-                peerWiring.peers()::refutation);
+                peerWiring.peers()::objectionToFailure);
     }
 
     /**

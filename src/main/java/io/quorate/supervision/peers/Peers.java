@@ -134,7 +134,7 @@ public final class Peers {
      * A description of the votes that refute the failure, that is, that report the server as reachable. Empty if the
      * failure is not refuted, or if its recovery needs no vote.
      */
-    public Optional<String> refutation(FailureSummary failure) {
+    public Optional<String> objectionToFailure(FailureSummary failure) {
         return voting.tally(failure.key())
                 .filter(tally -> voting.codesRequiringVote().contains(failure.analysis())
                         && tally.verdict() == Tally.Verdict.REFUTED)

@@ -158,8 +158,8 @@ final class CoreMutants {
             new Mutant.Core(
                     "lease kept during a leadership transfer",
                     "Heartbeats",
-                    "rounds.leaseStart();\n        if (leaseStart.isEmpty() || Transfers.isTimeoutNowSent(state) || ",
-                    "rounds.confirmedRoundStartedAt();\n        if (leaseStart.isEmpty() || "),
+                    "rounds.leaseStart();\n        if (leaseStart.isEmpty()\n                || Transfers.isTimeoutNowSent(state)",
+                    "rounds.confirmedRoundStartedAt();\n        if (leaseStart.isEmpty()"),
             // Snapshots
             new Mutant.Core(
                     "snapshot installed over a newer state",

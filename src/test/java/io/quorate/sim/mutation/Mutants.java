@@ -91,8 +91,8 @@ final class Mutants {
                     new Patch("operations/plan/move/Rejoin", ".check(Rejoin::checkNoErrantTransactions)", ""),
                     new Patch(
                             "operations/plan/move/Rejoin",
-                            "steps.add(new Step.AwaitSourceCatchUp(server, below, planContext.policy().replicaTimeout()));",
-                            "")));
+                            "new Step.AwaitSourceCatchUp(server, below, planContext.policy().replicaTimeout())",
+                            "new Step.ReadPositions(server)")));
 
     private Mutants() {}
 }

@@ -596,8 +596,9 @@ class TakeoverTest {
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
                         refused -> assertThat(refused.obstacles().get(0).reason())
-                                .isEqualTo("db1:3306 is in a replication group with db2:3306, and the group elects its own"
-                                        + " primary"));
+                                .isEqualTo(
+                                        "db1:3306 is in a replication group with db2:3306, and the group elects its own"
+                                                + " primary"));
         assertThat(replicationGroup.servers.server("db1").isWritable()).isTrue();
     }
 
