@@ -261,7 +261,7 @@ public enum DiagnosisCode {
             ServerRole.REPLICA,
             SHOW,
             null,
-            "a direct replica of the primary that cannot connect to the primary"),
+            "replicates directly from the primary, but cannot connect to the primary"),
     INCOMPLETE_REPLICA(
             "IncompleteReplica",
             CRITICAL,

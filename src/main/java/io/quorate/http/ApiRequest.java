@@ -118,8 +118,8 @@ public final class ApiRequest implements Requester {
         return id;
     }
 
-    @Override
     /** Describes this request for the {@link RequestRegistry}, which recognizes retries. */
+    @Override
     public RequestRegistry.Request idempotentRequest(String description) {
         return RequestRegistry.Request.of(
                 id,

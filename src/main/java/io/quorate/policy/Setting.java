@@ -68,8 +68,8 @@ public record Setting(
             twoFlagSetting(
                     "relayLogs",
                     "What to do if the best candidate has unapplied relay logs. With \"wait\", the failover"
-                            + " waits up to ten minutes. With \"refuse\", it is aborted. With \"wait-long\", it waits up"
-                            + " to a day.",
+                            + " waits up to ten minutes. With \"refuse\", the failover is aborted. With \"wait-long\","
+                            + " the failover waits up to a day.",
                     List.of("wait", "refuse", "wait-long"),
                     RecoveryKeys.FAIL_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE,
                     RecoveryKeys.DELAY_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE),

@@ -15,15 +15,15 @@ public final class BackendKeys {
             .doc("Path of the SQLite database. Quorate keeps a backup of its state in the table"
                     + " `quorate_backup` and does not change orchestrator's tables. A single node also writes a"
                     + " journal (its log of state changes) to the same directory: if the database is `NAME.db`,"
-                    + " the journal is `NAME-log.db`. With the value `:memory:`, nothing is stored on disk. The"
-                    + " exception is a `quorate-log.db` that an earlier release left in the working directory:"
-                    + " that journal stays in use.");
+                    + " the journal is `NAME-log.db`. With the value `:memory:`, the node normally stores"
+                    + " nothing on disk. However, if an earlier release left the journal `quorate-log.db` in the"
+                    + " working directory, the node continues to use that file.");
     public static final Key<Boolean> SKIP_ORCHESTRATOR_DATABASE_UPDATE = AREA.flag(
                     "SkipOrchestratorDatabaseUpdate", false)
             .requiresRestart()
             .doc("Do not create the MySQL schema or the journal tables; if they are missing, the node"
-                    + " refuses to start. If they exist, the node does create any missing tables for the leader's"
-                    + " lease.");
+                    + " refuses to start. The tables for the leader's lease are an exception: the node still"
+                    + " creates those if they are missing.");
     public static final Key<Boolean> PANIC_IF_DIFFERENT_DATABASE_DEPLOY = AREA.flag(
                     "PanicIfDifferentDatabaseDeploy", false)
             .requiresRestart()

@@ -114,7 +114,7 @@ public final class DiscoveryKeys {
                     "ExpiryHostnameResolvesMinutes", 60)
             .doc("How many minutes a resolved name is cached; the minimum is 1.");
     public static final Key<String> REJECT_HOSTNAME_RESOLVE_PATTERN = AREA.pattern("RejectHostnameResolvePattern")
-            .doc("If a resolved name matches this pattern, Quorate discards it and keeps the previous name.");
+            .doc("Quorate discards a resolved name that matches this pattern, and keeps the previous name.");
     public static final Key<Integer> SNAPSHOT_TOPOLOGIES_INTERVAL_HOURS = AREA.nonNegativeInteger(
                     "SnapshotTopologiesIntervalHours", 0)
             .requiresRestart()

@@ -53,7 +53,7 @@ public final class ProcessKeys {
             .doc("Store audit records in the replicated state, for the audit API. Off by default in"
                     + " orchestrator.");
     public static final Key<Integer> AUDIT_PURGE_DAYS = AREA.nonNegativeInteger("AuditPurgeDays", 7)
-            .doc("Age at which audit records, detections and finished recoveries are deleted.");
+            .doc("Age at which audit records, failure detections and finished recoveries are deleted.");
     public static final Key<String> GRAPHITE_ADDR = AREA.text("GraphiteAddr")
             .requiresRestart()
             .doc("`host:port` of a Graphite plaintext listener; empty = off.");

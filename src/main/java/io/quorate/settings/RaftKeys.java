@@ -61,8 +61,8 @@ public final class RaftKeys {
     public static final Key<String> DATA_CENTER = AREA.text("DataCenter")
             .from(Origin.QUORATE)
             .requiresRestart()
-            .doc("Data center of this node, as shown in its status. `FenceIsolatedPrimary` needs it. If"
-                    + " `ProbeAssignment` is `shared`, it also affects which servers this node probes.");
+            .doc("Data center of this node, as shown in its status. Required by `FenceIsolatedPrimary`. If"
+                    + " `ProbeAssignment` is `shared`, the data center also affects which servers this node probes.");
     public static final Key<Integer> RAFT_SNAPSHOT_ENTRIES = AREA.nonNegativeInteger("RaftSnapshotEntries", 10_000)
             .atLeast(10)
             .from(Origin.QUORATE)
@@ -94,13 +94,14 @@ public final class RaftKeys {
     public static final Key<Integer> RAFT_JOIN_TIMEOUT_SECONDS = AREA.nonNegativeInteger("RaftJoinTimeoutSeconds", 0)
             .from(Origin.QUORATE)
             .requiresRestart()
-            .doc("A node that has never joined exits if it finds no leader within this time; 0 = keep" + " trying.");
+            .doc("How long a new node tries to find a leader before the node exits; 0 = keep trying. Applies only"
+                    + " to a node that has never been a member of the Raft cluster.");
     public static final Key<Integer> RAFT_BACKEND_UNWRITABLE_SECONDS = AREA.nonNegativeInteger(
                     "RaftBackendGoneSeconds", 30)
             .from(Origin.QUORATE)
             .requiresRestart()
-            .doc("A node exits if its backend has been unwritable for this long. The node checks the backend"
-                    + " even when it has nothing to write; 0 turns these idle checks off. A leader whose backend"
+            .doc("A node exits if its backend has been unwritable for this long. An idle node checks the backend"
+                    + " with test writes; 0 turns these checks off. A leader whose backend"
                     + " is unwritable transfers leadership after a sixth of this time.");
     public static final Key<Boolean> RAFT_TLS_ENABLED = AREA.flag("RaftTLSEnabled", false)
             .from(Origin.QUORATE)

@@ -11,8 +11,8 @@ public final class RecoveryKeys {
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("[Run beside orchestrator](../migrating.md#1-observe): Quorate changes no server, runs no"
-                    + " hook and publishes no key. It records in the audit log what it would have done. Set it on"
-                    + " every node.");
+                    + " hook and publishes no key. It records in the audit log what it would have done. Set this key"
+                    + " to true on every node.");
     public static final Key<Boolean> IMPORT_ON_FIRST_START = AREA.flag("ImportOnFirstStart", true)
             .from(Origin.QUORATE)
             .requiresRestart()
@@ -25,7 +25,7 @@ public final class RecoveryKeys {
     public static final Key<Integer> FAILURE_DETECTION_PERIOD_BLOCK_MINUTES = AREA.integer(
                     "FailureDetectionPeriodBlockMinutes", 60)
             .perCluster("detectionBlockMinutes")
-            .doc("Minimum interval between detections of the same failure.");
+            .doc("Minimum time before Quorate records the same failure as a new detection.");
     public static final Key<Integer> RECOVERY_PERIOD_BLOCK_SECONDS = AREA.integer("RecoveryPeriodBlockSeconds", 3600)
             .perCluster("recoveryBlockSeconds")
             .doc("How long a recovery [blocks](recovery/README.md#block-periods) the next recovery of the"
@@ -49,8 +49,8 @@ public final class RecoveryKeys {
             .from(Origin.QUORATE)
             .perCluster("confirmationReplicas")
             .doc("How many replicas must have lost their connection to the failed server before a recovery"
-                    + " starts. If fewer replicas are reachable, all reachable ones must have lost it. A replica"
-                    + " whose replication is stopped does not confirm the failure.");
+                    + " starts. If fewer replicas are reachable, all reachable replicas must have lost the"
+                    + " connection. A replica whose replication is stopped does not confirm the failure.");
     public static final Key<Integer> PRIMARY_STALL_SECONDS = AREA.nonNegativeInteger("PrimaryStallSeconds", 8)
             .from(Origin.QUORATE)
             .perCluster("stallSeconds")
@@ -95,8 +95,8 @@ public final class RecoveryKeys {
             .from(Origin.QUORATE)
             .perCluster("fenceIsolatedPrimary")
             .doc("Set a primary read-only when its data center is isolated. The Quorate node in that data center"
-                    + " does so if it has lost its quorum and cannot reach the replicas in other data centers. The"
-                    + " leader delays its failover to give that node time to act. Requires `DataCenter`.");
+                    + " does this when the node has lost quorum and cannot reach the replicas in other data centers."
+                    + " The leader delays the failover to give that node time to act. Requires `DataCenter`.");
     public static final Key<Boolean> RECOVER_WRITABLE_REPLICAS = AREA.flag("RecoverWritableReplicas", false)
             .from(Origin.QUORATE)
             .perCluster("recoverWritableReplicas")
@@ -140,14 +140,14 @@ public final class RecoveryKeys {
             .from(Origin.QUORATE)
             .perCluster("preventLastResort")
             .doc("Do not promote a replica that has errant GTIDs, or whose version or binlog format differs"
-                    + " from that of most replicas. An operator can still name such a replica explicitly. If"
-                    + " false, such a replica is promoted as a last resort.");
+                    + " from that of most replicas. An operator can still choose such a replica as the successor."
+                    + " If false, such a replica is promoted as a last resort.");
     public static final Key<Boolean> ALLOW_FILTERED_PROMOTION = AREA.flag("AllowFilteredPromotion", false)
             .from(Origin.QUORATE)
             .perCluster("allowFiltered")
             .doc("Allow the promotion of a replica that has replication filters, if every unfiltered candidate"
-                    + " would lose data or none exists. Set this only if the filters exclude no data"
-                    + " that a primary needs.");
+                    + " would lose data or if there is no unfiltered candidate. Set this only if the filters"
+                    + " exclude no data that a primary needs.");
     public static final Key<Boolean> DETACH_LOST_REPLICAS_AFTER_MASTER_FAILOVER = AREA.flag(
                     "DetachLostReplicasAfterMasterFailover", true)
             .doc("Detach replicas that cannot replicate from the new primary, so that they never reconnect to"
@@ -161,8 +161,8 @@ public final class RecoveryKeys {
             .requiresRestart()
             .doc("`AutomaticRejoin` applies only if the old primary returns within this many hours of the"
                     + " failover. Fencing (keeping the old primary read-only) continues beyond this time. The"
-                    + " value 0 is special: Quorate then sets the old primary read-only just once, and only if it"
-                    + " returns within a minute.");
+                    + " value 0 is special: Quorate then sets the old primary read-only just once, and only if that"
+                    + " server returns within a minute of the failover.");
     public static final Key<String> AUTOMATIC_REJOIN = AREA.word("AutomaticRejoin", "never", "never", "attach", "clone")
             .from(Origin.QUORATE)
             .perCluster("onReturn")
@@ -188,8 +188,8 @@ public final class RecoveryKeys {
             .noEffect("orchestrator ignores it too; use `FailureAgreement`.")
             .doc("Act only on failures that a quorum of nodes sees.");
     public static final Key<Boolean> ENFORCE_EXACT_SEMI_SYNC_REPLICAS = AREA.flag("EnforceExactSemiSyncReplicas", false)
-            .doc("Enable semi-sync on exactly as many replicas as the primary waits for. The replicas are"
-                    + " chosen by their semi-sync priority.");
+            .doc("Keep the number of semi-sync replicas equal to the number of acknowledgements that the"
+                    + " primary requires. The replicas are chosen by their semi-sync priority.");
     public static final Key<Boolean> RECOVER_LOCKED_SEMI_SYNC_MASTER = AREA.flag("RecoverLockedSemiSyncMaster", false)
             .doc("If a primary is blocked waiting for semi-sync acknowledgements, enable semi-sync on more"
                     + " replicas until the primary can commit.");
@@ -206,8 +206,8 @@ public final class RecoveryKeys {
     public static final Key<Boolean> MOVE_SCHEDULED_EVENTS = AREA.flag("MoveScheduledEvents", true)
             .from(Origin.QUORATE)
             .perCluster("moveScheduledEvents")
-            .doc("In a takeover or failover, move the enabled scheduled events to the new primary from the"
-                    + " old primary. When the old primary rejoins as a replica, disable its events.");
+            .doc("In a takeover or failover, move the enabled scheduled events from the old primary to the"
+                    + " new primary. When the old primary rejoins as a replica, disable the events on that server.");
     public static final Key<Boolean> FAIL_RECOVERY_ON_FAILED_POST_FAILOVER_PROCESSES = AREA.flag(
                     "FailRecoveryOnFailedPostFailoverProcesses", false)
             .from(Origin.PROXYSQL)
@@ -224,8 +224,8 @@ public final class RecoveryKeys {
             .doc("If the nodes' vote on a failure is still undecided after this time, Quorate reports a" + " problem.");
     public static final Key<List<String>> FAILURE_AGREEMENT_CODES = AREA.textList("FailureAgreementCodes")
             .from(Origin.QUORATE)
-            .doc("Analysis codes on which the nodes must agree before a recovery (see `FailureAgreement`);"
-                    + " empty = all codes whose recovery replaces a server.");
+            .doc("Types of failure, given as analysis codes, that the nodes must confirm by vote before a recovery"
+                    + " (see `FailureAgreement`); empty = every type whose recovery replaces a server.");
 
     private RecoveryKeys() {}
 }

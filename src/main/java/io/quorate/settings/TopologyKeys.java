@@ -91,8 +91,8 @@ public final class TopologyKeys {
     public static final Key<Integer> MAX_PINGS_PER_SECOND = AREA.nonNegativeInteger("MaxPingsPerSecond", 300)
             .from(Origin.QUORATE)
             .doc("Maximum total rate of pings to healthy sources; 0 = no limit. If the rate would be higher,"
-                    + " Quorate lengthens the ping interval, up to 2 seconds. While the interval is lengthened, a"
-                    + " server that closes its connection is pinged immediately. See"
+                    + " Quorate lengthens the ping interval, up to 2 seconds. Even with a longer interval,"
+                    + " Quorate pings a server immediately if that server closes the connection. See"
                     + " [pings](probe-scheduling.md#pings).");
     public static final Key<Integer> WRITE_PROBE_SECONDS = AREA.nonNegativeInteger("WriteProbeSeconds", 0)
             .from(Origin.QUORATE)

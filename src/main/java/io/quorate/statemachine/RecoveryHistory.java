@@ -165,7 +165,7 @@ public record RecoveryHistory(
                 .findFirst();
     }
 
-    /** Returns the server's active detection whose {@code isActionable} flag equals {@code actionable}. */
+    /** Returns the server's active detection that is actionable or not, as {@code actionable} specifies. */
     public Optional<DetectionRecord> activeDetection(InstanceKey failedServer, boolean actionable, Instant now) {
         return IndexedList.of(detections, RecoveryHistory::detectionKeys).find(failedServer).stream()
                 .filter(d -> d.isActiveAt(now) && d.isActionable() == actionable)

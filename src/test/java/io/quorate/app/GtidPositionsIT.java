@@ -43,7 +43,7 @@ class GtidPositionsIT {
             replica1.execute("INSERT INTO app.t VALUES (4, 0)");
             originalPrimary.replication().start();
 
-            assertReplicatesRows(originalPrimary, replica1, "1=2,2=0,3=0,4=0");
+            assertReplicatesRows(/* replica= */ originalPrimary, /* primary= */ replica1, "1=2,2=0,3=0,4=0");
         }
     }
 
@@ -95,7 +95,7 @@ class GtidPositionsIT {
             JsonNode preview = fixture.operator().command(relocatePath + "?dryRun=true");
             fixture.operator().command(relocatePath);
 
-            assertReplicatesRows(originalPrimary, replica1, "1=2,2=0");
+            assertReplicatesRows(/* replica= */ originalPrimary, /* primary= */ replica1, "1=2,2=0");
             assertThat(originalPrimary.replication().source()).contains(replica2.key());
             assertThat(originalPrimary.replication().status("Using_Gtid")).contains("Current_Pos");
             assertThat(preview.toString())

@@ -26,7 +26,7 @@ final class CompatibilityPage {
     private static final String INTRODUCTION = """
             # Compatibility with orchestrator and ham4db
 
-            This page lists every endpoint and command. Differences that apply to all of them are in [API v1](api-v1.md)
+            This page lists every endpoint and command. The general differences are in [API v1](api-v1.md)
             and [Command-line client](cli.md).
 
             - *same*: an endpoint has the same path, parameters, response and status. A command has the same options,
@@ -37,7 +37,7 @@ final class CompatibilityPage {
             - *less*: available, with the stated limitation.
             - *not yet*, *not offered*: returns 404 or an explanatory error.
 
-            `mvn test -Dtest=CompatibilityTest -Dcompatibility.write=true` generates the page. The test checks the
+            `mvn test -Dtest=CompatibilityTest -Dcompatibility.write=true` generates this page. The test checks the
             orchestrator and ham4db entries against Quorate's HTTP routes. A command is available if its endpoint exists.
 
             In the tables, *replicated* means that the change is stored on all Quorate nodes. *The script* is the original

@@ -61,7 +61,7 @@ public final class KvOptions {
             names = {"-hadv", "--hadv", "-radv", "--radv"},
             hidden = true,
             description = "Ignored, as in hraftd.")
-    private List<String> ignoredAddresses = List.of();
+    private List<String> unusedAddresses = List.of();
 
     @Option(
             names = {"-config", "--config"},

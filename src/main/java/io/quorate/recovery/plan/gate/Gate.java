@@ -3,8 +3,8 @@ package io.quorate.recovery.plan.gate;
 import java.util.Locale;
 
 /**
- * The conditions that a recovery must meet, in the order in which they are checked. {@code docs/troubleshooting.md} has
- * a section for each.
+ * The conditions that a recovery must meet, in the order in which they are checked.
+ * {@code docs/reference/recovery/gates.md} has a section for each.
  */
 public enum Gate {
     KIND(
