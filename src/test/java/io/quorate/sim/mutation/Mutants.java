@@ -13,12 +13,12 @@ final class Mutants {
 
     static final List<Mutant> ALL = List.of(
             new Mutant(
-                    "A recovery does not check its lease",
+                    "A recovery does not check the leader's lease",
                     Invariant.LEASE,
                     46,
                     new Patch("recovery/run/RecoveryContext", "lease.and(cancellation)", "cancellation")),
             new Mutant(
-                    "A failover does not wait for the commit of its intent",
+                    "A failover changes servers before the Raft log has committed its intent",
                     Invariant.INTENT,
                     15,
                     new Patch(FAILOVER, "Aborted.throwIfInterrupted(tasks.await(intent.committed()));", "")),
@@ -41,7 +41,7 @@ final class Mutants {
                     352,
                     new Patch(FAILED_PRIMARY, "return Optional.of(evidence);", "return Optional.empty();")),
             new Mutant(
-                    "An aborted failover does not restart the replicas",
+                    "An aborted failover does not restart replication on the replicas",
                     Invariant.CONVERGENCE,
                     388,
                     new Patch(
@@ -62,7 +62,7 @@ final class Mutants {
                     42,
                     new Patch(TAKEOVER, "catchUp(executed, outage);", "new Cutover(executed, Optional.empty());")),
             new Mutant(
-                    "A candidate copies nothing from the other replicas",
+                    "The candidate for promotion copies no missing transactions from the other replicas",
                     Invariant.COMPLETE_SUCCESSOR,
                     18,
                     new Patch(
