@@ -118,7 +118,7 @@ public record AnalysisSettings(
         return false;
     }
 
-    /** How long a server that this process has never reached must fail before a recovery starts. */
+    /** How long probes must keep failing before a recovery starts, if this process has never reached the server. */
     Duration failureWindowForUnseenServer() {
         return pollPeriod.multipliedBy(3);
     }

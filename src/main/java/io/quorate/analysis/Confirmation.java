@@ -67,7 +67,7 @@ public record Confirmation(int attempts, Duration window, int replicas, Duration
 
     /** Describes the evidence required if the server stops responding: {@code 2 attempts, 5.0 s, 1 replica}. */
     public String describeForTimeout(int reachableReplicas) {
-        return describe(requiredAttempts(false), window, requiredReplicas(reachableReplicas));
+        return describe(requiredAttempts(/* isRefused= */ false), window, requiredReplicas(reachableReplicas));
     }
 
     /** For example {@code 2 attempts, 5.0 s, 1 replica}. */

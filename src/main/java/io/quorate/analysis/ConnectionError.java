@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A replica's failed connection attempt, with the probes between which it occurred. The error stays in the replica's
+ * A replica's failed connection attempt, with the times of the probes just before and after it. The error stays in the replica's
  * status until the next retry, by default a minute later, so it may be old. The probe times are used because MariaDB
  * reports no timestamp for the error, and MySQL's timestamp comes from the replica's own clock.
  *

@@ -10,7 +10,8 @@ import java.util.List;
  *
  * @param targets the servers to probe or reconnect
  * @param source the server whose state is in doubt
- * @param minInterval the minimum time between two runs on one target; reconnects are counted separately for each source
+ * @param minInterval the minimum time between two runs on one target; for reconnects, the interval applies separately
+ *     to each source
  * @param reason one clause for the audit log
  */
 public record EmergencyAction(

@@ -150,9 +150,8 @@ final class EmergencyActions {
 
     /**
      * The minimum time between two restarts of a replica's I/O thread. The interval grows as the failure lasts: if only
-     * this node cannot reach the source, the replicas are healthy and should rarely be disturbed. Early in a failure
-     * the interval is shorter, so that a restart made for an earlier failure does not delay the first restart for this
-     * failure.
+     * this node cannot reach the source, the replicas are healthy and should rarely be disturbed. A new failure gets a
+     * shorter interval, so that its first restart is not delayed by a restart from a previous failure.
      */
     private static Duration restartInterval(Facts facts) {
         Duration failureDuration = facts.failureDuration();

@@ -279,8 +279,8 @@ public final class Facts {
 
     /**
      * Whether this replica holds transactions that the primary lost, and the cluster has since used the same GTIDs for
-     * other transactions. Returns false again once the divergence is stored as a tag on the replica, because
-     * {@link #replicationGap()} then reads the tag.
+     * other transactions. True only until the divergence is stored as a tag on the replica. From then on,
+     * {@link #replicationGap()} reports the divergence from that tag.
      */
     public boolean hasDiverged() {
         return memory.sourceHistory().lostTransactionTracker().hasDiverged(key());
@@ -353,7 +353,7 @@ public final class Facts {
         return member.instance().map(Instance::impairments).orElse(ServerImpairments.NONE);
     }
 
-    /** Describes each setting of a primary (semi-sync, event scheduler) that the server has lost in a restart. */
+    /** Describes each setting (semi-sync, event scheduler) that this primary lost when it restarted. */
     List<String> missingPrimarySettings() {
         return PrimaryRole.pendingRestore(member)
                 .flatMap(role -> member.instance().map(role::describeMissingSettings))

@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * The history of a replica's I/O thread over consecutive successful probes.
  *
- * @param source a change of source starts a new history
+ * @param source the replica's source; a change of source starts a new history
  * @param observedAt the start of the latest successful probe
  * @param state the state at that probe
  * @param stateSince the start of the first of the consecutive probes that showed this state

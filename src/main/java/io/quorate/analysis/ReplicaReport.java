@@ -71,8 +71,9 @@ public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
     }
 
     /**
-     * Classifies the replica of a failing source by its forced reconnect and by the time of its connection error.
-     * Returns empty if neither applies, in which case the caller uses the state of the I/O thread.
+     * Classifies a replica while its source is failing. Considers whether Quorate has forced the replica to reconnect,
+     * and when its connection error occurred. Returns empty if there is no such reconnect or error to go by; the caller
+     * then uses the state of the I/O thread.
      */
     private static Optional<ReplicaEvidence> classifyDuringFailure(
             Member replica, Instant lastSeen, SourceFailure failure, AnalysisMemory memory) {

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
  * can match one server, their precedence is declared explicitly.
  *
  * @param precedes the codes over which this rule takes precedence
- * @param describe gives one sentence for operators, without the server's name
+ * @param describe builds the diagnosis's description: one sentence for operators, without the server's name
  */
 record Rule(
         DiagnosisCode code, Predicate<Facts> condition, Set<DiagnosisCode> precedes, Function<Facts, String> describe) {

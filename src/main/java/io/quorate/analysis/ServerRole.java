@@ -7,6 +7,7 @@ public enum ServerRole {
     INTERMEDIATE_SOURCE("intermediate source"),
     REPLICA("replica"),
     GROUP_MEMBER("group member"),
+    /** Not an actual role: marks a diagnosis code that applies to servers of every role. */
     ANY("any server");
 
     private final String label;

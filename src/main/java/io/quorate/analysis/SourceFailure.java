@@ -145,8 +145,8 @@ final class SourceFailure {
 
     /**
      * Whether a replica's connection error belongs to this failure although it may be slightly older: replicas notice a
-     * killed source before this node does. The error counts if it first appeared after a recent probe of the replica,
-     * and no earlier outage of the source can have caused it.
+     * killed source before this node does. The error counts if a recent probe of the replica did not yet show it, and if
+     * it cannot stem from an earlier outage of the source.
      */
     private boolean coincidesWithFailure(ConnectionError error) {
         Instant previousOutageEnd = outages().map(Outages::disconnectedUntil).orElse(Instant.MIN);

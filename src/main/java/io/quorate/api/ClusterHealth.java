@@ -34,8 +34,8 @@ public final class ClusterHealth {
      *   <li>{@code healthy} otherwise.
      * </ul>
      *
-     * <p>Downtimed servers do not count. The exception is a topology that a recovery separated from its cluster, such
-     * as a former primary: that topology is never healthy.
+     * <p>Downtimed servers do not count, with one exception. Servers that a recovery left behind, such as a former
+     * primary, form a separate topology, and that topology is never healthy.
      */
     public static String of(ClusterView cluster, Thresholds thresholds, Instant now) {
         Severity worstSeverity = cluster.diagnoses().stream()

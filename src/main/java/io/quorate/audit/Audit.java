@@ -6,9 +6,9 @@ import java.util.Optional;
 /**
  * Records changes in the audit log. May be called from any thread; never blocks or throws.
  *
- * <p>The HTTP layer records each request once, with its outcome. Other code records only the changes that this
- * record does not cover: for example, the change to each server in a bulk operation, or a change that no request
- * caused.
+ * <p>The HTTP layer records each request once, with its outcome. Other code adds an entry only for what the
+ * request's entry does not cover: for example, the change to each server in a bulk operation, or a change that no
+ * request caused.
  */
 @FunctionalInterface
 public interface Audit {

@@ -45,7 +45,7 @@ final class PlainOutput {
                 value.path("MasterKey").path("Hostname").asText().isEmpty()
                         ? List.of()
                         : List.of(key(value.path("MasterKey")));
-            // Prints the binlog coordinates (the "place") from the message, then the entry's text from the value.
+            // "place" means binlog coordinates. The message holds the coordinates, and the value the entry's text.
             case "place-and-text" -> List.of(response.message() + ":" + value.asText());
             case "acknowledged" ->
                 List.of(response.message().replaceAll("\\D*(\\d+).*", "$1") + " recoveries acknowledged");

@@ -181,6 +181,7 @@ final class Runner {
         boolean isComplete = true;
         Answer page = firstPage;
         while (true) {
+            // The field "trouble" says why a transaction could not be exported.
             for (JsonNode item : page.value().path("items")) {
                 isComplete &= item.path("trouble").isNull();
             }
@@ -348,6 +349,7 @@ final class Runner {
                 : plan.map(id -> "planId=" + ApiPath.query(id)).orElse("");
         String fullPath = query.isEmpty() ? path : path + (path.contains("?") ? "&" : "?") + query;
         return switch (command.kind()) {
+            // A "note" is the client API's term for a request that changes only metadata.
             case METADATA -> Call.note(fullPath);
             case OPERATION -> Call.unrepeatable(fullPath);
             case PLANNED, PREVIEWABLE -> Call.operation(fullPath);
@@ -386,7 +388,7 @@ final class Runner {
                 settings.leaderTimeout(),
                 settings.readTimeout(),
                 settings.changeTimeout(),
-                settings.patience());
+                settings.patience()); // the retry timeout
         return hostname(
                 QuorateClient.await(QuorateClient.forOneQuestion(leaderSettings).call(Call.read("status"))),
                 raftLeader);

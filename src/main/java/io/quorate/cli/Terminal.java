@@ -21,6 +21,6 @@ interface Terminal {
     /** Whether the terminal can display characters beyond ASCII. */
     boolean isUnicode();
 
-    /** Waits, and returns false if the caller should stop repeating. */
+    /** Waits between two runs of a repeating command. Returns false if the command should not run again. */
     boolean pause(Duration duration);
 }

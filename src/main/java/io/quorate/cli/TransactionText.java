@@ -16,6 +16,7 @@ final class TransactionText {
                     + transaction.path("committedAt").asText() + ", "
                     + transaction.path("file").asText() + ":"
                     + transaction.path("position").asLong());
+            // "trouble" is the reason why the transaction could not be exported.
             if (!transaction.path("trouble").isNull()) {
                 lines.add("-- NOT EXPORTED: " + transaction.path("trouble").asText() + "; mysqlbinlog can show it");
             }

@@ -46,12 +46,12 @@ public final class WarmUp {
             serverThread.setDaemon(true);
             serverThread.start();
             String address = "http://127.0.0.1:" + server.getLocalPort();
-            int failures = runClient(false, "-c", "all-instances", "-U", address)
-                    + runClient(true, "all-instances", "-U", address)
-                    + runClient(true, "topology", "shop", "-U", address + " " + address)
-                    + runClient(false, "-c", "end-downtime", "-i", "db1", "-U", address)
-                    + runClient(true, "health", "--output", "json", "-U", address)
-                    + runClient(true, "help");
+            int failures = runClient(/* isInteractive= */ false, "-c", "all-instances", "-U", address)
+                    + runClient(/* isInteractive= */ true, "all-instances", "-U", address)
+                    + runClient(/* isInteractive= */ true, "topology", "shop", "-U", address + " " + address)
+                    + runClient(/* isInteractive= */ false, "-c", "end-downtime", "-i", "db1", "-U", address)
+                    + runClient(/* isInteractive= */ true, "health", "--output", "json", "-U", address)
+                    + runClient(/* isInteractive= */ true, "help");
             Runtime.getRuntime().halt(failures == 0 ? 0 : 1);
         }
     }

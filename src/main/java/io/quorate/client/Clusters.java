@@ -79,6 +79,7 @@ public final class Clusters {
 
     /** Sets the cluster's alias manually. */
     public CompletableFuture<Answer> setAlias(String clusterName, String alias) {
+        // Call.note creates a request that changes metadata.
         return client.call(Call.note(ApiPath.of("set-cluster-alias", clusterName) + "?alias=" + ApiPath.query(alias)));
     }
 

@@ -13,7 +13,8 @@ public interface Exchange {
     /**
      * An HTTP request.
      *
-     * @param headers all headers except those that HTTP itself requires
+     * @param headers all headers except those that HTTP itself requires; each {@link Credentials} is a header name
+     *     and value
      * @param timeout for the whole exchange, once connected
      */
     record Request(String method, URI uri, List<Credentials> headers, Optional<String> body, Duration timeout) {}

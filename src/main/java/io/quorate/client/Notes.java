@@ -93,6 +93,7 @@ public final class Notes {
         return sendChange(ApiPath.of("register-candidate", key, rule));
     }
 
+    /** {@link Call#note} creates a request that changes metadata. */
     private CompletableFuture<Answer> sendChange(String path) {
         return client.call(Call.note(path));
     }

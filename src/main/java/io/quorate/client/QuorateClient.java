@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
  * A client for one or more Quorate nodes. With several endpoints, it finds the leader, keeps using it, and searches
  * again after a failure.
  *
- * <p>Three kinds of request are retried, for up to {@link ClientSettings#patience}: reads, changes that certainly did
- * not arrive, and changes whose outcome is unknown but which the nodes deduplicate by request ID.
+ * <p>Three kinds of request are retried: reads, changes that certainly did not arrive, and changes whose outcome is
+ * unknown but which the nodes deduplicate by request ID. {@link ClientSettings#patience} is the time limit for retries.
  *
  * <p>Thread-safe; create one instance and reuse it. Futures fail with {@link QuorateException}.
  */

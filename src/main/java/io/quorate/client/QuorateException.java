@@ -95,8 +95,8 @@ public abstract sealed class QuorateException extends RuntimeException {
         }
 
         /**
-         * The request's ID. If a change made through {@link Notes}, such as a downtime or tag, is sent again with this
-         * ID, it takes effect only once.
+         * The request's ID. A metadata change (see {@link Notes}), such as a downtime or tag, takes effect only once
+         * if it is sent again with this ID.
          */
         public String requestId() {
             return requestId;

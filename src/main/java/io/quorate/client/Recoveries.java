@@ -64,6 +64,7 @@ public final class Recoveries {
     }
 
     private CompletableFuture<Answer> sendAcknowledgement(String path, String comment) {
+        // Call.note creates a request that changes only Quorate's metadata, not a MySQL server.
         return client.call(Call.note(path + "?comment=" + ApiPath.query(comment)));
     }
 

@@ -3,7 +3,9 @@ package io.quorate.client;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Looks up, discovers and forgets servers. */
+/**
+ * Looks up, discovers and forgets servers. {@link Call#note} creates a request that changes only Quorate's metadata.
+ */
 public final class Servers {
 
     private final QuorateClient client;

@@ -51,8 +51,8 @@ public final class ConfigurationLoader {
     }
 
     /**
-     * Reads the files together with overlays, which are the extra files that reload requests have named. The files
-     * override {@code earlierOverlays}, and {@code newOverlays} override the files.
+     * Reads the files together with overlays, which are extra files named in reload requests. The order of
+     * precedence, lowest first, is {@code earlierOverlays}, {@code files}, {@code newOverlays}.
      */
     LoadResult load(List<SourceFile> earlierOverlays, List<Path> files, List<SourceFile> newOverlays) {
         Findings findings = new Findings(files);

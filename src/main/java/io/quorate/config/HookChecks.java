@@ -46,8 +46,8 @@ final class HookChecks {
     }
 
     /**
-     * Reports findings for a top-level hook list or for a list in a hook set. The prefix names only the hook set, so
-     * each message must name the list itself.
+     * Reports findings for one list of hooks, either at the top level of the configuration or in {@code HookSets}. The
+     * prefix names only the hook set, so each message must include the list's configuration key.
      */
     private record Reporter(Checks checks, Key<?> key, String prefix) {
 

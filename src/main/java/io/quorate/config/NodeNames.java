@@ -19,8 +19,9 @@ import java.util.concurrent.TimeUnit;
  * Compares the addresses of Raft nodes by what they resolve to, to find a node that is written in two ways, such as by
  * name and by IP address.
  *
- * <p>The form matters because a node accepts a connection only if the other node addresses it exactly as it advertises
- * itself. This class never rewrites the node's own advertised address, because that address is the default node ID,
+ * <p>The spelling matters because a node accepts a connection only if the other node addresses it exactly as it
+ * advertises itself.
+ * This class never rewrites the node's own advertised address, because that address is the default node ID,
  * which must not depend on DNS.
  */
 public final class NodeNames {

@@ -35,7 +35,7 @@ public final class DataCenters implements AutoCloseable {
      * What the writing clients observed during an isolation. Durations count from {@code startedAt}.
      *
      * @param successorDataCenter the data center whose server was promoted, counted from 0
-     * @param lastWriteOnOldPrimary when the old, isolated primary last acknowledged a row
+     * @param lastWriteOnOldPrimary when the old, isolated primary last acknowledged a write
      * @param firstWriteOnNewPrimary when the client sent the first row that the new primary acknowledged
      */
     public record Isolation(

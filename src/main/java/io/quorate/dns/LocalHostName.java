@@ -35,7 +35,7 @@ public final class LocalHostName {
         return PlainNameHolder.NAME;
     }
 
-    /** The fully qualified name; the plain name if DNS does not answer in time. */
+    /** The fully qualified name; the operating system's host name if DNS does not answer in time. */
     public static Optional<String> canonical() {
         return CanonicalNameHolder.NAME;
     }

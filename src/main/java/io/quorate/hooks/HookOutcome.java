@@ -177,7 +177,7 @@ public record HookOutcome(Hook hook, Termination termination, Duration elapsed, 
 
     /**
      * The hook runs asynchronously. A later {@link HookEvent.Finished} reports its outcome, which does not affect the
-     * list's result.
+     * result of the hook list.
      */
     public record Detached() implements Termination {
         @Override

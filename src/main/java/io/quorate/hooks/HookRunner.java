@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * Runs the hooks of a {@link HookPoint} in order. Calls block, so make them on a blocking dispatcher. Secrets are
  * redacted from events and results. Thread-safe.
  *
- * <p>A hook that ends in {@code &} or is configured as asynchronous runs in the background. It never fails the list,
+ * <p>A hook that ends in {@code &} or is configured as asynchronous runs in the background. Its failure does not fail the hook list,
  * and its default timeout is one day.
  */
 public final class HookRunner {
@@ -42,13 +42,13 @@ public final class HookRunner {
         });
     }
 
-    /** Runs the hooks of a point, and stops at a veto. */
+    /** Runs the hooks of a hook point, and stops at a veto. */
     public HookResult run(HookPoint point, HookValues values, Consumer<HookEvent> listener) {
         return run(point, values, point.afterFailure(), listener);
     }
 
     /**
-     * Runs the hooks of a point.
+     * Runs the hooks of a hook point.
      *
      * @param values a {@link RoleSwap} for {@link HookPoint#POST_TAKE_PRIMARY}, otherwise a {@link HookContext}
      * @param afterFailure whether the remaining hooks run after a veto

@@ -8,7 +8,7 @@ import java.util.Optional;
 public enum OnFailure {
     /** Cancels the pending action and skips the remaining hooks. Applies only to hooks that run before an action. */
     VETO,
-    /** The list counts as failed, but the remaining hooks and the pending action still run. */
+    /** The hook list counts as failed, but the remaining hooks and the pending action still run. */
     FAIL,
     /** The failure is recorded and has no other effect. */
     IGNORE;

@@ -67,7 +67,7 @@ final class AsyncStore {
     }
 
     private long highestNr(Session session, String persistenceId) throws SQLException {
-        Optional<StreamState> storedState = events.find(session, persistenceId, true);
+        Optional<StreamState> storedState = events.find(session, persistenceId, /* forUpdate= */ true);
         if (storedState.isPresent() && !events.isLastEventPresentOrDeleted(session, storedState.get())) {
             throw JournalDamagedException.at(
                     store.name(), persistenceId, storedState.get().highestNr(), "the last event written is missing");
@@ -95,7 +95,7 @@ final class AsyncStore {
     }
 
     private Optional<StreamState> markDeleted(Session session, String persistenceId, long to) throws SQLException {
-        Optional<StreamState> storedState = events.find(session, persistenceId, true);
+        Optional<StreamState> storedState = events.find(session, persistenceId, /* forUpdate= */ true);
         if (storedState.isEmpty()) {
             return storedState;
         }

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The pending publications for one store, one per base key, and the thread that writes them. A failed write is retried
  * with exponential backoff until it succeeds, is replaced by a newer publication or is dropped.
  *
- * <p>Publications that have not been tried yet go before retries, and the newest of them goes first. A failover
- * therefore is published without waiting behind a periodic refresh or a key that the store refuses.
+ * <p>Publications that have not been tried yet go before retries, and the newest of them goes first. The result
+ * of a failover thus waits neither for a periodic refresh nor for a key that the store refuses.
  */
 final class StoreQueue implements AutoCloseable {
 

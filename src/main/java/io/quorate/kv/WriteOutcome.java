@@ -1,6 +1,6 @@
 package io.quorate.kv;
 
-/** The outcome of writing a publication to one store. */
+/** The outcome of writing a publication (the keys that hold a primary's address) to one key-value store. */
 public sealed interface WriteOutcome {
 
     /** The publication was written. */
@@ -12,7 +12,7 @@ public sealed interface WriteOutcome {
     /**
      * The store has a newer publication, which was left unchanged.
      *
-     * @param newerStamp the stamp of the newer publication
+     * @param newerStamp the version of the newer publication
      */
     record Superseded(Stamp newerStamp) implements WriteOutcome {}
 }

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * The log for code that changes MySQL servers: it reports leadership only while the lease is valid. A paused or
- * partitioned leader therefore notices the loss at its next check, before it acts.
+ * A view of the replicated log that reports leadership only while the leader lease is valid. Code that changes MySQL
+ * servers uses this view, so that a paused or partitioned leader notices the loss of leadership before it acts.
  */
 public final class LeasedLog implements ReplicatedLog {
 

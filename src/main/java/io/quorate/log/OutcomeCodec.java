@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32;
 
 /**
- * The encoding of an {@link Outcome}, as remembered under a request ID.
+ * Encodes the {@link Outcome} that is stored under a request ID, so that a retry gets the same result.
  *
  * <p>Since log format 2, the result of a key-value write starts with a fingerprint of that write, which detects a
  * request ID that is reused for a different write. Other changes get no fingerprint, because they carry timestamps that

@@ -17,8 +17,8 @@ import java.util.function.Supplier;
  * quota. Nodes with different heaps or versions therefore cannot diverge, and a store that is above its quota still
  * opens.
  *
- * <p>Writes that are pending on this node are counted. Writes that are pending on other nodes are not, so each other
- * node can exceed the quota by at most its own limit on pending writes. Thread-safe.
+ * <p>Writes that are pending on this node are counted. Writes that are pending on other nodes are not, so the quota
+ * can be exceeded, but only by the bytes that the other nodes may have pending. Thread-safe.
  */
 final class QuotaGuard {
 

@@ -54,9 +54,9 @@ public interface ReplicatedLog {
     Subscription onLeadership(Consumer<Leadership> listener);
 
     /**
-     * Like {@link #onLeadership}, but first calls the listener with the result of the latest election. Do not use
-     * {@link #leadership} for the initial value: that method reports an elected node as the leader only once the node
-     * has its lease, and no event is sent when the node gets the lease.
+     * Like {@link #onLeadership}, but first calls the listener with the result of the latest election. Callers
+     * must not read the initial value from {@link #leadership} themselves. That method reports an elected node as the
+     * leader only once the node has its lease, and no event is sent when the node gets the lease.
      */
     default Subscription onCurrentAndFutureLeadership(Consumer<Leadership> listener) {
         Subscription subscription = onLeadership(listener);

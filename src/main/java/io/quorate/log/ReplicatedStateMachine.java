@@ -33,6 +33,7 @@ public final class ReplicatedStateMachine implements StateMachine<ReplicatedStat
 
     @Override
     public boolean usesExtendedSessions(ReplicatedState state) {
+        // From format V2 on, every node supports the larger table of results by request ID.
         return state.format() >= Formats.V2;
     }
 

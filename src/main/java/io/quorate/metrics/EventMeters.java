@@ -37,8 +37,8 @@ final class EventMeters {
         meter(EventMeter.LEADER_CHANGE, List.of());
         for (RecoveryKind kind : RecoveryKind.values()) {
             meter(EventMeter.RECOVERY_START, List.of(Samples.label(kind)));
-            meter(EventMeter.RECOVERY, List.of(Samples.label(kind), Samples.resultLabel(true)));
-            meter(EventMeter.RECOVERY, List.of(Samples.label(kind), Samples.resultLabel(false)));
+            meter(EventMeter.RECOVERY, List.of(Samples.label(kind), Samples.resultLabel(/* isSuccess= */ true)));
+            meter(EventMeter.RECOVERY, List.of(Samples.label(kind), Samples.resultLabel(/* isSuccess= */ false)));
         }
     }
 

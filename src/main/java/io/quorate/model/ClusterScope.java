@@ -110,9 +110,9 @@ public final class ClusterScope {
     }
 
     /**
-     * Returns the cluster of each server that an operation names. A multi-source replica belongs to several clusters,
-     * so the cluster that it shares with another named server is preferred. When such a replica is repointed, its new
-     * source thus determines which channel is changed.
+     * Returns the cluster of each server that an operation names. A multi-source replica belongs to several clusters;
+     * this method prefers a cluster that also contains another of the named servers. When such a replica is repointed,
+     * its new source therefore determines which channel is changed.
      *
      * @param clusterLookup returns a server's cluster; for a multi-source replica, its default (home) cluster
      */
@@ -175,7 +175,7 @@ public final class ClusterScope {
         fullInstance.channels().stream()
                 .filter(other -> !other.name().equals(channel.name()))
                 .forEach(channels::add);
-        // ReplicationLagQuery gives one value per server, which is taken to be that of the first channel.
+        // ReplicationLagQuery gives one value per server, which counts as the lag of the first channel.
         boolean isFirstChannel = fullInstance.channel().filter(channel::equals).isPresent();
         GtidState gtid = fullInstance.gtid();
         Optional<GtidSet> executed = gtid.executed().flatMap(set -> executed(fullInstance, channel, set));

@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param mode {@code gtid_mode}, such as {@code ON} or {@code OFF_PERMISSIVE}; empty on MariaDB
  * @param executed {@code gtid_executed}. On MariaDB, the union of {@code gtid_current_pos} (or {@code gtid_binlog_pos}
- *     if that is empty) and {@code gtid_binlog_state}, which shows which servers wrote the transactions.
+ *     if that is empty) and {@code gtid_binlog_state}. The latter shows which servers wrote the transactions.
  * @param purged {@code gtid_purged}; probes leave it empty on MariaDB
  * @param errant the transactions that the server has and its source lacks, computed once both have been probed; an
  *     empty set if there are none

@@ -206,8 +206,8 @@ public record LastKnownServer(
     }
 
     /**
-     * Completes the observation of a server that this node has never probed successfully, by using this record as the
-     * last successful probe. Replication positions stay unknown.
+     * Returns the observation with this record filled in as its last successful probe. For a server that this node has
+     * never probed successfully. Replication positions stay unknown.
      */
     public Observation fillInObservation(Observation failedObservation) {
         return new Observation(

@@ -86,8 +86,8 @@ public final class LostTransactions {
     }
 
     /**
-     * Returns the part of {@code transactions} that the primary originally wrote but did not have when it last started;
-     * empty if there is none.
+     * Returns those {@code transactions} that originated on the primary and were missing from it when it last started;
+     * empty if there are none.
      */
     public static Optional<GtidSet> missingAtStart(Instance primary, GtidSet transactions) {
         GtidSet gtidsAtStart =

@@ -23,7 +23,7 @@ public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvent
     private static final Pattern TAG_VALUE_PATTERN = Pattern.compile("semi-sync:([^;]+);events:(on|off)");
 
     /**
-     * Returns the role that the stored record shows; empty if the server was not a primary, or used neither semi-sync
+     * Returns the role according to the server's last known state; empty if the server was not a primary, or used neither semi-sync
      * nor scheduled events.
      */
     public static Optional<PrimaryRole> recordedIn(LastKnownServer lastKnown) {
@@ -41,8 +41,8 @@ public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvent
     }
 
     /**
-     * Returns the stored role if the primary has restarted since the record was stored, and is still read-only or lacks
-     * one of the role's settings.
+     * Returns the role from {@code lastKnown} if the primary has restarted since that state was stored, and is still
+     * read-only or lacks one of the role's settings.
      */
     public static Optional<PrimaryRole> interruptedByRestart(LastKnownServer lastKnown, Observation observation) {
         return observation

@@ -8,7 +8,9 @@ public enum RecoveryKind {
     CO_PRIMARY("CoMasterRecovery"),
     INTERMEDIATE_SOURCE("IntermediateMasterRecovery"),
     GROUP_MEMBER("ReplicationGroupMemberRecovery"),
+    /** Corrects the number of semi-sync replicas of a live primary. */
     SEMI_SYNC(""),
+    /** Makes a live primary writable, or restores the settings that it lost in a restart. */
     WRITABILITY("");
 
     private final String apiName;

@@ -11,7 +11,7 @@ public final class Restarts {
     private Restarts() {}
 
     /**
-     * Whether the server process seen by the last successful probe may have started after the given time. Uptime has a
+     * Whether the server may have started after the given time, according to the last successful probe. Uptime has a
      * resolution of one second, so this can also be true of a process that started up to three seconds earlier.
      */
     public static boolean mayHaveStartedAfter(Observation observation, Instant moment) {

@@ -28,8 +28,9 @@ public record TopologySnapshot(Instant at, List<Placement> servers) {
     }
 
     /**
-     * Returns the earlier state of a current cluster, or an empty list. A cluster's name changes with its primary, so
-     * if the name is not found, the cluster that contained most of the current members is used.
+     * Returns the servers that the given cluster had at the time of the snapshot, or an empty list. A cluster's name
+     * changes with its primary, so if the name is not found, the cluster that contained most of the current members is
+     * used.
      */
     public List<Placement> cluster(Topology currentTopology) {
         List<Placement> clusterWithSameName = cluster(currentTopology.name());

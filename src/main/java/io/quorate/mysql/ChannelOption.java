@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /** An option of {@code CHANGE REPLICATION SOURCE TO} that decides how a channel connects. */
 public enum ChannelOption {
-    /** The source's host. This option is only set; it is never read or copied. */
+    /** The source's host. Quorate sets this option, but never reads or copies it. */
     HOST(Type.HOST_SPECIFIC, ""),
     SSL(Type.FLAG, "*_ssl_allowed"),
     SSL_CA(Type.PATH, "*_ssl_ca_file"),

@@ -63,8 +63,8 @@ public interface ServerGateway extends AutoCloseable {
 
     /**
      * Runs a full probe, in at most three round trips on an established connection. The instance's key is the server's
-     * own name, chosen as configured. Errant GTIDs are not filled in, because they need the source's probe. A failed
-     * optional query leaves its values unknown; a failed required query throws.
+     * own name, as selected by {@code MySQLHostnameResolveMethod}. Errant GTIDs are not filled in, because they need
+     * the source's probe. A failed optional query leaves its values unknown; a failed required query throws.
      */
     Instance probe() throws ServerException;
 

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A setting with which a cluster overrides configuration keys. Most settings are generated from
+ * A per-cluster setting that overrides configuration keys. Most settings are generated from
  * {@link Key#policyName()}. This class lists the settings whose value must be converted, such as a boolean that
  * replaces a cluster filter. Values are stored as text, so that a node preserves values that only a newer version
  * understands.

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Decides for one prober when another node's probe result may replace a local probe. With shared probing, one node (the
+ * Decides, for one prober, when another node's probe result may replace a local probe. With shared probing, one node (the
  * owner) probes a server regularly and the other nodes use its results. Evidence for a recovery must come from local
  * probes, so other nodes' results are ignored for a failing source, a fenced server and a server that was just probed
  * on demand.

@@ -2,7 +2,7 @@ package io.quorate.probing;
 
 /** The kinds of call to a server, most urgent first. Each has its own share of threads in the {@link ProbeQueue}. */
 enum Priority {
-    /** Probes of fenced servers, probes for a vote on a server's failure, and operators' requests. Never queued. */
+    /** Never queued: probes of fenced servers, probes that decide a node's vote on a failure, and operators' probes. */
     IMMEDIATE,
     /** Calls to a source that closed or refused a connection, and probes that an analysis or a recovery asked for. */
     REQUESTED,

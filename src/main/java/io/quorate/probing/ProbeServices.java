@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 /**
  * What all probers of a node share.
  *
- * @param sink receives every observation on the probers' threads; must be quick
+ * @param sink receives every observation; is called on the probers' threads and must be quick
  * @param settings supplies the current settings; send {@link ProberManager.SettingsChanged} after a change
  * @param clusterIds gives the ID of the cluster in which a server is recorded
  */

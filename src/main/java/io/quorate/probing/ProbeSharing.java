@@ -10,6 +10,7 @@ public interface ProbeSharing {
     enum Role {
         /** Probes are not shared. */
         INDEPENDENT,
+        /** Probes the server and shares the results with the other nodes. */
         OWNER,
         /** Uses other nodes' results, and probes only when none arrives. */
         STANDBY

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A <em>source</em> (a server with replicas) is pinged between full probes. A failed ping is reported immediately.
  * The server is then retried at the ping interval until a full probe succeeds. After {@link ProbeSettings#fastRetries}
- * failures, it is retried only at the poll interval. An overdue full probe of a source is interrupted, because it would
- * keep the pings from detecting a hang. For any other server, an overdue probe is reported as still running.
+ * failures, it is retried only at the poll interval. An overdue full probe of a source is interrupted, because no ping
+ * can detect a hang while the probe occupies the connection. For any other server, an overdue probe is reported as still running.
  *
  * <p>A server is <em>awaited</em> if its return after a failure must be noticed at once, as for a fenced former
  * primary. An awaited server is pinged both while it is healthy and for as long as it fails, so that it is probed
@@ -40,8 +40,8 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     private static final Duration PING_DELAY_AFTER_DISCONNECT = Duration.ofMillis(30);
 
     /**
-     * This many consecutive calls to a failing server get a high priority and the shortest ping interval. That is
-     * enough to confirm a crash.
+     * How many consecutive calls to a failing server get a high priority and the shortest ping interval. Three calls
+     * are enough to confirm a crash.
      */
     private static final int MAX_HIGH_PRIORITY_CALLS = 3;
 

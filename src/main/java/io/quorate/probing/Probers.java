@@ -23,6 +23,6 @@ public interface Probers {
     /** Sets whether the server has replicas. A server with replicas is pinged between full probes. */
     void setSource(InstanceKey server, boolean isSource);
 
-    /** Replaces the set of awaited servers, which must be probed as soon as they become reachable again. */
+    /** Replaces the set of servers whose return is awaited. Each is probed as soon as it is reachable again. */
     void setAwaitedServers(Set<InstanceKey> servers);
 }

@@ -31,8 +31,8 @@ public final class PrimaryEntries {
         pairs.put(baseKey + "/port", Integer.toString(primary.port()));
         return hostNames.addresses(primary.host()).handle((addresses, failure) -> {
             if (failure == null) {
-                pairs.put(baseKey + "/ipv4", firstAddress(addresses, true));
-                pairs.put(baseKey + "/ipv6", firstAddress(addresses, false));
+                pairs.put(baseKey + "/ipv4", firstAddress(addresses, /* isIpv4= */ true));
+                pairs.put(baseKey + "/ipv6", firstAddress(addresses, /* isIpv4= */ false));
             }
             return pairs;
         });

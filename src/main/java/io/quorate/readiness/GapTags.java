@@ -30,7 +30,7 @@ final class GapTags {
     private Map<InstanceKey, GapObservation> gapObservations = Map.of();
 
     /**
-     * The last probe of each MariaDB server from a time when it had no source. Once a server that was restored from a
+     * For each MariaDB server, the last probe in which it had no source. Once a server that was restored from a
      * backup starts to replicate, its GTID position no longer shows which transactions it really has.
      */
     private Map<InstanceKey, Instance> probesWithoutSource = Map.of();
@@ -92,8 +92,8 @@ final class GapTags {
                 ReplicationGaps.observedGapOf(member, topology).filter(ReplicationGap::isPermanent);
         GapObservation previousObservation = gapObservations.get(member.key());
         if (gap.isEmpty()) {
-            // Keep the earlier observation. While the source takes writes, the gap cannot be detected whenever the
-            // source was probed more recently than the replica.
+            // Keep the earlier observation. On a source that takes writes, the gap is visible only if the replica
+            // was probed after the source.
             if (previousObservation != null
                     && !previousObservation.gap().isFilledOn(member.instance().orElseThrow())) {
                 nextGapObservations.put(member.key(), previousObservation);

@@ -32,8 +32,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Answers readiness queries from the newest view. The answer for the whole fleet is cached for twenty times its
- * computation time (with 1,000 clusters, for about ten seconds). Continuous polling therefore uses about 5% of one
+ * Answers readiness queries from the newest view. The answer for the whole fleet is cached twenty times as long as
+ * it took to compute (about ten seconds with 1,000 clusters). Continuous polling therefore uses about 5% of one
  * CPU core. A change to the recovery switch, server metadata, policies, recoveries or leadership invalidates the cache
  * at once.
  */

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ObserverAudit {
 
-    /** Short, because the tool that really performs failovers, such as orchestrator, may end a failure in seconds. */
+    /** Short, because the tool that performs the failovers, such as orchestrator, may resolve a failure in seconds. */
     public static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
     private static final Logger LOG = LoggerFactory.getLogger(ObserverAudit.class);

@@ -31,7 +31,7 @@ final class Remarks {
     /**
      * One sentence per condition, with a remedy where there is one.
      *
-     * @param failures the current failures; if there are any, only replaced primaries get a remark
+     * @param failures the current failures; if there are any, the result contains only remarks about replaced primaries
      */
     static List<String> of(ClusterView cluster, List<ReadinessForecast> failures, FleetView fleet, Instant now) {
         Remarks remarks = new Remarks(cluster, fleet, now);

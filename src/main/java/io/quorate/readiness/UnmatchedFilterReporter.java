@@ -6,7 +6,7 @@ import io.quorate.readmodel.ReadModel;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** Logs a warning on the leader for each filter entry that matches nothing. */
+/** Logs a warning on the leader for each entry of a recovery filter that matches nothing. */
 public final class UnmatchedFilterReporter {
 
     private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);

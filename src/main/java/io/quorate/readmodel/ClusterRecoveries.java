@@ -54,7 +54,7 @@ public final class ClusterRecoveries {
     /** Whether the recovery or failure detection with this ID belongs to this cluster. */
     public boolean includes(long id, FailureSummary failure) {
         // A former name counts only up to the failover that ended it. Later records under that name belong to another
-        // cluster, such as the replaced server on its own.
+        // cluster, such as the old primary when it returns as a standalone server.
         return hasCurrentName(failure) || id <= lastRecoveryIdByFormerName.getOrDefault(failure.clusterName(), 0L);
     }
 

@@ -96,8 +96,9 @@ public final class ClusterView {
     }
 
     /**
-     * The status of the topology's top server, if a recovery left that server behind as a former primary or a lost
-     * replica. The topology then still belongs to the cluster of {@link ServerStatus#primary()}. Empty once the
+     * The status of the topology's top server, if that server is a former primary or a lost replica that a recovery
+     * did not repoint. The topology then still counts as part of the cluster whose primary is
+     * {@link ServerStatus#primary()}. Empty once the
      * topology has a cluster ID of its own.
      */
     public Optional<ServerStatus> leftBehindStatus() {

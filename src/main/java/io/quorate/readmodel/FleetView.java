@@ -64,7 +64,7 @@ public final class FleetView {
 
     /**
      * Whether the replicated state records this alias for a cluster whose primary is monitored. The result stays true
-     * just after a promotion, when the new primary moves between topologies and the alias can briefly belong to none.
+     * just after a promotion, when the new primary moves between topologies and briefly no topology may have the alias.
      */
     public boolean isRecordedAlias(String alias) {
         return recordedClusterName(alias)

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.pcollections.TreePSet;
 
-/** The names of the clusters that share a key, such as an alias or a server. Not thread-safe. */
+/** Maps a key, such as an alias or a server, to the names of the clusters that have it. Not thread-safe. */
 final class NameIndex<K> {
     private final Map<K, TreePSet<String>> names = new HashMap<>();
 

@@ -21,6 +21,7 @@ public final class TopologyRecorder {
 
     /** The changes, to be proposed in order; empty if no server is known. */
     public static List<RecordTopologies> changes(FleetView view, Instant recordedAt) {
+        // A multi-source replica belongs to several clusters, but is recorded only in its default ("home") cluster.
         List<Placement> placements = view.clusters().stream()
                 .flatMap(cluster -> cluster.topology().members().stream()
                         .filter(member -> member.observation().isHomeCluster())

@@ -27,8 +27,8 @@ import org.pcollections.TreePMap;
 
 /** Builds the next view from the previous one, visiting only the clusters that a change affects. Not thread-safe. */
 final class ViewBuilder {
-    /** The longest time for which an update is held back until a promoted server's new topology is published. That
-     * normally takes milliseconds. */
+    /** How long an update may be held back while it waits for a promoted server's new topology to be published. The
+     * wait normally takes milliseconds. */
     private static final Duration DEFERRAL_LIMIT = Duration.ofSeconds(2);
 
     private record DeferredUpdate(LiveReadModel.Update update, Instant deadline) {}

@@ -121,7 +121,7 @@ final class FenceAction {
                 return;
             }
             ForcedReadOnly.set(
-                    gateway, services.gateways().forOperations(key), true, READ_ONLY_TIMEOUT, services.tasks());
+                    gateway, services.gateways().forOperations(key), /* superReadOnly= */ true, READ_ONLY_TIMEOUT, services.tasks());
             disableEvents(gateway, server);
         }
         commit(

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the fence that an isolated Quorate node put on a primary: makes the server writable again, unless a failover
- * has replaced it. Blocks the calling thread.
+ * Makes a primary writable again after an isolated Quorate node fenced it (set it read-only), unless a failover has
+ * replaced that primary. Blocks the calling thread.
  */
 final class IsolationAction {
 
@@ -118,7 +118,7 @@ final class IsolationAction {
         if (!mayChangeServer(lockId)) {
             return false;
         }
-        gateway.setReadOnly(false, false);
+        gateway.setReadOnly(/* readOnly= */ false, /* withSuperReadOnly= */ false);
         LOG.warn("Made {} writable again: its data center is reachable and no failover replaced it", key);
         return true;
     }

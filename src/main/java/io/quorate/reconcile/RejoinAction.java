@@ -111,7 +111,7 @@ final class RejoinAction {
             if (!now().isBefore(repair.deadline())) {
                 return;
             }
-            report = runOperation(new Rejoin(key, status.primary(), true));
+            report = runOperation(new Rejoin(key, status.primary(), /* isCloned= */ true));
         }
         handleReport(report);
     }

@@ -29,11 +29,12 @@ final class RepairMemory {
     /** Whether the recovery's timeline already says that the fence cannot be enforced. */
     boolean isFenceFailureRecorded;
 
-    /** The UID of the recovery whose timeline announces a clone of the server. */
+    /** The UID of the recovery whose timeline already says that the server will be cloned. */
     String cloneAnnouncedRecoveryUid = "";
 
     /**
-     * The UID of the recovery whose automatic rejoin has ended. Prevents a repeat if the stored status is unchanged.
+     * The UID of the recovery for which the server's automatic rejoin has already run. Prevents a second rejoin if the
+     * first did not change the stored status.
      */
     String rejoinEndedRecoveryUid = "";
 

@@ -90,8 +90,8 @@ final class ReplicaReconnect {
     ForcedReconnect.Result run() {
         try (replica) {
             ForcedReconnect.Result result = attempt();
-            // Only the leader deletes the reconnect tag. A tag that another node sees may belong to the leader's
-            // reconnect.
+            // Only the leader deletes the reconnect tag. On any other node, the tag may belong to a reconnect that the
+            // leader is running.
             if (!isUnfinished && log.leadership().isLeader() && storedIntent().isPresent()) {
                 // If this fails, the leader finds the tag and tries again.
                 commit(new MetadataChange.DeleteTag(replica.key(), ReconnectIntent.TAG));

@@ -37,8 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeatedly tries to repoint one replica that its recovery could not repoint. An instance is used for as long as the
- * replica's status stays the same. Blocks the calling thread. Not for concurrent use.
+ * Keeps trying to repoint a replica after a recovery has failed to repoint it. The same object is used for as long as
+ * the replica's status stays the same. Blocks the calling thread. Not for concurrent use.
  */
 final class RepointAttempts {
 
@@ -131,7 +131,7 @@ final class RepointAttempts {
         try (ServerGateway gateway = services.gateways().withTimeout(key, REPLY_TIMEOUT)) {
             // Look for a blockage (such as a hanging STOP REPLICA) before probing. If the statement completes between
             // the two calls, the probe then shows its effect.
-            blockage = gateway.clients().findBlockage(true);
+            blockage = gateway.clients().findBlockage(/* hasBacklog= */ true);
             replica = gateway.probe();
         } catch (ServerException e) {
             backOff();

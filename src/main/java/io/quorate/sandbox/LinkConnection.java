@@ -28,8 +28,8 @@ final class LinkConnection {
     void start() throws IOException {
         client.setTcpNoDelay(true);
         server.setTcpNoDelay(true);
-        startForwarding(client, server, true);
-        startForwarding(server, client, false);
+        startForwarding(client, server, /* fromClient= */ true);
+        startForwarding(server, client, /* fromClient= */ false);
     }
 
     /** The user that logged in: absent before the login, and an empty string if the connection is encrypted. */

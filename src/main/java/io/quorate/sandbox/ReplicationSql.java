@@ -42,7 +42,7 @@ final class ReplicationSql {
             if (channelSpec.usesTls()) {
                 clauses.add(prefix + "SSL=1");
             } else if (installation.version() >= 80_400) {
-                // Newer versions use TLS by default, which hides the user name from a StallableLink.
+                // Newer versions use TLS by default, which hides the user name from the StallableLink test proxy.
                 clauses.add(prefix + "SSL=0");
             }
         }

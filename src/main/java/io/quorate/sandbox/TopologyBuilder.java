@@ -89,8 +89,8 @@ public final class TopologyBuilder {
     }
 
     /**
-     * Sets up replication again on servers that were started from an equal blueprint and have no transactions to
-     * replicate yet.
+     * Sets up replication again on existing servers. They must have been started from an equal {@link Blueprint}, and
+     * must have no transactions to replicate yet.
      */
     void reconnect(SandboxTopology servers) {
         servers.setUpReplication(replicas);

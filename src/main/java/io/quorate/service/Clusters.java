@@ -84,7 +84,7 @@ public record Clusters(FleetLookup fleet, Changes changes, String keyPrefix, Con
                 requester, new SetPolicy(FleetLookup.requireClusterId(cluster), replace, validatedSettings));
     }
 
-    /** The server that the cluster's domain name is recorded as pointing to. */
+    /** The server that the cluster's domain name points to, as last recorded. */
     public Optional<String> domainInstance(ClusterView cluster) {
         String domain = requireDomain(cluster);
         return Optional.ofNullable(

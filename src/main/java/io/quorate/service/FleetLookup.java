@@ -55,7 +55,7 @@ public record FleetLookup(Ports ports, int defaultPort) {
     }
 
     public CompletionStage<InstanceKey> resolveKey(String parameter, String text) {
-        return resolve(parseKey(parameter, text), true);
+        return resolve(parseKey(parameter, text), /* fuzzy= */ true);
     }
 
     public CompletionStage<Optional<InstanceKey>> resolveOptionalKey(String parameter, Optional<String> text) {

@@ -45,7 +45,7 @@ public record Recoveries(FleetLookup fleet, Changes changes, Ports ports) {
                         primary + " is not the primary of a known cluster; only a primary's recovery has a dry run"));
         return ports.recovery()
                 .takeovers()
-                .force(new ForcedRequest(cluster, candidate, "recover", true, Optional.empty()));
+                .force(new ForcedRequest(cluster, candidate, "recover", /* isDryRun= */ true, Optional.empty()));
     }
 
     public CompletionStage<TakeoverOutcome> takeOver(Requester requester, PlannedRequest takeover) {

@@ -39,7 +39,7 @@ public final class Catalogue {
 
     private Catalogue() {}
 
-    /** The areas in the order of the manual. */
+    /** The groups of related keys, in the order of the manual. */
     public static List<Area> areas() {
         return AREAS;
     }

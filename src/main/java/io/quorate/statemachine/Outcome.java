@@ -9,7 +9,7 @@ public sealed interface Outcome {
     /**
      * The change took effect.
      *
-     * @param id the number that the change returns, as described in its Javadoc: usually the ID of the created
+     * @param id the number that the change returns (see the Javadoc of each change): usually the ID of the created
      *     recovery, detection or maintenance lock. 0 if the change returns no number
      */
     record Done(long id) implements Outcome {}

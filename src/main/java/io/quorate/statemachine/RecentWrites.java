@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable list of the latest writes to the key-value store. It consists of two linked chains, newest first. When
- * the newer chain is full, the older chain is dropped, so adding a write takes constant time.
+ * the younger chain is full, the older chain is dropped, so adding a write takes constant time.
  */
 final class RecentWrites {
 

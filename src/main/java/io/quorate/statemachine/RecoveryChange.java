@@ -49,8 +49,7 @@ public sealed interface RecoveryChange extends Change {
      * Starts a recovery. It is refused while another recovery runs on the cluster. Unless forced, it is also refused
      * during the block period of an unacknowledged recovery that conflicts with it ({@link RecoveryRecord#blocks}). The
      * refusal names the blocking recovery. A forced recovery also acknowledges the server's finished recoveries.
-     * {@link Outcome.Done}
-     * carries the recovery ID.
+     * {@link Outcome.Done} carries the recovery ID.
      *
      * @param blockPeriod how long automatic recoveries of the cluster are blocked afterwards
      */
@@ -234,9 +233,8 @@ public sealed interface RecoveryChange extends Change {
     }
 
     /**
-     * Marks a recovery's hooks as pending; proposed before the recovery's result is recorded.
-     * If the node dies before it has run the hooks,
-     * the next leader runs them. Refused unless the recovery is running.
+     * Marks a recovery's hooks as pending, so that the next leader runs them if this node dies first. Proposed before
+     * the recovery's result is recorded. Refused unless the recovery is running.
      */
     record MarkHooksPending(String uid) implements RecoveryChange {
         @Override
@@ -248,8 +246,8 @@ public sealed interface RecoveryChange extends Change {
     /**
      * Records that a recovery's hooks have run, or will never run. Refused unless the hooks are pending.
      *
-     * @param failures the hook failures that make the recovery count as failed; by default, a failed hook does not
-     *     have that effect and is not listed
+     * @param failures the hook failures that make the recovery count as failed. By default this list is empty, because
+     *     a failed hook does not fail the recovery
      */
     record CompleteHooks(String uid, List<String> failures) implements RecoveryChange {
 

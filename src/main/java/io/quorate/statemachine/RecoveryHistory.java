@@ -67,7 +67,7 @@ public record RecoveryHistory(
 
     /** The recoveries that have not ended, oldest first. */
     public List<RecoveryRecord> running() {
-        return findRecoveries(true);
+        return findRecoveries(/* isRunning */ true);
     }
 
     /** The recoveries in which the server failed or was the successor, oldest first. */
@@ -165,7 +165,7 @@ public record RecoveryHistory(
                 .findFirst();
     }
 
-    /** Returns the server's active detection that is actionable or not, as {@code actionable} specifies. */
+    /** Returns the server's active detection whose {@code isActionable()} equals {@code actionable}. */
     public Optional<DetectionRecord> activeDetection(InstanceKey failedServer, boolean actionable, Instant now) {
         return IndexedList.of(detections, RecoveryHistory::detectionKeys).find(failedServer).stream()
                 .filter(d -> d.isActiveAt(now) && d.isActionable() == actionable)

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  * existing record or status. Repeating it has no effect. The added records normally keep their IDs. If any of those
  * IDs could collide with an existing ID, the same offset is added to all of them.
  *
- * @param fences the statuses of fenced servers; an entry is skipped if its server already has a status, or if the
- *     primary that replaced its server is itself fenced
+ * @param fences the statuses of fenced servers. A server is skipped if it already has a status, or if its successor
+ *     is also fenced
  */
 public record RestoreRecoveries(
         List<DetectionRecord> detections,

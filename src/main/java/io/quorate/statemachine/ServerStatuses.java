@@ -117,9 +117,10 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
     }
 
     /**
-     * Updates the statuses after the primary has changed from {@code from} to {@code to}. {@code from} may still be
-     * recorded as the candidate of an unfinished failover. That promotion evidently succeeded, so this method marks the
-     * server that {@code from} replaced as {@code FENCE_PENDING}.
+     * Updates the statuses after the primary has changed from {@code from} to {@code to}.
+     *
+     * <p>An earlier, unfinished failover may still list {@code from} as its candidate. Because {@code from} did become
+     * the primary, that promotion succeeded, so the failed primary of that failover becomes {@code FENCE_PENDING}.
      */
     ServerStatuses withPrimaryChanged(InstanceKey from, InstanceKey to) {
         ServerStatuses updatedStatuses = this;

@@ -198,9 +198,9 @@ public final class StateCodec {
     }
 
     /**
-     * Returns the length in UTF-8 bytes of the longest field name or map key in a CBOR document. Host names that
-     * occur as values count too, plus the longest possible port, because a later change may use that server as a map
-     * key.
+     * Returns the length in UTF-8 bytes of the longest field name or map key in a CBOR document. A host name that
+     * occurs as a value also counts, with the longest possible port added to its length, because a later change may use
+     * that server as a map key.
      */
     public static int maxNameLength(byte[] encoded) {
         int longest = 0;

@@ -47,8 +47,8 @@ public final class StatusMigration {
     private StatusMigration() {}
 
     /**
-     * Converts a status change to timeline steps for format 1, including the message that nodes running Quorate's first
-     * release recognize.
+     * Converts a status change to timeline steps for format 1. The steps include the legacy message, so that nodes on
+     * Quorate's first release recognize the change.
      */
     public static RecordSteps asSteps(SetServerStatus change) {
         boolean hasNoMessage = change.message().isEmpty();
@@ -103,7 +103,7 @@ public final class StatusMigration {
 
     private void replayMessage(RecoveryRecord recovery, InstanceKey key, String text, Instant at) {
         if (text.equals(CANDIDATE_FENCED)) {
-            fenceCandidate(recovery, key, at, true);
+            fenceCandidate(recovery, key, at, /* isLegacyMessage= */ true);
         } else if (text.startsWith(SERVER_RETURNED)) {
             update(
                     recovery,
@@ -116,7 +116,7 @@ public final class StatusMigration {
         } else if (text.startsWith(REJOIN_REFUSED)) {
             update(recovery, key, status -> status.with(Flag.REJOIN_REFUSED, true));
         } else if (text.equals(EVENT_MARKER + Event.FENCE.name())) {
-            fenceCandidate(recovery, key, at, false);
+            fenceCandidate(recovery, key, at, /* isLegacyMessage= */ false);
             apply(recovery, key, Event.FENCE, at);
         } else if (text.startsWith(EVENT_MARKER)) {
             Stream.of(Event.values())

@@ -63,9 +63,9 @@ public final class ClusterMatcher {
      * An observed topology.
      *
      * @param alias the alias that the topology has now
-     * @param claimedAlias the alias that the topology would have if no other cluster claimed it. This alias is
-     *     never recorded: two clusters would then own it, and it would switch between them whenever one of their
-     *     primaries became unreachable
+     * @param claimedAlias the alias that the topology asks for, even if another cluster has it. This alias is never
+     * recorded. Otherwise two clusters would own it, and it would switch between them whenever one of their primaries
+     * became unreachable
      * @param reachable the members whose last probe succeeded
      * @param wasReplaced whether a failover replaced the topology's root server, and that server has not rejoined since
      * @param multiSourceReplicas the multi-source replicas, which are in several clusters and so do not identify this
@@ -120,8 +120,8 @@ public final class ClusterMatcher {
     private Map<String, TimedValue<String>> pendingRenames = Map.of();
 
     /**
-     * Topologies that split off from a cluster and were writable while the cluster's own primary was writable too, each
-     * with its servers at that time.
+     * Topologies that split off from a cluster and were writable at the same time as the cluster's own primary. Maps
+     * each topology's name to the servers that it had at that time.
      */
     private final Map<String, Set<InstanceKey>> splitOffTopologies = new HashMap<>();
 

@@ -37,7 +37,7 @@ final class ClusterRouter {
     private final Map<InstanceKey, List<String>> clustersByServer = new HashMap<>();
 
     /**
-     * The multi-source replicas. Each of their clusters receives its own view of a probe instead of the whole probe.
+     * The multi-source replicas. Each of their clusters receives a view: the probe result restricted to that cluster.
      */
     private final Set<InstanceKey> multiSourceReplicas = new HashSet<>();
 

@@ -24,8 +24,8 @@ import java.util.function.Function;
 final class ErrantCheck {
 
     /**
-     * A replica that has transactions which its source's last probe lacks. They may be errant, or the source's probe
-     * may just be older.
+     * A replica with transactions that its source did not have at the source's last probe. They may be errant, or that
+     * probe may just be older than the replica's probe.
      *
      * @param executedGtids the replica's GTID set at the time {@code probedAt}; to be compared with a later probe of
      *     the source

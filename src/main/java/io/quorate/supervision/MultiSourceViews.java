@@ -93,7 +93,7 @@ final class MultiSourceViews {
         if (clusters.sourceOf(observation.key()).isPresent()) {
             views.put(
                     homeCluster,
-                    view(observation, fullInstance.channel().orElseThrow(), true, clusters, latestObservations));
+                    view(observation, fullInstance.channel().orElseThrow(), /* isHome= */ true, clusters, latestObservations));
         } else if (isPromotedMultiSourceReplica(fullInstance)) {
             views.put(
                     homeCluster,
@@ -105,7 +105,7 @@ final class MultiSourceViews {
         for (ReplicationChannel channel : ClusterScope.channelsWithSource(fullInstance.channels())) {
             clusters.clusterOf(channel.source())
                     .ifPresent(name -> views.computeIfAbsent(
-                            name, n -> view(observation, channel, false, clusters, latestObservations)));
+                            name, n -> view(observation, channel, /* isHome= */ false, clusters, latestObservations)));
         }
         return views;
     }

@@ -7,7 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 
-/** The clusters into whose binary logs a leader has recently injected Pseudo-GTID entries. */
+/** The clusters in which a leader has recently injected Pseudo-GTID entries. */
 final class PseudoGtidClusters {
 
     private PseudoGtidClusters() {}

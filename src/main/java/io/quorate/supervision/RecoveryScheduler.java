@@ -37,8 +37,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides when to pass one cluster's diagnoses to the {@link RecoveryRunner}. Each new failure is "announced", that
  * is, recorded and passed to the detection hooks. If the {@link RecoveryGate} allows it, a recovery starts as well.
- * Use
- * only on one supervisor's thread.
+ * Not thread-safe: use it only on the thread of the cluster's supervisor.
  */
 final class RecoveryScheduler {
 
@@ -130,7 +129,7 @@ final class RecoveryScheduler {
         boolean isAllowed = requestedKind
                 .map(kind -> passesGate(failure, kind, topology, now))
                 .orElse(false);
-        // A failure whose recovery is switched off is announced like a failure that has no recovery.
+        // If the recovery is switched off, the failure is only announced, as if no recovery existed for it.
         Optional<RecoveryKind> kind = requestedKind
                 .map(k -> rule(k, failure, topology, now))
                 .filter(rule -> rule.rejectionReason().isEmpty() && !rule.isObserveOnly())
@@ -193,7 +192,7 @@ final class RecoveryScheduler {
             reportBlockReason(failure, kind, tally.describe(), now);
         }
         if (tally.isOverdue()
-                && history().activeDetection(failure.key(), false, now).isEmpty()) {
+                && history().activeDetection(failure.key(), /* actionable= */ false, now).isEmpty()) {
             start(RecoveryRequest.automatic(runner.newUid(), failure, Optional.empty(), topology));
         }
         return tally.verdict() == Tally.Verdict.CONFIRMED;
@@ -244,7 +243,7 @@ final class RecoveryScheduler {
             Topology topology,
             RecoveryGate.GateState gateState,
             Instant now) {
-        return RecoveryGate.evaluate(failure, rule(kind, failure, topology, now), topology, gateState, false, now);
+        return RecoveryGate.evaluate(failure, rule(kind, failure, topology, now), topology, gateState, /* isForced= */ false, now);
     }
 
     private RecoveryKindRule rule(RecoveryKind kind, FailureSummary failure, Topology topology, Instant now) {

@@ -14,7 +14,7 @@ import java.util.Set;
  */
 final class SourceChanges {
 
-    /** Read-only replicas that have swapped roles with their source since their last probe. */
+    /** Read-only servers whose last probe shows a source that has since become their replica. */
     private final Set<InstanceKey> serversWithOutdatedSource = new HashSet<>();
 
     /**

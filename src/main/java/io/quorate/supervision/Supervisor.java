@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds the topology of one replication cluster. Each observation leads to a review, which analyses and publishes the
  * topology and then starts the probes and recoveries that the diagnoses call for. Reviews also run on a timer, because
- * time alone can change a diagnosis. Only tasks of the mailbox access the state.
+ * time alone can change a diagnosis. The state is accessed only by tasks that run in the mailbox.
  */
 final class Supervisor implements SupervisedCluster {
 

@@ -59,8 +59,8 @@ public final class Supervisors {
     private static final Duration INTERRUPTED_RECOVERY_CHECK_INTERVAL = Duration.ofMillis(500);
 
     /**
-     * From this fleet size on, newly discovered servers are collected for a moment before the set of monitored servers
-     * is updated, because each update takes time in proportion to the fleet.
+     * In a fleet of at least this size, newly discovered servers are added to the monitored set in batches, because
+     * each update of that set takes time proportional to the fleet size.
      */
     private static final int LARGE_FLEET_SIZE = 200;
 
@@ -177,9 +177,9 @@ public final class Supervisors {
     }
 
     /**
-     * The observation of a multi-source replica as the listener should see it. If the replica still has an unresolved
-     * status from a recovery, the result shows the channel of the recovered cluster; otherwise the observation is
-     * unchanged.
+     * The observation of a multi-source replica as the listener should see it. If a recovery left the replica behind
+     * and it has neither rejoined nor been released, the result shows the channel of the recovered cluster. Otherwise
+     * the observation is unchanged.
      */
     private Observation recoveredClusterView(Observation observation) {
         InstanceKey key = observation.key();

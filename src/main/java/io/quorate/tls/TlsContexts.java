@@ -25,7 +25,7 @@ public final class TlsContexts {
 
     /** A context for a client that has no certificate of its own and trusts the CAs in this file. */
     public static SSLContext trusting(Path caFile) {
-        return of(Optional.empty(), trustManager(Optional.of(caFile), false));
+        return of(Optional.empty(), trustManager(Optional.of(caFile), /* skipVerify= */ false));
     }
 
     public static SSLContext of(Optional<KeyManager> keyManager, TrustManager trustManager) {

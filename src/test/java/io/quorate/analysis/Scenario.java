@@ -20,8 +20,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A scenario file: a topology in text form and the expected output, such as its diagnoses. A near miss differs from
- * its base scenario by one line and must not produce the diagnosis code that the base scenario demonstrates.
+ * A scenario file: a topology in text form and the expected output, such as its diagnoses. A "near miss" is a
+ * scenario that differs from another, its base scenario, by one line. It must not produce the diagnosis code that the
+ * base scenario demonstrates.
  *
  * <pre>
  * # Description of the scenario.

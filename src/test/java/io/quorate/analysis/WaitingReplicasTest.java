@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class WaitingReplicasTest {
 
     /**
-     * Returns the replicas that the node would reconnect this many seconds after their source becomes reachable again.
+     * Returns the replicas that the node would reconnect, {@code secondsAfterOutage} after their source has returned.
      * The node has not forced any reconnect yet.
      */
     private static List<InstanceKey> replicasToReconnect(

@@ -42,7 +42,7 @@ class DiscoveryIT {
         }
     }
 
-    /** First two servers replicate from each other, then three servers form a ring. */
+    /** The test starts with two servers that replicate from each other, and then forms a ring of three. */
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
     void discoversCoPrimariesAndARingWithoutStartingARecovery(ServerDistribution distribution) {

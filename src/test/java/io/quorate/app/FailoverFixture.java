@@ -58,7 +58,8 @@ final class FailoverFixture implements AutoCloseable {
         this.node = LocalNode.withSeeds(List.of(servers.replicas().get(0).key()), settings.apply(servers));
     }
 
-    /** A primary and three replicas, one of them below another: {@code replica1}, {@code replica2}, {@code low}. */
+    /** Starts a primary with the replicas {@code replica1} and {@code replica2}, and a third replica named {@code low}
+     * that replicates from {@code replica2}. */
     static FailoverFixture startThreeLevels(ServerDistribution distribution) {
         return start(
                 distribution,
@@ -279,7 +280,8 @@ final class FailoverFixture implements AutoCloseable {
         return new RecoveryAssertions(this, recovery);
     }
 
-    /** Waits until the server has this diagnosis and the reason for acting or not acting contains the given text. */
+    /** Waits until the server has this diagnosis, and its explanation of why Quorate does or does not act contains
+     * {@code reason}. */
     void awaitDiagnosis(SandboxServer server, String code, String reason) {
         awaitThat(server + " is diagnosed " + code)
                 .untilAsserted(() -> assertThat(diagnoses()).anySatisfy(diagnosis -> {

@@ -79,8 +79,8 @@ class FencingIT {
     }
 
     /**
-     * The test restores the original topology by SQL and then kills the primary. Each constant names the manual changes
-     * that the node has seen by then.
+     * The test restores the original topology by SQL and then kills the primary. Each constant says which of those
+     * manual changes the node has seen before the primary is killed.
      */
     private enum ObservedChanges {
         EVERYTHING,

@@ -35,8 +35,8 @@ class GroupMemberIT {
                 SandboxServer replica = start(sandbox)) {
             int firstPort = FreePort.allocate();
             String seeds = "127.0.0.1:" + firstPort;
-            joinGroup(firstMember, firstPort, seeds, true);
-            joinGroup(secondMember, FreePort.allocate(), seeds, false);
+            joinGroup(firstMember, firstPort, seeds, /* shouldBootstrap= */ true);
+            joinGroup(secondMember, FreePort.allocate(), seeds, /* shouldBootstrap= */ false);
             await("the second member is online")
                     .atMost(TIMEOUT)
                     .until(() -> secondMember

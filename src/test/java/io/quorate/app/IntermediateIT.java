@@ -67,7 +67,7 @@ class IntermediateIT {
 
     @EachVersion
     void movesAllReplicasToASiblingOfTheDeadSource(ServerDistribution distribution) {
-        try (FailoverFixture fixture = start(distribution, true)) {
+        try (FailoverFixture fixture = start(distribution, /* withSibling= */ true)) {
             fixture.awaitMoreRows(20);
             fixture.server("middle").kill();
 
@@ -84,7 +84,7 @@ class IntermediateIT {
     @Test
     @Tag("long") // Also covered in the simulation by sim.cases.IntermediateTest
     void recoversAHungIntermediateSourceLikeADeadOne() {
-        try (FailoverFixture fixture = start(ServerDistribution.MYSQL_8_0, true)) {
+        try (FailoverFixture fixture = start(ServerDistribution.MYSQL_8_0, /* withSibling= */ true)) {
             fixture.server("middle").pause();
             RecoveryRecord recovery = fixture.awaitRecovery();
             assertSucceeded(fixture, recovery, "DeadIntermediateMaster");
@@ -147,7 +147,7 @@ class IntermediateIT {
     @Test
     @Tag("long") // Also covered in the simulation by sim.cases.IntermediateTest
     void withoutASiblingPromotesAReplicaAndLeavesAStoppedReplicaStopped() {
-        try (FailoverFixture fixture = start(ServerDistribution.MYSQL_8_0, false)) {
+        try (FailoverFixture fixture = start(ServerDistribution.MYSQL_8_0, /* withSibling= */ false)) {
             fixture.awaitMoreRows(20);
             fixture.stopReplicas(List.of(fixture.server("low3")));
             fixture.server("middle").kill();
@@ -178,7 +178,7 @@ class IntermediateIT {
     @Test
     @Tag("long") // Also covered in the simulation by sim.cases.IntermediateTest
     void replacesAPrimaryThatDiesRightAfterAnIntermediateRecovery() {
-        try (FailoverFixture fixture = start(ServerDistribution.MYSQL_8_0, true)) {
+        try (FailoverFixture fixture = start(ServerDistribution.MYSQL_8_0, /* withSibling= */ true)) {
             fixture.awaitMoreRows(20);
             fixture.server("middle").kill();
             assertSucceeded(fixture, fixture.awaitRecovery(), "DeadIntermediateMaster");
@@ -225,7 +225,7 @@ class IntermediateIT {
     @Test
     @Tag("long") // Also covered in the simulation by sim.cases.IntermediateTest
     void recoversAnIntermediateSourceThatDiesWithOneOfItsReplicas() {
-        try (FailoverFixture fixture = start(ServerDistribution.MYSQL_8_0, true)) {
+        try (FailoverFixture fixture = start(ServerDistribution.MYSQL_8_0, /* withSibling= */ true)) {
             fixture.awaitMoreRows(20);
             fixture.server("low2").kill();
             fixture.server("middle").kill();

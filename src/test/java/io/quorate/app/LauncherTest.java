@@ -43,7 +43,7 @@ class LauncherTest {
     })
     void turnsTheOptimisingCompilerOffOnSmallHosts(
             String nprocScript, String command, String options, String expectedTierLevel) throws IOException {
-        install(true, nprocScript);
+        install(/* isPackagedInstall= */ true, nprocScript);
 
         List<String> arguments = launch(command, options);
 

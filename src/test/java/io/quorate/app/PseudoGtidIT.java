@@ -29,6 +29,7 @@ class PseudoGtidIT {
         return Boolean.getBoolean("quorate.fullMatrix") ? versions() : List.of(ServerDistribution.MYSQL_8_0);
     }
 
+    /** Starts a primary with three replicas, and a second-level replica named "low" below replica3. */
     private static RelocationFixture startWithPseudoGtid(ServerDistribution distribution, String... options) {
         RelocationFixture fixture = RelocationFixture.startWithoutGtid(
                 distribution,

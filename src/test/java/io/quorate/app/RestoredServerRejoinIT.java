@@ -31,18 +31,18 @@ class RestoredServerRejoinIT {
 
     @Test
     void aRestoredMariaDbServerCannotRejoinUntilItsServerIdChanges() throws IOException {
-        assertRefusedUntilServerIdChanges(ServerDistribution.MARIADB_11_4, false);
+        assertRefusedUntilServerIdChanges(ServerDistribution.MARIADB_11_4, /* hasNewUuid= */ false);
     }
 
     @Test
     void aRestoredMySqlServerWithANewUuidCannotRejoinUntilItsServerIdChanges() throws IOException {
-        assertRefusedUntilServerIdChanges(ServerDistribution.MYSQL_5_7, true);
+        assertRefusedUntilServerIdChanges(ServerDistribution.MYSQL_5_7, /* hasNewUuid= */ true);
     }
 
     @Test
     @Tag("long")
     void aRestoredMySqlServerWithItsOldUuidCannotRejoinUntilItsServerIdChanges() throws IOException {
-        assertRefusedUntilServerIdChanges(ServerDistribution.MYSQL_8_4, false);
+        assertRefusedUntilServerIdChanges(ServerDistribution.MYSQL_8_4, /* hasNewUuid= */ false);
     }
 
     private void assertRefusedUntilServerIdChanges(ServerDistribution version, boolean hasNewUuid) throws IOException {

@@ -41,13 +41,13 @@ class AuditTrailTest {
 
     @Test
     void storesRecordsInTheReplicatedLog() {
-        trail(true).record("tag", DB1, "me", "tagged");
+        trail(/* isReplicated= */ true).record("tag", DB1, "me", "tagged");
         assertThat(log.state().audits().records()).containsExactly(new AuditRecord(1, NOW, "tag", DB1, "me", "tagged"));
     }
 
     @Test
     void writesNothingToTheReplicatedLogWhenAuditReplicationIsOff() {
-        trail(false).record("tag", DB1, "me", "tagged");
+        trail(/* isReplicated= */ false).record("tag", DB1, "me", "tagged");
         assertThat(log.proposedChanges()).isEmpty();
     }
 
@@ -86,7 +86,7 @@ class AuditTrailTest {
     @Test
     void writesOneLineOfTabSeparatedFieldsForEachRecord() throws IOException {
         Path file = folder.resolve("audit.log");
-        AuditTrail trail = trail(false, new AuditFile(file));
+        AuditTrail trail = trail(/* isReplicated= */ false, new AuditFile(file));
         trail.record("begin-downtime", DB1, "me@10.0.0.9", "two\nlines\tand a tab");
         trail.record("ack-all-recoveries", Optional.empty(), "", "seen");
         assertThat(Files.readAllLines(file))
@@ -99,7 +99,7 @@ class AuditTrailTest {
 
     @Test
     void storesRecordsInTheReplicatedLogEvenIfTheAuditFileIsUnwritable() {
-        AuditTrail trail = trail(true, new AuditFile(folder.resolve("missing").resolve("audit.log")));
+        AuditTrail trail = trail(/* isReplicated= */ true, new AuditFile(folder.resolve("missing").resolve("audit.log")));
         trail.record("tag", DB1, "me", "tagged");
         assertThat(log.state().audits().records()).hasSize(1);
     }
@@ -111,7 +111,7 @@ class AuditTrailTest {
         }
         Path outputFile = folder.resolve("out");
         SystemLog sink = new SystemLog(List.of("/bin/sh", "-c", "head -n 2 > '" + outputFile + "'"));
-        AuditTrail trail = trail(false, sink);
+        AuditTrail trail = trail(/* isReplicated= */ false, sink);
         trail.record("tag", DB1, "me", "tagged");
         trail.record("tag", DB1, "", "tagged again");
         Process syslogProcess = sink.process().orElseThrow();

@@ -95,8 +95,8 @@ public final class ApiBench {
             bench.measureReads(REFRESHED_CLUSTERS + " clusters refreshed each second", REFRESHED_CLUSTERS);
         }
         if (!mode.equals("reads")) {
-            bench.measureChanges("with audit records", true);
-            bench.measureChanges("without audit", false);
+            bench.measureChanges("with audit records", /* isAudited= */ true);
+            bench.measureChanges("without audit", /* isAudited= */ false);
         }
         Report.line("load average after: %s", Machine.loadAverage());
     }

@@ -80,7 +80,7 @@ final class FailingCluster implements AutoCloseable {
     private Failover timeFailover(Consumer<SandboxServer> sendSignal, List<SandboxServer> replicas, FreshNodes nodes)
             throws SQLException, TimeoutException {
         try (FirstWriter writer = new FirstWriter(replicas)) {
-            // The random part keeps the signal from being synchronized with the pings.
+            // The random part of the pause keeps the signal from being synchronized with the nodes' pings.
             Waiting.pause(Duration.ofMillis(1000 + random.nextInt(200)));
             double cpuMillisBefore = nodes.cpuMillis();
             Instant signalledAt = Instant.now();

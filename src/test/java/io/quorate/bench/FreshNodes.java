@@ -78,7 +78,7 @@ final class FreshNodes implements AutoCloseable {
                 .forEach(command -> leader().get("/api/" + command));
     }
 
-    /** The CPU time of all nodes so far, without their JIT compilers. */
+    /** The CPU time of all nodes so far, excluding the time spent on JIT compilation. */
     double cpuMillis() {
         return cpuMillisWithJit()
                 - nodeProcesses.nodes().stream()

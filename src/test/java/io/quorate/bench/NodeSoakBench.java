@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  *
  * <p>Arguments: number of rounds (default 20), seed (by default generated and printed), number of the first round
  * (default 1), then any of {@code keep-going}, {@code busy-machine} and scripts that replace a round's random faults,
- * such as {@code 5+PARTITION@0+WIPE@2+8s}.
+ * such as {@code 5+PARTITION@0+WIPE@2+8s}. That script runs five nodes, partitions the leader ({@code @0}), wipes the
+ * second node after the leader ({@code @2}), and ends the faults after eight seconds.
  */
 public final class NodeSoakBench {
 

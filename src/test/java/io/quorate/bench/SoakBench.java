@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Injects a series of random server and node failures into three nodes and a loaded primary with four replicas. At the
- * first failed check it prints the seed, the round and the timeline, and exits with 1.
+ * Injects a series of random failures into three Quorate nodes and the servers that they monitor: a primary under write
+ * load and four replicas. At the first failed check it prints the seed, the round and the timeline, and exits with 1.
  *
  * <p>Arguments: number of rounds (default 20), seed (by default generated and printed), number of the first round
  * (default 1), version (default {@code MYSQL_8_0}), then any of {@code semi-sync}, {@code rejoin} and

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests retries, leader detection and error reporting with both HTTP transports.
  *
  * <p>{@code withPatience} sets how long the client retries a request, and {@code notes()} is the API for tags and
- * downtimes.
+ * downtimes. {@code forOneQuestion} creates a client for short-lived programs, which uses plain sockets.
  */
 @ParameterizedClass
 @MethodSource("clientFactories")

@@ -194,7 +194,8 @@ public final class ClusterNode {
         return request("GET", path, "", "");
     }
 
-    /** Sends a request. Returns empty if the node does not respond.
+    /**
+     * Sends a request. Returns empty if the node does not respond.
      *
      * @param headers header lines, each ending in CR LF
      */

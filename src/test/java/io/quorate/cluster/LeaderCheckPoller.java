@@ -54,7 +54,7 @@ final class LeaderCheckPoller implements AutoCloseable {
         this(nodeProcesses, PERIOD);
     }
 
-    /** @param period must be too short for leadership to move away and back */
+    /** @param period must be so short that a node cannot lose and regain leadership between two checks */
     LeaderCheckPoller(QuorateCluster nodeProcesses, Duration period) {
         this.period = period;
         this.threads = nodeProcesses.nodes().stream().map(PollingThread::new).toList();

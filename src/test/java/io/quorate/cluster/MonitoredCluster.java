@@ -107,6 +107,7 @@ public final class MonitoredCluster implements AutoCloseable {
         return raftCluster;
     }
 
+    /** The node's {@code why} report, which explains whether the server's cluster would be failed over. */
     JsonNode whyReport(int node, SandboxServer server) {
         return get(node, "clusters/" + server.key() + "/why");
     }

@@ -67,8 +67,8 @@ class MysqlBackendRaftClusterIT {
     }
 
     /**
-     * CI skips this long test. The next two tests cover its two parts there: a restart after a kill, and the loss of
-     * the leader under load.
+     * CI skips this long test, but runs the next two tests, which cover its two parts: a restart after a kill, and the
+     * loss of the leader under load.
      */
     @Test
     @Tag("long")

@@ -30,11 +30,15 @@ enum NodeFault {
         PARTITION.inject(cluster, target);
         cluster.network().dropServerTraffic(target.node());
     }),
+    /** Repeatedly aborts the node's connections with its peers. */
     RESETS(Scope.NODE_NETWORK, (cluster, target) -> cluster.enableConnectionResets(target.node())),
+    /** Makes the node's firewall answer every packet from a peer with a TCP reset. */
     REJECT(Scope.NODE_NETWORK, (cluster, target) -> {
         cluster.peersOf(target.node()).forEach(peer -> cluster.network().reject(peer, target.node()));
     }),
+    /** Gives the running node a new IP address. */
     NEW_ADDRESS(Scope.NODE_NETWORK, (cluster, target) -> cluster.changeAddress(target.node())),
+    /** Kills the node and starts it with the same disk at a new address. */
     MOVE(Scope.PROCESS, (cluster, target) -> cluster.restartAtNewAddress(target.node())),
     PAUSE(Scope.PROCESS, (cluster, target) -> cluster.pause(target.node())),
     CLOCK_BACK(Scope.CLOCK, (cluster, target) -> cluster.shiftClock(target.node(), Duration.ofHours(-2))),
@@ -57,7 +61,7 @@ enum NodeFault {
         STORE
     }
 
-    /** The number of the affected node, and that of the second node for faults that affect a pair of nodes. */
+    /** The affected node, and its partner, which is the second node of a fault that affects a pair of nodes. */
     record Target(int node, int partner) {}
 
     private final Scope scope;

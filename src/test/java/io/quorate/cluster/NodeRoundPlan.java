@@ -12,9 +12,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The plan for one round of the node soak test. Nodes are identified by role: role 0 is the leader at the start of the
- * round, and the higher roles are the nodes after it, in the order of their numbers. {@link #toString} returns a
- * script that {@link #parse} reads.
+ * The plan for one round of the node soak test. A node is identified by its offset from the leader: 0 is the
+ * leader at the start of the round, 1 is the node with the next number, and so on. {@link #toString} returns a script
+ * that {@link #parse} reads.
  *
  * @param nodeCount the number of nodes
  * @param faults the faults, which start one by one in the first half of {@code faultDuration} and end together
@@ -24,7 +24,10 @@ record NodeRoundPlan(int nodeCount, List<Injection> faults, Duration faultDurati
 
     private static final String KILL_LEADER = "KILL_LEADER";
 
-    /** Changing the cluster size needs new processes, so each block runs its three-node rounds consecutively. */
+    /**
+     * Rounds run in blocks: first the rounds with three nodes, then those with five. They are grouped because changing
+     * the cluster size needs new processes.
+     */
     private static final int ROUNDS_PER_BLOCK = 20;
 
     private static final int THREE_NODE_ROUNDS_PER_BLOCK = 12;
@@ -67,7 +70,11 @@ record NodeRoundPlan(int nodeCount, List<Injection> faults, Duration faultDurati
         }
     }
 
-    /** Reads a script such as {@code 5+PARTITION@0+WIPE@2+8s+KILL_LEADER}. The defaults are three nodes and 5 s. */
+    /**
+     * Reads a script such as {@code 5+PARTITION@0+WIPE@2+8s+KILL_LEADER}. This example means: run five nodes, partition
+     * the leader, wipe the node at offset 2, end the faults after 8 s, and kill the leader together with the primary.
+     * The defaults are three nodes and 5 s. Error messages call the offset {@code ROLE}.
+     */
     static NodeRoundPlan parse(String script) {
         int nodeCount = 3;
         Duration faultDuration = Duration.ofSeconds(5);
@@ -105,6 +112,7 @@ record NodeRoundPlan(int nodeCount, List<Injection> faults, Duration faultDurati
         return nodeCount / 2;
     }
 
+    /** The offset of the second node of a fault that affects a pair of nodes. */
     int partnerOf(int role) {
         return (role + 1) % nodeCount;
     }

@@ -11,6 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Tests the fault plans of the node soak test. The script {@code 3+CLOCK_BACK@0+MOVE@2} means three nodes, with the
+ * fault {@code CLOCK_BACK} on node 0 and {@code MOVE} on node 2. Node 0 is the leader at the start of the round.
+ */
 class NodeRoundPlanTest {
 
     private static List<NodeRoundPlan> generatePlans(long seed) {

@@ -28,7 +28,8 @@ public final class NodeSoak {
      * @param firstRound the number of the first round; numbers start at 1
      * @param timeout the timeout for becoming healthy after the faults, and for the failover
      * @param continuesAfterFailure whether to continue with new nodes and servers after a failed round
-     * @param scripts scripts of rounds to run in rotation; if empty, the rounds are random
+     * @param scripts predefined rounds, in the text form that {@link NodeRoundPlan#parse} reads. They run in rotation;
+     *     if the list is empty, the rounds are random
      */
     public record SoakOptions(
             long seed,

@@ -13,7 +13,13 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A few fixed rounds of the node soak test; {@code bin/bench node-soak} runs more, with a shorter timeout. */
+/**
+ * A few fixed rounds of the node soak test; {@code bin/bench node-soak} runs more, with a shorter timeout.
+ *
+ * <p>Each string describes one round: the number of nodes, then the faults, joined by "+". The number after a
+ * {@link NodeFault} selects the node: 0 is the leader at the start of the round, and 1 is the next node.
+ * {@code KILL_LEADER} kills the leader together with the primary.
+ */
 class NodeSoakIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -67,7 +67,7 @@ class ServerLinksIT {
 
     @Test
     void aSharedBackendNodeReconnectsAndExitsWhileDnsIsUnresponsive() throws Exception {
-        ClusterNode node = start(false);
+        ClusterNode node = start(/* isRaftEnabled= */ false);
 
         host.changeServersAddress();
         awaitPublication("an address change");
@@ -92,7 +92,7 @@ class ServerLinksIT {
     @Test
     @Tag("long")
     void aSharedBackendNodeReconnectsAfterResetsDroppedPacketsAndPauses() throws Exception {
-        ClusterNode node = start(false);
+        ClusterNode node = start(/* isRaftEnabled= */ false);
 
         host.resetConnections();
         awaitPublication("connection resets");
@@ -118,7 +118,7 @@ class ServerLinksIT {
     @Test
     @Tag("long")
     void aRaftNodeOnMysqlSurvivesLostConnectionsAndAnAddressChange() throws Exception {
-        ClusterNode node = start(true);
+        ClusterNode node = start(/* isRaftEnabled= */ true);
 
         host.resetConnections();
         awaitPublication("connection resets");

@@ -126,7 +126,7 @@ class LowWakeupPoolTest {
     }
 
     /**
-     * The pool needs its own monitor to start a thread, so the test holds that monitor to delay the thread start.
+     * The pool synchronizes on itself to start a thread, so the test holds that lock to delay the thread start.
      */
     @Test
     void aTaskSubmittedDuringAFailedThreadStartRunsOnANewlyIdleThread() {

@@ -237,7 +237,7 @@ class HookOptionsTest {
     }
 
     static HookDefinition command(String text, HookOptions options) {
-        return new HookDefinition.Command(text, options, true);
+        return new HookDefinition.Command(text, options, /* receivesEvent= */ true);
     }
 
     static HookOptions options(Optional<Duration> timeout, Optional<OnFailure> onFailure, int attempts) {

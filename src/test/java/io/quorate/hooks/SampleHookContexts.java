@@ -26,12 +26,12 @@ final class SampleHookContexts {
                 "The primary is unreachable",
                 PRIMARY,
                 Role.PRIMARY,
-                true,
-                false,
+                /* isPrimary= */ true,
+                /* isCoPrimary= */ false,
                 2,
                 List.of(SUCCESSOR, new InstanceKey("db3", 3306)),
-                false);
-        ReplicationCluster cluster = new ReplicationCluster("db1:3306", alias, "", true, false);
+                /* isDowntimed= */ false);
+        ReplicationCluster cluster = new ReplicationCluster("db1:3306", alias, "", /* recoversPrimary= */ true, /* recoversIntermediateSource= */ false);
         return HookContext.of(failure, cluster, "node1", "1:abc");
     }
 

@@ -86,7 +86,7 @@ class WebhookTest {
         HookResult result = run(
                 HookPoint.PRE_FAILOVER,
                 SampleHookContexts.deadPrimary(),
-                HookOptionsTest.options(Optional.empty(), Optional.empty(), 5));
+                HookOptionsTest.options(Optional.empty(), Optional.empty(), /* attempts= */ 5));
 
         assertThat(result).isInstanceOf(HookResult.Passed.class);
         assertThat(requests).hasSize(3);
@@ -99,7 +99,7 @@ class WebhookTest {
         run(
                 HookPoint.PRE_FAILOVER,
                 SampleHookContexts.deadPrimary(),
-                HookOptionsTest.options(Optional.empty(), Optional.empty(), 5));
+                HookOptionsTest.options(Optional.empty(), Optional.empty(), /* attempts= */ 5));
 
         assertThat(requests).hasSize(1);
     }
@@ -131,7 +131,7 @@ class WebhookTest {
         HookResult result = run(
                 HookPoint.PRE_FAILOVER,
                 SampleHookContexts.deadPrimary(),
-                HookOptionsTest.options(Optional.of(Duration.ofMillis(300)), Optional.empty(), 1));
+                HookOptionsTest.options(Optional.of(Duration.ofMillis(300)), Optional.empty(), /* attempts= */ 1));
 
         assertThat(result.outcomes().get(0).termination()).isInstanceOf(HookOutcome.NoResponse.class);
         assertThat(result.outcomes().get(0).elapsed()).isLessThan(Duration.ofSeconds(60));

@@ -129,7 +129,7 @@ class JmxAgentTest {
     void requiresThePasswordAndRefusesOperationsOnJvmBeans() throws Exception {
         ObjectName memoryBeanName = new ObjectName(ManagementFactory.MEMORY_MXBEAN_NAME);
         server.registerMBean(ManagementFactory.getMemoryMXBean(), memoryBeanName);
-        try (RemoteJmx remoteJmx = startRemoteJmx(false);
+        try (RemoteJmx remoteJmx = startRemoteJmx(/* readOnly= */ false);
                 JmxClient client = new JmxClient(remoteJmx.port(), "dba", "right")) {
             for (String[] wrongCredentials : new String[][] {{}, {"dba", ""}, {"dba", "wrong"}, {"other", "right"}}) {
                 assertThatThrownBy(() -> new JmxClient(remoteJmx.port(), wrongCredentials))
@@ -168,7 +168,7 @@ class JmxAgentTest {
 
     @Test
     void changesNothingWhenReadOnly() throws Exception {
-        try (RemoteJmx remoteJmx = startRemoteJmx(true);
+        try (RemoteJmx remoteJmx = startRemoteJmx(/* readOnly= */ true);
                 JmxClient client = new JmxClient(remoteJmx.port(), "dba", "right")) {
             assertThat(client.get("Node", "ClusterCount")).isEqualTo(2);
             assertThatThrownBy(() -> client.call("Node", "disableRecoveries")).isInstanceOf(SecurityException.class);
@@ -181,7 +181,7 @@ class JmxAgentTest {
 
     @Test
     void reportsRefusalsAsJdkExceptions() throws Exception {
-        try (RemoteJmx remoteJmx = startRemoteJmx(false);
+        try (RemoteJmx remoteJmx = startRemoteJmx(/* readOnly= */ false);
                 JmxClient client = new JmxClient(remoteJmx.port(), "dba", "right")) {
             assertThatThrownBy(() -> client.call("Node", "beginDowntime", "db2:3306", "disk", -1))
                     .hasRootCauseExactlyInstanceOf(IllegalArgumentException.class);

@@ -82,7 +82,7 @@ class PublisherTest {
 
     @Test
     void aNewPrimaryIsWrittenBeforeABacklogOfOlderKeys() throws InterruptedException {
-        FakeStore slowStore = new FakeStore("slow", 0, false);
+        FakeStore slowStore = new FakeStore("slow", 0, /* allowsWrites= */ false);
         try (Publisher publisher = start(slowStore)) {
             publisher.publish(List.of(publication("a", 1), publication("b", 2), publication("c", 3)));
             slowStore.startedWrites.take();
@@ -95,8 +95,8 @@ class PublisherTest {
 
     @Test
     void writesIntoEveryStore() throws InterruptedException {
-        FakeStore firstStore = new FakeStore("one", 0, true);
-        FakeStore secondStore = new FakeStore("two", 0, true);
+        FakeStore firstStore = new FakeStore("one", 0, /* allowsWrites= */ true);
+        FakeStore secondStore = new FakeStore("two", 0, /* allowsWrites= */ true);
         try (Publisher publisher = start(firstStore, secondStore)) {
             publisher.publish(List.of(publication("a", 1), publication("b", 2)));
 
@@ -111,8 +111,8 @@ class PublisherTest {
 
     @Test
     void failingStoreIsRetriedAndDoesNotBlockOthers() throws InterruptedException {
-        FakeStore failingStore = new FakeStore("failing store", 2, true);
-        FakeStore healthyStore = new FakeStore("healthy store", 0, true);
+        FakeStore failingStore = new FakeStore("failing store", 2, /* allowsWrites= */ true);
+        FakeStore healthyStore = new FakeStore("healthy store", 0, /* allowsWrites= */ true);
         try (Publisher publisher = start(failingStore, healthyStore)) {
             publisher.publish(List.of(publication("a", 1)));
 
@@ -130,7 +130,7 @@ class PublisherTest {
 
     @Test
     void writesOnlyTheNewestRevision() throws InterruptedException {
-        FakeStore slowStore = new FakeStore("slow", 0, false);
+        FakeStore slowStore = new FakeStore("slow", 0, /* allowsWrites= */ false);
         try (Publisher publisher = start(slowStore)) {
             publisher.publish(List.of(publication("a", 1)));
             assertThat(slowStore.startedWrites.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
@@ -148,7 +148,7 @@ class PublisherTest {
 
     @Test
     void waitsForAHungStoreOnlyOnce() throws InterruptedException {
-        FakeStore slowStore = new FakeStore("slow", 0, false);
+        FakeStore slowStore = new FakeStore("slow", 0, /* allowsWrites= */ false);
         try (Publisher publisher = start(slowStore)) {
             publisher.publish(List.of(publication("a", 1)));
             assertThat(publisher.awaitHealthyStores(Duration.ofMillis(10))).isFalse();
@@ -162,7 +162,7 @@ class PublisherTest {
 
     @Test
     void discardedPublicationsAreNotWritten() throws InterruptedException {
-        FakeStore slowStore = new FakeStore("slow", 0, false);
+        FakeStore slowStore = new FakeStore("slow", 0, /* allowsWrites= */ false);
         try (Publisher publisher = start(slowStore)) {
             publisher.publish(List.of(publication("a", 1)));
             assertThat(slowStore.startedWrites.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
@@ -178,7 +178,7 @@ class PublisherTest {
 
     @Test
     void waitingForAFailingStoreTimesOut() throws InterruptedException {
-        FakeStore failingStore = new FakeStore("failing store", 1_000, true);
+        FakeStore failingStore = new FakeStore("failing store", 1_000, /* allowsWrites= */ true);
         try (Publisher publisher = start(failingStore)) {
             publisher.publish(List.of(publication("a", 1)));
 

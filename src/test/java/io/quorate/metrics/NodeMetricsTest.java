@@ -81,17 +81,17 @@ class NodeMetricsTest {
 
     @Test
     void exportsOnlyWhatIsEnabled() {
-        assertThat(metrics(false, true).scrape()).isEmpty();
-        assertThat(scrape(metrics(true, false)))
+        assertThat(metrics(/* servesPrometheus= */ false, /* isPerServer= */ true).scrape()).isEmpty();
+        assertThat(scrape(metrics(/* servesPrometheus= */ true, /* isPerServer= */ false)))
                 .contains("quorate_cluster_primary_up{cluster=\"shop\"} 1.0")
                 .doesNotContain("server=");
-        assertThat(scrape(metrics(true, true))).contains("quorate_server_up{cluster=\"shop\",server=\"db1:3306\"} 1.0");
+        assertThat(scrape(metrics(/* servesPrometheus= */ true, /* isPerServer= */ true))).contains("quorate_server_up{cluster=\"shop\",server=\"db1:3306\"} 1.0");
     }
 
     @Test
     void servesOrchestratorsMetricNamesWhilePrometheusIsOff() throws IOException {
         HttpServer server = TestNode.await(
-                HttpServer.start(node.system, HttpSettingsFixtures.onLoopback(0), node.ports, metrics(false, false)));
+                HttpServer.start(node.system, HttpSettingsFixtures.onLoopback(0), node.ports, metrics(/* servesPrometheus= */ false, /* isPerServer= */ false)));
         try (PlainHttp http = new PlainHttp(server.address(), Duration.ofSeconds(60))) {
             assertThat(http.get("/metrics").status()).isEqualTo(404);
             assertThat(http.get("/debug/metrics").body())
@@ -101,7 +101,7 @@ class NodeMetricsTest {
 
     @Test
     void escapesAliasesAndDropsTheSeriesOfAForgottenCluster() {
-        NodeMetrics metrics = metrics(true, true);
+        NodeMetrics metrics = metrics(/* servesPrometheus= */ true, /* isPerServer= */ true);
         publishUnanalyzed(
                 node.readModel,
                 SampleServers.topology(
@@ -114,7 +114,7 @@ class NodeMetricsTest {
 
     @Test
     void doesNotCountRecoveriesThatAreReplayedAfterARestart() {
-        NodeMetrics metrics = metrics(true, false);
+        NodeMetrics metrics = metrics(/* servesPrometheus= */ true, /* isPerServer= */ false);
         recordFailedRecovery("db2", TestNode.NOW.minusSeconds(3600));
         recordFailedRecovery("db1", TestNode.NOW);
 
@@ -131,7 +131,7 @@ class NodeMetricsTest {
 
     @Test
     void countsEachCompletedProbeOnceAcrossBatches() {
-        NodeMetrics metrics = metrics(true, false);
+        NodeMetrics metrics = metrics(/* servesPrometheus= */ true, /* isPerServer= */ false);
         Observation timedOutProbe = Observation.unprobed(SampleServers.key("db1"))
                 .failed(
                         new ProbeFailure(ProbeFailure.Kind.TIMEOUT, "", false),
@@ -163,7 +163,7 @@ class NodeMetricsTest {
                     new GraphiteExport.Target("127.0.0.1", listener.getLocalPort(), "sys.n1", Duration.ofMinutes(1));
             new GraphiteExport(
                             target,
-                            metrics(false, false),
+                            metrics(/* servesPrometheus= */ false, /* isPerServer= */ false),
                             Runnable::run,
                             InstantSource.fixed(Instant.ofEpochSecond(77)))
                     .export();
@@ -196,7 +196,7 @@ class NodeMetricsTest {
     @Test
     void countsAFormerPrimaryInItsCluster() {
         failOverFromDb1ToDb2();
-        assertThat(scrape(metrics(true, true)))
+        assertThat(scrape(metrics(/* servesPrometheus= */ true, /* isPerServer= */ true)))
                 .contains(
                         "quorate_cluster_servers{cluster=\"shop\",state=\"left_behind\"} 1.0",
                         "quorate_server_up{cluster=\"shop\",server=\"db1:3306\"} 0.0")
@@ -212,7 +212,7 @@ class NodeMetricsTest {
                 TestNode.NOW,
                 "released"));
         // A health value of 1 means degraded.
-        assertThat(scrape(metrics(true, false))).contains("quorate_cluster_health{cluster=\"db1:3306\"} 1.0");
+        assertThat(scrape(metrics(/* servesPrometheus= */ true, /* isPerServer= */ false))).contains("quorate_cluster_health{cluster=\"db1:3306\"} 1.0");
     }
 
     @Test
@@ -220,6 +220,6 @@ class NodeMetricsTest {
         failOverFromDb1ToDb2();
         node.readModel.withdraw("db2:3306");
         // A health value of 1 means degraded.
-        assertThat(scrape(metrics(true, false))).contains("quorate_cluster_health{cluster=\"db1:3306\"} 1.0");
+        assertThat(scrape(metrics(/* servesPrometheus= */ true, /* isPerServer= */ false))).contains("quorate_cluster_health{cluster=\"db1:3306\"} 1.0");
     }
 }

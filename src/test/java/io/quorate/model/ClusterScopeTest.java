@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A view is a multi-source replica as one cluster sees it: with that cluster's channel first and only its GTIDs. */
+/**
+ * Tests the view that one cluster has of a multi-source replica. The view lists that cluster's channel first, and omits
+ * the GTIDs of other clusters.
+ */
 class ClusterScopeTest {
 
     private static final String SHOP_UUID = "00000000-0000-0000-0000-00000000000a";

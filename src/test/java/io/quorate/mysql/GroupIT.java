@@ -47,8 +47,8 @@ class GroupIT {
             int firstPort = FreePort.allocate();
             int secondPort = FreePort.allocate();
             String seeds = "127.0.0.1:" + firstPort;
-            joinGroup(firstServer, firstPort, seeds, true);
-            joinGroup(secondServer, secondPort, seeds, false);
+            joinGroup(firstServer, firstPort, seeds, /* bootstrapsGroup= */ true);
+            joinGroup(secondServer, secondPort, seeds, /* bootstrapsGroup= */ false);
             Awaitility.await()
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> secondary

@@ -39,8 +39,8 @@ final class RoundTripCountingProxy implements AutoCloseable {
             while (true) {
                 Socket client = listener.accept();
                 Socket server = new Socket(InetAddress.getLoopbackAddress(), targetPort);
-                startDaemon(() -> copy(client, server, true));
-                startDaemon(() -> copy(server, client, false));
+                startDaemon(() -> copy(client, server, /* fromClient= */ true));
+                startDaemon(() -> copy(server, client, /* fromClient= */ false));
             }
         } catch (IOException e) {
             // The listener was closed because the test has ended.

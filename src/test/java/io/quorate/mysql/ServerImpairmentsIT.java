@@ -164,7 +164,7 @@ class ServerImpairmentsIT {
                     assertThat(instance.isReplicating()).isTrue();
                     assertThat(instance.impairments().applierWaitState()).startsWith("Waiting for ");
                 });
-                assertThat(gateway.clients().findBlockage(true)).contains(Blockage.APPLIER_WAITING);
+                assertThat(gateway.clients().findBlockage(/* hasBacklog= */ true)).contains(Blockage.APPLIER_WAITING);
                 try (ServerGateway newGateway = MySqlFixture.probeGateway(replica.key())) {
                     assertThat(newGateway.probe().impairments().applierWaitState())
                             .as("a new gateway's first probe reports the waiting applier")
@@ -200,7 +200,7 @@ class ServerImpairmentsIT {
                 for (String sql : lock.getKey().split(";", -1)) {
                     statement.execute(sql);
                 }
-                assertThat(gateway.clients().findBlockage(false))
+                assertThat(gateway.clients().findBlockage(/* hasBacklog= */ false))
                         .as(lock.getKey())
                         .contains(lock.getValue());
                 if (!isMariaDb) {
@@ -209,7 +209,7 @@ class ServerImpairmentsIT {
             }
             Awaitility.await()
                     .atMost(TIMEOUT)
-                    .until(() -> gateway.clients().findBlockage(true).isEmpty());
+                    .until(() -> gateway.clients().findBlockage(/* hasBacklog= */ true).isEmpty());
         }
         assertThat(gateway.readBinlogEnd())
                 .as("the lock checks write nothing to the binary log")

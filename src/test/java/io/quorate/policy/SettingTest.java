@@ -148,7 +148,7 @@ class SettingTest {
                 .isEqualTo(configuredPolicy.forCluster(Map.of()));
 
         Map<String, String> settings = Map.of("recoverPrimary", "false", "relayLogs", "refuse");
-        ClusterRegistry registry = new ClusterChange.SetPolicy("c-1", true, new TreeMap<>(settings))
+        ClusterRegistry registry = new ClusterChange.SetPolicy("c-1", /* replacesAll= */ true, new TreeMap<>(settings))
                 .applyTo(state)
                 .state()
                 .clusters();

@@ -94,7 +94,7 @@ class LargeFleetProberTest {
     void aFencedServerIsExemptFromTheStartDelayAndThePingRateLimit() {
         ActorRef<Prober.Command> prober = startProber(Duration.ofSeconds(4));
         assertThat(pendingCalls).isEmpty();
-        // The return of a fenced server must be noticed immediately.
+        // A fenced server is marked as awaited: the prober must notice immediately when it is reachable again.
         prober.tell(new Prober.SetAwaited(true));
         runCalls();
         assertThat(server.probeCount).hasValue(1);

@@ -9,6 +9,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ProxyCheckTest {
+    /**
+     * The first column is a topology in the format of {@link Topologies}, with semicolons for line breaks. For example,
+     * {@code a primary;+ b} is the primary a with its replica b.
+     */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             a primary;+ b                                  | true  | a | OK             | NOT_REPLICATING

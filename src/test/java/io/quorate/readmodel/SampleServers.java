@@ -50,16 +50,16 @@ public final class SampleServers {
 
     /** A writable server without a source. */
     public static Instance primary(String name, String alias, String... replicas) {
-        return server(name, alias, List.of(), false, replicas);
+        return server(name, alias, List.of(), /* readOnly= */ false, replicas);
     }
 
     /** A healthy read-only replica. */
     public static Instance replica(String name, String source, String... replicas) {
-        return server(name, "", List.of(channel(source, ThreadState.RUNNING)), true, replicas);
+        return server(name, "", List.of(channel(source, ThreadState.RUNNING)), /* readOnly= */ true, replicas);
     }
 
     public static Instance brokenReplica(String name, String source) {
-        return server(name, "", List.of(channel(source, ThreadState.STOPPED)), true);
+        return server(name, "", List.of(channel(source, ThreadState.STOPPED)), /* readOnly= */ true);
     }
 
     private static Instance server(

@@ -84,7 +84,7 @@ class ReconcilerTest {
     private final List<OperationRequest> requests = new ArrayList<>();
     private Function<OperationRequest, CompletionStage<OperationReport>> operationRunner =
             request -> CompletableFuture.completedFuture(Reconcilers.refusedReport(request));
-    private Reconciler.Settings settings = new Reconciler.Settings(Reconcilers.ONE_DAY, false);
+    private Reconciler.Settings settings = new Reconciler.Settings(Reconcilers.ONE_DAY, /* isObserveOnly= */ false);
     private RecoveryPolicy policy = RecoveryPolicy.DEFAULT;
     private int clusterLookups;
     private String topologyText = HEALTHY;
@@ -106,7 +106,7 @@ class ReconcilerTest {
 
     @Test
     void observeOnlyModeChangesNeitherServersNorTheRaftLog() {
-        settings = new Reconciler.Settings(Reconcilers.ONE_DAY, true);
+        settings = new Reconciler.Settings(Reconcilers.ONE_DAY, /* isObserveOnly= */ true);
         start(OLD_PRIMARY_WRITABLE);
         new PastRecoveries(log).addCompleted("db1", "db2");
         lowerNetTimeoutAndRecordOriginal(DB1);
@@ -154,7 +154,7 @@ class ReconcilerTest {
 
     @Test
     void aFailedFenceIsRetriedWithoutAProbeEvenIfTheEnforcementPeriodIsZero() {
-        settings = new Reconciler.Settings(Duration.ZERO, false);
+        settings = new Reconciler.Settings(Duration.ZERO, /* isObserveOnly= */ false);
         startFenceOnUnreachablePrimary();
         tasks.advance(Duration.ofSeconds(59));
         servers.server("db1").makeReachable();

@@ -57,12 +57,12 @@ class WritableReplicaRepairTest {
 
     @Test
     void repairsOnlyIfTheSettingIsOnAndRecoveriesAreEnabled() {
-        assertThat(requests(false, WRITABLE_REPLICA)).isEmpty();
-        assertThat(requests(true, WRITABLE_REPLICA))
+        assertThat(requests(/* isEnabled= */ false, WRITABLE_REPLICA)).isEmpty();
+        assertThat(requests(/* isEnabled= */ true, WRITABLE_REPLICA))
                 .flatExtracting(request -> request.operation().namedServers())
                 .containsExactly(key("db2"));
         log.propose(new RecoveryChange.SetRecoveriesDisabled(true));
-        assertThat(requests(true, WRITABLE_REPLICA)).isEmpty();
+        assertThat(requests(/* isEnabled= */ true, WRITABLE_REPLICA)).isEmpty();
     }
 
     @ParameterizedTest
@@ -76,14 +76,14 @@ class WritableReplicaRepairTest {
                 "db1 co-primary=db2 writable\n+ db2 writable"
             })
     void aServerThatMayBeWritableOnPurposeIsLeftAlone(String topologyText) {
-        assertThat(requests(true, topologyText)).isEmpty();
+        assertThat(requests(/* isEnabled= */ true, topologyText)).isEmpty();
     }
 
     @Test
     void aReplicaThatWasPromotedMeanwhileIsLeftAlone() {
         PlanContext contextAfterPromotion =
                 new PlanContext(Topologies.parse("db2 primary\n+ db1"), OperationPolicy.DEFAULTS, NOW);
-        assertThat(requests(true, WRITABLE_REPLICA).get(0).operation().plan(contextAfterPromotion))
+        assertThat(requests(/* isEnabled= */ true, WRITABLE_REPLICA).get(0).operation().plan(contextAfterPromotion))
                 .isInstanceOf(PlanningResult.Refusal.class);
     }
 }

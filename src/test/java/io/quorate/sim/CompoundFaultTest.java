@@ -257,7 +257,7 @@ class CompoundFaultTest {
             sim.hooks().set(HookPoint.FENCING, SECOND, values -> {
                 sim.faults().kill("db2");
                 if (candidateRestarts) {
-                    sim.faults().restart("db2", false, 3);
+                    sim.faults().restart("db2", /* isWritable= */ false, 3);
                 }
                 return true;
             });
@@ -353,7 +353,7 @@ class CompoundFaultTest {
                 sim.faults().slowApplier("db2", SECOND);
                 sim.network().addClient("app").write(sim.server("db1"));
                 sim.faults().runAfter(Duration.ofMillis(200), () -> sim.faults().kill("db1"));
-                sim.faults().runAfter(Duration.ofMillis(500), () -> sim.faults().restart("db1", true, 0));
+                sim.faults().runAfter(Duration.ofMillis(500), () -> sim.faults().restart("db1", /* isWritable= */ true, 0));
             });
 
             var unused = sim.takeOver("db1", Optional.of("db2"));

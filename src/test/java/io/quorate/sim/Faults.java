@@ -125,7 +125,7 @@ public final class Faults {
 
     /** Ends the server's outage, if it has one. A server that was down starts read-only. */
     public void endOutage(String host) {
-        restart(host, false, 0);
+        restart(host, /* isWritable= */ false, 0);
     }
 
     /**
@@ -450,7 +450,8 @@ public final class Faults {
         return wasLagInjected;
     }
 
-    /** Whether a server restarted writable without its last transactions, which Quorate does not always detect. */
+    /** Whether a server restarted writable after losing its last transactions, and so may reuse their GTIDs. Quorate
+     * does not always detect this. */
     boolean mayReuseGtids() {
         return mayReuseGtids;
     }

@@ -258,7 +258,7 @@ final class FinalStateChecks implements SimRaft.Listener {
     }
 
     /**
-     * Without a primary a replica cannot replicate, but it must keep trying, so that it follows a source that returns.
+     * Even if there is no primary, a replica must keep trying to connect, so that it resumes when its source returns.
      */
     private static boolean isLeftStopped(SimServer server) {
         return server.instance()

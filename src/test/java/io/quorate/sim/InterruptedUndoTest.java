@@ -149,7 +149,7 @@ class InterruptedUndoTest {
             sim.start();
             sim.hooks().set(HookPoint.FENCING, Duration.ofMillis(5), values -> {
                 if (!sim.server("db1").isUp()) {
-                    sim.faults().restart("db1", true, 0);
+                    sim.faults().restart("db1", /* isWritable= */ true, /* lostTransactions= */ 0);
                     sim.faults().suspendLease(Duration.ofSeconds(4));
                 }
                 return !isVetoed;

@@ -26,8 +26,8 @@ public enum Invariant {
 
     /**
      * Quorate does not make a server writable while it can reach another writable server. The other server is
-     * ignored if it came back within the last second, if a forced failover failed to set it read-only, or if it is
-     * a fenced candidate whose reply was lost. The check is skipped if the node was paused between its last lease
+     * ignored if it came back within the last second, or if a forced failover failed to set it read-only. It is also
+     * ignored if it is a former candidate that was fenced because its reply was lost. The check is skipped if the node was paused between its last lease
      * check and the statement.
      */
     SINGLE_WRITER,
@@ -35,8 +35,8 @@ public enum Invariant {
     /**
      * A second writable server is set read-only within two poll intervals, once a stable leader can reach it.
      * Two kinds of server are not fenced: a primary that restarts writable after a takeover has demoted it, and a
-     * former candidate that a paused and deposed leader makes writable. If such a server exists, the final roles
-     * and rows are not checked either.
+     * former candidate that is made writable by a node that lost its leadership while paused. If such a server exists,
+     * the final roles and rows are not checked either.
      */
     FENCE,
 
@@ -71,8 +71,9 @@ public enum Invariant {
     READINESS,
 
     /**
-     * After the faults end: no recovery runs, no hook is pending, no temporary tag or lock is left, and each unimpaired
-     * replica replicates or was reported, unless its source restarted without transactions that the replica has.
+     * After the faults end: no recovery runs, no hook is pending, and no temporary tag or lock is left.
+     * Each unimpaired replica either replicates or was reported. A replica is exempt if it has transactions that its
+     * source lost in a restart.
      * At most one server is writable. If none is, the leader must report the reason, must not call
      * the cluster "ready", and must report every replica that was left stopped.
      */

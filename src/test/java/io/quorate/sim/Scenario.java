@@ -194,22 +194,22 @@ final class Scenario {
         faults.beginOutage(PRIMARY, randomOutageVisibleToReplicas());
         int restoreChoice = random.nextInt(10);
         if (restoreChoice == 0) {
-            faults.runAfter(randomMillis(100, 10_000), () -> restoreServer(PRIMARY, true));
+            faults.runAfter(randomMillis(100, 10_000), () -> restoreServer(PRIMARY, /* wasPrimary= */ true));
         } else if (restoreChoice == 1) {
-            faults.atStep(random.nextInt(1, TYPICAL_FAILOVER_STEPS), () -> restoreServer(PRIMARY, true));
+            faults.atStep(random.nextInt(1, TYPICAL_FAILOVER_STEPS), () -> restoreServer(PRIMARY, /* wasPrimary= */ true));
         }
         awaitRecoveries();
         if (restoreChoice < 7) {
             sim.sleep(randomMillis(0, 3_000));
-            restoreServer(PRIMARY, true);
+            restoreServer(PRIMARY, /* wasPrimary= */ true);
             sim.sleep(randomMillis(0, 1_000));
             sometimesRestartFencedPrimary();
         }
     }
 
     /**
-     * Restarts the old primary writable after the failover has stopped trying to fence it, so that only the
-     * reconciler can set it read-only.
+     * Sometimes restarts the old primary with {@code read_only} off. The failover has stopped trying to fence the
+     * server by then, so only the reconciler can set it read-only.
      */
     private void sometimesRestartFencedPrimary() {
         SimServer oldPrimary = sim.server(PRIMARY);
@@ -221,7 +221,7 @@ final class Scenario {
         if (isFenced && !mayRejoin && faults.ongoingOutage(oldPrimary).isEmpty() && rareFaultRandom.nextInt(6) == 0) {
             faults.kill(PRIMARY);
             sim.sleep(Duration.ofMillis(rareFaultRandom.nextInt(100, 1_000)));
-            faults.restart(PRIMARY, true, 0);
+            faults.restart(PRIMARY, /* isWritable= */ true, 0);
         }
     }
 
@@ -272,7 +272,7 @@ final class Scenario {
         var result = sim.forceFailover(PRIMARY, randomTarget());
         sim.waitUntil(result::isDone, Duration.ofSeconds(2));
         awaitNoRunningRecovery();
-        restoreServer(PRIMARY, true);
+        restoreServer(PRIMARY, /* wasPrimary= */ true);
     }
 
     private void failIntermediateSource() {
@@ -334,7 +334,7 @@ final class Scenario {
             injectStatementFault();
         } else if (oneIn(6)) {
             faults.beginOutage(PRIMARY, randomOutageVisibleToReplicas());
-            faults.runAfter(randomMillis(100, 8_000), () -> restoreServer(PRIMARY, true));
+            faults.runAfter(randomMillis(100, 8_000), () -> restoreServer(PRIMARY, /* wasPrimary= */ true));
         } else {
             failReplica();
         }
@@ -367,7 +367,7 @@ final class Scenario {
         }
         faults.beginOutage(replica, pick(List.of(Outage.values())));
         if (!oneIn(4)) {
-            faults.runAfter(randomMillis(100, 8_000), () -> restoreServer(replica, false));
+            faults.runAfter(randomMillis(100, 8_000), () -> restoreServer(replica, /* wasPrimary= */ false));
         }
     }
 
@@ -395,7 +395,7 @@ final class Scenario {
         Duration killDelay = Duration.ofMillis(rareFaultRandom.nextInt(300));
         Duration restartDelay = killDelay.plusMillis(rareFaultRandom.nextInt(100, 1_000));
         faults.runAfter(killDelay, () -> faults.kill(host));
-        faults.runAfter(restartDelay, () -> faults.restart(host, false, rareFaultRandom.nextInt(1, 6)));
+        faults.runAfter(restartDelay, () -> faults.restart(host, /* isWritable= */ false, rareFaultRandom.nextInt(1, 6)));
     }
 
     /** The leader crashes during the recovery, and so does the leader that resumes the recovery. */
@@ -417,7 +417,7 @@ final class Scenario {
         if (wasPrimary) {
             faults.restart(host, oneIn(2), oneIn(5) ? random.nextInt(1, 6) : 0);
         } else {
-            faults.restart(host, false, rareFaultRandom.nextInt(3) == 0 ? rareFaultRandom.nextInt(1, 6) : 0);
+            faults.restart(host, /* isWritable= */ false, rareFaultRandom.nextInt(3) == 0 ? rareFaultRandom.nextInt(1, 6) : 0);
         }
     }
 

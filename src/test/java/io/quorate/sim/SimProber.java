@@ -14,7 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Reports the same observations at the same times as {@code Prober}. It uses no thread and never shares probes. */
+/** Reports the same observations at the same times as {@code Prober}. It uses no thread and never shares probe
+ * results with other nodes. */
 final class SimProber {
 
     private static final Duration AWAITED_SERVER_PING_INTERVAL = Duration.ofMillis(200);

@@ -24,7 +24,7 @@ public final class SimTasks implements Tasks {
     private long pausedAt;
     private long pausedUntil;
 
-    /** @param isInline whether the tasks cannot block, and therefore need no thread */
+    /** @param isInline true if the tasks never block, and can therefore run without a thread of their own */
     SimTasks(EventLoop loop, String name, boolean isInline) {
         this.loop = loop;
         this.name = name;

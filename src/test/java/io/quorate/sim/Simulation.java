@@ -217,7 +217,7 @@ public final class Simulation {
                 cluster.topology(),
                 cluster.alias(),
                 cluster.domain(),
-                new TakeoverRequest(target.map(this::key), true, true),
+                new TakeoverRequest(target.map(this::key), /* mayChooseTarget= */ true, /* startsOldPrimary= */ true),
                 false,
                 Optional.empty());
         loop.trace().add("admin", "takeover by " + target.orElse("any replica"));
@@ -247,7 +247,7 @@ public final class Simulation {
         return awaitLeader()
                 .controlPlane()
                 .supervisors()
-                .recover(key(failedHost), candidate.map(this::key), false)
+                .recover(key(failedHost), candidate.map(this::key), /* skipsHooks= */ false)
                 .toCompletableFuture();
     }
 

@@ -26,8 +26,8 @@ class SimulationTest {
     private static final int COMPARED_SEED_COUNT = 12;
 
     /**
-     * Events that need not be covered. They depend on timing and are so rare that a change to the product can make
-     * every seed miss them.
+     * Events that the seeds are not required to reach. These events depend on timing and are so rare that a change to
+     * the product can make every seed miss them.
      */
     private static final Set<Coverage> RARE_EVENTS = Set.of(Coverage.ABANDONED_RECOVERY);
 

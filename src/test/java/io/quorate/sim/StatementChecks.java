@@ -217,7 +217,7 @@ final class StatementChecks implements SimRaft.Listener {
         }
     }
 
-    /** A candidate whose reply was lost counts as unreachable, and is fenced in the background. */
+    /** A promotion candidate whose reply to a statement was lost counts as unreachable, and is fenced asynchronously. */
     private boolean isBeingFenced(SimServer server, Optional<RecoveryRecord> recovery) {
         return simulation.state().recoveries().serverStatuses().isFenced(server.key())
                 && recovery.filter(runningRecovery ->

@@ -11,9 +11,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Releases the backup lock of a round. The lock is normally held until this monitor is closed, so the round times
- * out if the failover waits for the lock. The lock is released early only if no safe failover is possible without the
- * locked replica's transactions or semi-sync acknowledgements.
+ * Decides when to release the backup lock that a soak test round holds on a replica. The lock is normally held until
+ * this monitor is closed, so the round times out if the failover waits for the lock. The lock is released early only if
+ * a safe failover needs the locked replica's transactions or semi-sync acknowledgements.
  */
 final class BackupLockMonitor implements AutoCloseable {
 

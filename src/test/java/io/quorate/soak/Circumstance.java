@@ -64,7 +64,7 @@ enum Circumstance {
         return percent;
     }
 
-    /** False for contradictory circumstances, and if too few replicas would be left to acknowledge a commit. */
+    /** False if this circumstance conflicts with the others, or leaves too few replicas to acknowledge a commit. */
     boolean isCompatibleWith(Set<Circumstance> selectedCircumstances, Fault fault, ServerDistribution distribution) {
         boolean isLossless = selectedCircumstances.contains(LOSSLESS_SEMI_SYNC);
         return switch (this) {

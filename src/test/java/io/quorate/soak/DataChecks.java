@@ -42,7 +42,8 @@ final class DataChecks {
     }
 
     /**
-     * Returns the rows that a former primary received and acknowledged after a newer primary's first acknowledgement.
+     * Returns the rows that a former primary acknowledged, although they were sent after a newer primary had
+     * acknowledged its first row.
      *
      * @param rows in the order of their acknowledgement
      * @param primaries the servers that may have been the primary, oldest first. All rows acknowledged by other

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.annotation.Testable;
 
 /**
- * Checks that {@code docs/internals/failure-scenarios.md} names only existing tests, and all tests of each class it
- * names.
+ * Checks that every test named in {@code docs/internals/failure-scenarios.md} exists, and that the page lists all tests
+ * of each class that it mentions.
  */
 class FailureScenariosPageTest {
 

@@ -150,14 +150,14 @@ enum Fault {
     PRIMARY_POWER_LOSS(ExpectedOutcome.FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
-            LossyCrash.crashPrimary(environment, false);
+            LossyCrash.crashPrimary(environment, /* disablesRecoveries= */ false);
         }
     },
     /** The primary restarts without its last transactions, and is back before a failover can begin. */
     PRIMARY_POWER_LOSS_WITH_RECOVERIES_DISABLED(ExpectedOutcome.FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
-            LossyCrash.crashPrimary(environment, true);
+            LossyCrash.crashPrimary(environment, /* disablesRecoveries= */ true);
         }
     };
 

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /**
  * Compares GTID histories. A MariaDB position is not enough for this, because a new primary reuses the sequence numbers
- * that it never received.
+ * of transactions that it never received.
  */
 final class GtidHistories {
 

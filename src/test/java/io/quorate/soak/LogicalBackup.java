@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
  * A logical backup of the primary's rows with their GTIDs, from which a server is rebuilt.
  *
  * @param executedGtids in the format of {@link GtidHistories#executedOn}
+ * @param position the primary's GTID position; restored as {@code gtid_slave_pos} on MariaDB
  * @param rows the revision of each row
  */
 record LogicalBackup(String executedGtids, String position, Map<Long, Integer> rows) {

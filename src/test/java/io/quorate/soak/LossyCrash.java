@@ -7,7 +7,7 @@ import java.time.Duration;
 final class LossyCrash {
 
     /**
-     * How long the soak waits before it forces a failover, if the nodes report the loss but do not fail over. The
+     * How long the soak test waits before it forces a failover, if the nodes report the loss but do not fail over. The
      * primary must stay read-only during this time.
      */
     private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(3);

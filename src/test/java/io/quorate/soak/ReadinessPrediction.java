@@ -27,7 +27,7 @@ record ReadinessPrediction(JsonNode summary) {
                 .anyMatch(warning -> warning.contains(server.key().toString()) && warning.contains(variable));
     }
 
-    /** In a soak, semi-sync never times out before the fault, so {@code semi_sync_fallback} also guarantees no loss. */
+    /** {@code semi_sync_fallback} counts as no loss, because in this test semi-sync never times out before the fault. */
     boolean promisesNoLoss() {
         return Set.of("none", "semi_sync_fallback")
                 .contains(summary.path("maxLoss").asText());
@@ -35,8 +35,8 @@ record ReadinessPrediction(JsonNode summary) {
 
     /**
      * Whether the prediction allows losing transactions that only non-donors received. A non-donor is a filtered,
-     * incomplete or multi-source replica, from which the successor cannot catch up. A promise of no loss also allows
-     * this, because the promise covers only acknowledged commits, and non-donors send no acknowledgements.
+     * incomplete or multi-source replica, from which the successor cannot catch up. A prediction of no loss also
+     * allows this, because it covers only acknowledged commits, and non-donors send no acknowledgements.
      */
     boolean allowsLossOfNonDonorTransactions() {
         return promisesNoLoss() || summary.path("maxLoss").asText().equals("unreceived_by_donors");

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The fault of one round and the circumstances in which it happens: a function of seed, round number and server
- * version.
+ * The fault that one round of the soak test injects, and the circumstances in which the fault happens. Both are
+ * determined by the seed, the round number and the server version.
  *
  * @param circumstances the selected circumstances, each with the index of the replica that it affects; the index is
  *     ignored if the circumstance does not apply to a single replica

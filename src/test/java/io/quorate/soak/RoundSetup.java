@@ -19,7 +19,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the circumstances of a round to healthy servers, and records which server each one affects. */
+/** Applies the circumstances of a soak test round (such as TLS, a filter or a backup lock) to healthy servers, and
+ * records which server each circumstance affects. */
 final class RoundSetup {
 
     private static final Duration SHORT_STALL = Duration.ofMillis(700);
@@ -75,7 +76,7 @@ final class RoundSetup {
         applyRuntimeSettings();
     }
 
-    /** Prepares the primary that the last takeover before the fault demotes. */
+    /** Prepares the current primary for its demotion, which happens in the last takeover before the fault. */
     void beforeDemotion() {
         SandboxServer primary = environment.primary();
         if (plan.has(Circumstance.RESTORED_FROM_OLDER_COPY)) {

@@ -10,8 +10,8 @@ import java.util.Optional;
 final class SecondSource implements AutoCloseable {
 
     /**
-     * This name sorts after the default channel's name and before {@code east}, the name of a round's named channel.
-     * The soak therefore covers both orders of a replica's two channels.
+     * This name sorts after the default channel's name and before {@code east}, which some rounds use instead of the
+     * default channel. The soak test therefore covers both orders of a replica's two channels.
      */
     private static final String CHANNEL = "central";
 
@@ -32,7 +32,7 @@ final class SecondSource implements AutoCloseable {
                 .replicateFrom(
                         server,
                         new ChannelSpec(
-                                ChannelSpec.standard().account(), Optional.empty(), Optional.empty(), CHANNEL, false));
+                                ChannelSpec.standard().account(), Optional.empty(), Optional.empty(), CHANNEL, /* usesTls= */ false));
         requireReplicatesTo(replica);
     }
 

@@ -31,8 +31,8 @@ public final class Soak {
      *
      * @param firstRound the number of the first round, from 1; a seed and a round number reproduce a failure
      * @param timeLimit after this time no further round begins, and the soak fails
-     * @param scripts rounds to run in turn instead of random ones: each a fault and its circumstances, joined by
-     *     {@code +}
+     * @param scripts rounds to run in turn instead of random ones. Each names a fault and its circumstances, joined
+     * by {@code +}, as in {@code PRIMARY_KILLED+TLS+PURGED_LOGS}
      */
     public record SoakPlan(
             ServerDistribution distribution,
@@ -179,7 +179,7 @@ public final class Soak {
             for (int number = 1; number <= roundCount; number++) {
                 environment.awaitAllHealthy();
                 onPassed.accept(
-                        new SoakRound(environment, RoundPlan.faultOnly(number, Fault.PRIMARY_KILLED), false).run());
+                        new SoakRound(environment, RoundPlan.faultOnly(number, Fault.PRIMARY_KILLED), /* isRejoinAutomatic= */ false).run());
             }
         }
     }

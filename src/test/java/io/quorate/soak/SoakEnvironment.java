@@ -278,8 +278,8 @@ final class SoakEnvironment implements AutoCloseable {
     }
 
     /**
-     * Waits until the server has been up for a few seconds. Uptime has a resolution of one second, so the nodes would
-     * mistake a setting changed just after a restart for a setting lost in that restart.
+     * Waits until the server has been up for a few seconds. Uptime has a resolution of one second, so if a
+     * setting were changed just after a restart, the nodes would conclude that the restart had reset it.
      */
     void awaitMinimumUptime(SandboxServer server) {
         await("the uptime of " + server + " is long enough", () -> uptimeSeconds(server) > MINIMUM_UPTIME_SECONDS);

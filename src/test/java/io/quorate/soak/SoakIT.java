@@ -13,7 +13,11 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A short fixed set of rounds that includes every circumstance; {@code bin/bench soak} runs more. */
+/**
+ * Runs a few fixed soak rounds that together cover every {@link Circumstance}; {@code bin/bench soak} runs more. Each
+ * string below describes one round: a {@link Fault}, followed by the conditions under which it occurs, joined by
+ * {@code +}.
+ */
 class SoakIT {
 
     private static final Duration TIME_LIMIT = Duration.ofMinutes(6);

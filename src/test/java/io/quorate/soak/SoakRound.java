@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One round of the soak: one or two takeovers, the fault, the repair of the cluster, and a final takeover. Table
+ * One round of the soak test: one or two takeovers, the fault, the repair of the cluster, and a final takeover. Table
  * contents are compared after each step.
  */
 final class SoakRound {
@@ -151,8 +151,8 @@ final class SoakRound {
     }
 
     /**
-     * Waits for the readiness report. Every round leaves a complete replica to promote, so the report must say
-     * {@code ready} if the replicas are connected.
+     * Waits for the readiness report. Every round has a promotable replica with complete data, so the report must
+     * say {@code ready} if the replicas are connected.
      */
     private ReadinessPrediction awaitReadiness() {
         environment.awaitWrite(oldPrimary);

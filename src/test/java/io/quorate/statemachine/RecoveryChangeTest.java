@@ -32,39 +32,39 @@ class RecoveryChangeTest {
 
     @Test
     void oneRecoveryRunsOnAClusterAtATime() {
-        assertThat(registerRecovery("u1", DB1, "db1:3306", false, NOW).isDone()).isTrue();
-        assertThat(reason(registerRecovery("u2", DB2, "db1:3306", false, NOW.plusSeconds(1))))
+        assertThat(registerRecovery("u1", DB1, "db1:3306", /* forced= */ false, NOW).isDone()).isTrue();
+        assertThat(reason(registerRecovery("u2", DB2, "db1:3306", /* forced= */ false, NOW.plusSeconds(1))))
                 .contains("recovery 1 of db1:3306")
                 .contains("is running");
-        assertThat(registerRecovery("u3", DB2, "db2:3306", false, NOW).isDone()).isTrue();
+        assertThat(registerRecovery("u3", DB2, "db2:3306", /* forced= */ false, NOW).isDone()).isTrue();
     }
 
     /** Two concurrent recoveries could promote two primaries. */
     @Test
     void aRunningRecoveryBlocksOtherRecoveriesEvenAfterTheBlockPeriod() {
-        registerRecovery("u1", DB1, "db1:3306", false, NOW);
+        registerRecovery("u1", DB1, "db1:3306", /* forced= */ false, NOW);
         Instant afterBlockPeriod = NOW.plus(HOUR).plus(HOUR);
-        assertThat(reason(registerRecovery("u2", DB2, "db1:3306", false, afterBlockPeriod)))
+        assertThat(reason(registerRecovery("u2", DB2, "db1:3306", /* forced= */ false, afterBlockPeriod)))
                 .endsWith("is running");
-        assertThat(reason(registerRecovery("u3", DB1, "db1:3306", true, afterBlockPeriod)))
+        assertThat(reason(registerRecovery("u3", DB1, "db1:3306", /* forced= */ true, afterBlockPeriod)))
                 .endsWith("is running");
         resolve("u1", Optional.empty());
-        assertThat(registerRecovery("u4", DB2, "db1:3306", false, afterBlockPeriod)
+        assertThat(registerRecovery("u4", DB2, "db1:3306", /* forced= */ false, afterBlockPeriod)
                         .isDone())
                 .isTrue();
     }
 
     @Test
     void aForcedRecoveryIsRefusedOnlyWhileAnotherRecoveryIsRunning() {
-        registerRecovery("u1", DB1, "db1:3306", false, NOW);
-        assertThat(registerRecovery("u2", DB1, "db1:3306", true, NOW.plusSeconds(1))
+        registerRecovery("u1", DB1, "db1:3306", /* forced= */ false, NOW);
+        assertThat(registerRecovery("u2", DB1, "db1:3306", /* forced= */ true, NOW.plusSeconds(1))
                         .isDone())
                 .isFalse();
         resolve("u1", Optional.of(DB2));
-        assertThat(registerRecovery("u3", DB1, "db1:3306", false, NOW.plusSeconds(2))
+        assertThat(registerRecovery("u3", DB1, "db1:3306", /* forced= */ false, NOW.plusSeconds(2))
                         .isDone())
                 .isFalse();
-        assertThat(registerRecovery("u4", DB1, "db1:3306", true, NOW.plusSeconds(2))
+        assertThat(registerRecovery("u4", DB1, "db1:3306", /* forced= */ true, NOW.plusSeconds(2))
                         .isDone())
                 .isTrue();
         assertThat(state.recoveries().recovery("u1").orElseThrow().acknowledgement())
@@ -73,23 +73,23 @@ class RecoveryChangeTest {
 
     @Test
     void theSuccessorIsNotFailedOverWithinTheBlockPeriod() {
-        registerRecovery("u1", DB1, "db1:3306", false, NOW);
+        registerRecovery("u1", DB1, "db1:3306", /* forced= */ false, NOW);
         resolve("u1", Optional.of(DB2));
-        Outcome secondFailover = registerRecovery("u2", DB2, "db2:3306", false, NOW.plusSeconds(10));
+        Outcome secondFailover = registerRecovery("u2", DB2, "db2:3306", /* forced= */ false, NOW.plusSeconds(10));
         assertThat(reason(secondFailover)).contains("blocks further recoveries until 2026-03-01T11:00:00Z");
-        assertThat(registerRecovery("u3", DB2, "db2:3306", false, NOW.plus(HOUR))
+        assertThat(registerRecovery("u3", DB2, "db2:3306", /* forced= */ false, NOW.plus(HOUR))
                         .isDone())
                 .isTrue();
     }
 
     @Test
     void aRecoveryThatFailedWithoutChangingAServerBlocksRetriesOnlyBriefly() {
-        registerRecovery("u1", DB1, "db1:3306", false, NOW);
+        registerRecovery("u1", DB1, "db1:3306", /* forced= */ false, NOW);
         apply(new RecoveryChange.ResolveRecovery(
                 "u1", RecoveryRecord.Result.failed(List.of("vetoed")), NOW.plusSeconds(2)));
-        assertThat(reason(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(31))))
+        assertThat(reason(registerRecovery("u2", DB1, "db1:3306", /* forced= */ false, NOW.plusSeconds(31))))
                 .contains("blocks further recoveries until 2026-03-01T10:00:32Z");
-        assertThat(registerRecovery("u3", DB1, "db1:3306", false, NOW.plusSeconds(32))
+        assertThat(registerRecovery("u3", DB1, "db1:3306", /* forced= */ false, NOW.plusSeconds(32))
                         .isDone())
                 .isTrue();
     }
@@ -98,18 +98,18 @@ class RecoveryChangeTest {
     void aPlannedTakeoverBlocksNothingOnceItHasEnded() {
         apply(new RecoveryChange.RegisterRecovery(
                 "u1", RecoveryKind.TAKEOVER, failure(DB1, "db1:3306"), "n1", 1, 0, true, NOW, HOUR));
-        assertThat(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(1))
+        assertThat(registerRecovery("u2", DB1, "db1:3306", /* forced= */ false, NOW.plusSeconds(1))
                         .isDone())
                 .isFalse();
         resolve("u1", Optional.of(DB2));
-        assertThat(registerRecovery("u3", DB2, "db2:3306", false, NOW.plusSeconds(2))
+        assertThat(registerRecovery("u3", DB2, "db2:3306", /* forced= */ false, NOW.plusSeconds(2))
                         .isDone())
                 .isTrue();
     }
 
     @Test
     void aRecoveryThatFailedAfterChangingAServerBlocksRetriesForTheFullBlockPeriod() {
-        registerRecovery("u1", DB1, "db1:3306", false, NOW);
+        registerRecovery("u1", DB1, "db1:3306", /* forced= */ false, NOW);
         RecoveryRecord.Result result = new RecoveryRecord.Result(
                 false,
                 Optional.empty(),
@@ -120,7 +120,7 @@ class RecoveryChangeTest {
                 List.of(),
                 List.of("a step failed"));
         apply(new RecoveryChange.ResolveRecovery("u1", result, NOW.plusSeconds(2)));
-        assertThat(reason(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(40))))
+        assertThat(reason(registerRecovery("u2", DB1, "db1:3306", /* forced= */ false, NOW.plusSeconds(40))))
                 .contains("blocks further recoveries until 2026-03-01T11:00:00Z");
     }
 
@@ -149,7 +149,7 @@ class RecoveryChangeTest {
                 "u1", RecoveryKind.PRIMARY, failure(DB1, "db1:3306"), "n1", 1, 0, false, NOW, Duration.ofSeconds(5)));
         apply(new RecoveryChange.ResolveRecovery(
                 "u1", RecoveryRecord.Result.failed(List.of("vetoed")), NOW.plusSeconds(2)));
-        assertThat(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(5))
+        assertThat(registerRecovery("u2", DB1, "db1:3306", /* forced= */ false, NOW.plusSeconds(5))
                         .isDone())
                 .isTrue();
     }
@@ -157,7 +157,7 @@ class RecoveryChangeTest {
     @Test
     void acknowledgingAClusterAllowsANewDetectionAndANewRecovery() {
         registerDetection(DB1, NOW);
-        registerRecovery("u1", DB1, "db1:3306", false, NOW);
+        registerRecovery("u1", DB1, "db1:3306", /* forced= */ false, NOW);
         resolve("u1", Optional.empty());
         apply(new Acknowledge(
                 new Acknowledge.Scope(Acknowledge.Scope.Kind.CLUSTER, "orders"),
@@ -165,23 +165,23 @@ class RecoveryChangeTest {
                 "acknowledged",
                 NOW.plusSeconds(5)));
         assertThat(registerDetection(DB1, NOW.plusSeconds(6)).isDone()).isTrue();
-        assertThat(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(6))
+        assertThat(registerRecovery("u2", DB1, "db1:3306", /* forced= */ false, NOW.plusSeconds(6))
                         .isDone())
                 .isTrue();
     }
 
     @Test
     void anAbandonedRecoveryDoesNotBlockTheNextRecovery() {
-        registerRecovery("u1", DB1, "db1:3306", false, NOW);
+        registerRecovery("u1", DB1, "db1:3306", /* forced= */ false, NOW);
         apply(new RecoveryChange.AbandonRecovery("u1", "the node stopped", NOW.plusSeconds(3)));
-        assertThat(registerRecovery("u2", DB1, "db1:3306", false, NOW.plusSeconds(4))
+        assertThat(registerRecovery("u2", DB1, "db1:3306", /* forced= */ false, NOW.plusSeconds(4))
                         .isDone())
                 .isTrue();
     }
 
     @Test
     void anEndedRecoveryCannotEndAgain() {
-        registerRecovery("u1", DB1, "db1:3306", false, NOW);
+        registerRecovery("u1", DB1, "db1:3306", /* forced= */ false, NOW);
         assertThat(resolve("u1", Optional.of(DB2)).isDone()).isTrue();
         assertThat(resolve("u1", Optional.empty()).isDone()).isFalse();
         assertThat(state.recoveries().recovery("u1").orElseThrow().successor()).contains(DB2);
@@ -189,7 +189,7 @@ class RecoveryChangeTest {
 
     @Test
     void housekeepingKeepsRunningRecoveries() {
-        registerRecovery("u1", DB1, "db1:3306", false, NOW);
+        registerRecovery("u1", DB1, "db1:3306", /* forced= */ false, NOW);
         apply(new RecoveryChange.RecordSteps("u1", List.of(new RecoveryChange.RecordSteps.Step(NOW, "started"))));
         Instant later = NOW.plus(Duration.ofDays(30));
         apply(new HousekeepingChange.RemoveExpired(later, later, later));

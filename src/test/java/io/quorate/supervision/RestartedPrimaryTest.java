@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A primary's {@link PrimaryRole} settings that a restart has reset are kept in a tag until they are restored. */
+/** If a restart resets a primary's settings ({@link PrimaryRole}), a tag keeps them until they are restored. */
 class RestartedPrimaryTest {
 
     private static final InstanceKey DB1 = Topologies.key("db1");

@@ -206,7 +206,7 @@ class SupervisorTest {
     }
 
     private static CompletableFuture<RecoveryOutcome> recoverDb1(Supervisor supervisor) {
-        RecoverCommand command = new RecoverCommand(DB1, Optional.empty(), true, new CompletableFuture<>());
+        RecoverCommand command = new RecoverCommand(DB1, Optional.empty(), /* skipsHooks= */ true, new CompletableFuture<>());
         supervisor.recover(command);
         return command.outcome();
     }
@@ -359,7 +359,7 @@ class SupervisorTest {
         log.rejectNext(RecoveryChange.ResolveRecovery.class);
 
         assertThat(supervisors
-                        .recover(DB1, Optional.empty(), true)
+                        .recover(DB1, Optional.empty(), /* skipsHooks= */ true)
                         .toCompletableFuture()
                         .join())
                 .isInstanceOf(RecoveryOutcome.Completed.class);
@@ -374,7 +374,7 @@ class SupervisorTest {
         log.rejectNext(RecoveryChange.ResolveRecovery.class);
         losesLeaseInHook = true;
         assertThat(supervisors
-                        .recover(DB1, Optional.empty(), false)
+                        .recover(DB1, Optional.empty(), /* skipsHooks= */ false)
                         .toCompletableFuture()
                         .join())
                 .isInstanceOf(RecoveryOutcome.Completed.class);

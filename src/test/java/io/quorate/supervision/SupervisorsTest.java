@@ -171,7 +171,7 @@ class SupervisorsTest {
     @Test
     void theRecoveryOfAnUnknownServerIsRefused() {
         assertThat(supervisors
-                        .recover(DB1, Optional.empty(), false)
+                        .recover(DB1, Optional.empty(), /* skipsHooks= */ false)
                         .toCompletableFuture()
                         .join())
                 .isInstanceOf(RecoveryOutcome.NotAttempted.class);

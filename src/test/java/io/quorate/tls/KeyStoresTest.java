@@ -34,7 +34,7 @@ class KeyStoresTest {
             store.store(out, new char[0]);
         }
 
-        assertThat(TlsContexts.trustManager(Optional.of(file), false).getAcceptedIssuers())
+        assertThat(TlsContexts.trustManager(Optional.of(file), /* skipVerify= */ false).getAcceptedIssuers())
                 .isEqualTo(chain);
         assertThat(((X509KeyManager) TlsContexts.keyManager(file, file, noPassphrases)).getCertificateChain("client"))
                 .isEqualTo(chain);

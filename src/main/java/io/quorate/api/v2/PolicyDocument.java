@@ -42,7 +42,6 @@ public record PolicyDocument(
             @ApiDoc("Values by name, as strings; null removes an override.") @JsonSetter(contentNulls = Nulls.SET)
             Map<String, Optional<String>> settings) {}
 
-    /** @param overrides the cluster's overrides */
     public static PolicyDocument of(
             ClusterView cluster, ConfiguredPolicy configuredPolicy, Map<String, String> overrides) {
         ClusterPolicy policy = configuredPolicy.forCluster(overrides);

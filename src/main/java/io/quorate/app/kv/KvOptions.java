@@ -87,8 +87,8 @@ public final class KvOptions {
     }
 
     /**
-     * Returns the addresses from the options. If an existing Raft log or {@code peers.json} uses the node ID in the
-     * form of Quorate's first release, the addresses keep that form, because Raft identifies members by ID.
+     * Returns the addresses from the options. Quorate's first release wrote node IDs in a different format. If an
+     * existing Raft log or {@code peers.json} uses that format, it is kept, because Raft identifies members by ID.
      */
     KvAddresses addresses(String localAddress) throws IOException {
         KvAddresses configuredAddresses = KvAddresses.of(http, raft, localAddress);
@@ -119,7 +119,7 @@ public final class KvOptions {
 
     /**
      * The HTTP addresses to send join requests to; empty to start a new Raft cluster. If {@code --rjoin} is absent or
-     * lists this node first, the result is the former peers in {@code peers.json} that are still in a Raft cluster.
+     * lists this node first, returns those former peers from {@code peers.json} that are still in a Raft cluster.
      */
     public List<String> joinAddresses(Predicate<String> isInCluster) throws IOException {
         KvAddresses addresses = addresses();

@@ -76,9 +76,9 @@ final class DataFileBackup implements AutoCloseable {
     }
 
     /**
-     * Restores the replicated state from the backup that the data file holds. This happens only if this node did not
-     * write that backup, and either the store is empty or this is a single node whose data file was replaced. Call only
-     * after the replicated log has caught up.
+     * Restores the replicated state from the backup that the data file holds. A backup that this node wrote is never
+     * restored. Any other backup is restored if the store is empty, or if this is a single node whose data file was
+     * replaced. Call only after the replicated log has caught up.
      *
      * @return whether the backup in the file may now be overwritten
      */

@@ -41,7 +41,7 @@ final class OrchestratorWatch {
     private volatile Optional<String> blockReason = Optional.empty();
 
     /**
-     * Create the watch before the log starts. The constructor keeps the node from becoming the leader until the first
+     * Must be called before the replicated log starts. Keeps the node from becoming the leader until the first
      * check has run.
      */
     OrchestratorWatch(Configuration configuration, Config akkaConfig, SingleNodeLog log) {

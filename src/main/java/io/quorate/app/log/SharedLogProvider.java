@@ -40,7 +40,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The log in a MySQL backend, which several nodes can share. */
+/** Provides a replicated log that is stored in a MySQL backend, which several nodes can share. */
 public final class SharedLogProvider implements LogProvider {
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedLogProvider.class);
@@ -113,6 +113,7 @@ public final class SharedLogProvider implements LogProvider {
         log.start();
     }
 
+    /** Handles a backend that has lost log entries which this node had already applied. */
     private void onRewind(SharedLog.Rewind rewind) {
         String message = "The backend lost changes: this node had applied entry " + rewind.appliedIndex()
                 + ", and now follows a different log that ends at entry " + rewind.backendIndex()

@@ -149,7 +149,7 @@ public final class ApiReader {
             String cluster = text(info, "ClusterName");
             String alias = text(info, "ClusterAlias");
             if (clusters.contains(cluster) && !alias.isEmpty() && !alias.equals(cluster)) {
-                aliases.add(new ImportedAlias(cluster, alias, false));
+                aliases.add(new ImportedAlias(cluster, alias, /* isDetected= */ false));
             }
         }
         return aliases;

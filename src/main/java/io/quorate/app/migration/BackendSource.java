@@ -55,7 +55,7 @@ public final class BackendSource {
             throw new SourceException(source, "the file does not exist or this user cannot read it");
         }
         try {
-            return readFile(file.toRealPath(), source, true);
+            return readFile(file.toRealPath(), source, /* isFirstAttempt= */ true);
         } catch (SQLException | IOException e) {
             boolean isBusy = e instanceof SQLException sqlException
                     && sqlException.getErrorCode() == SQLiteErrorCode.SQLITE_BUSY.code;
@@ -96,7 +96,7 @@ public final class BackendSource {
                 throw e;
             }
         }
-        return readFile(file, source, false);
+        return readFile(file, source, /* isFirstAttempt= */ false);
     }
 
     /** Runs SQLite's integrity check, because a damaged page or index can hide rows without failing a query. */

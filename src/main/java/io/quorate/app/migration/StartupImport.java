@@ -142,7 +142,7 @@ public final class StartupImport {
     private CompletionStage<Void> commit(ImportRequest request) {
         ImportPlan plan;
         try {
-            plan = ImportPlan.of(request, false, log.state(), configuration, clock.instant());
+            plan = ImportPlan.of(request, /* replace= */ false, log.state(), configuration, clock.instant());
         } catch (Rejected e) {
             throw new SourceException(request.source(), e.getMessage() + "; correct or delete that row");
         }

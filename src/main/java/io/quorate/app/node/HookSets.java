@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * The configured hooks: the default hooks, and the named sets that cluster policies select. If a policy names a set
  * that this node does not define, the default hooks run.
  *
- * @param missingShellWarning the warning that every recovery would be vetoed because the shell that runs hooks is
- *     missing; empty if there is no such veto
+ * @param missingShellWarning warns that the shell for hooks is missing, so that a failing hook would abort every
+ *     recovery; empty if that is not the case
  */
 record HookSets(HookRunner defaultHooks, Map<String, HookRunner> sets, Optional<String> missingShellWarning)
         implements RecoveryServices.Hooks {

@@ -51,7 +51,7 @@ final class NodeHealth implements HealthMonitor.Host {
 
     /**
      * @param channel empty on a node that monitors no servers
-     * @param monitoringChecks the checks of probes and hooks
+     * @param monitoringChecks the health checks for probing and for hooks
      */
     void start(ActorSystem<?> system, Optional<PeerChannel> channel, List<HealthCheck> monitoringChecks) {
         NodeCluster nodeCluster = logProvider.nodeCluster();

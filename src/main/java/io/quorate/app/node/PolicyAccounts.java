@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  * Selects the MySQL accounts to try for a server: first the account that its cluster's policy names, then the default
  * account. The fallback lets an operator set a policy before every server has the new account.
  *
- * <p>A server that was never probed is assigned to the cluster whose servers list it as a replica, source or Group
- * Replication member. Quorate therefore never sends that server the password of another cluster.
+ * <p>A server that was never probed belongs to a cluster only if a server of that cluster lists it as a replica, source
+ * or Group Replication member. Quorate therefore never sends that server the password of another cluster.
  *
  * @param defaultAccount the current {@code MySQLTopologyUser} and its password
  * @param credentialSets the accounts by the names that policies use

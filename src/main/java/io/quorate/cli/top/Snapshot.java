@@ -57,7 +57,7 @@ record Snapshot(
 
     /**
      * Groups the listed clusters by the cluster that they belong to. The API lists a former primary or lost replica as
-     * a separate cluster; such an entry is stored under the name of the cluster that left it behind. All ordinary
+     * a separate cluster; such an entry is stored under the name of its original cluster. All ordinary
      * clusters are stored under the empty string.
      */
     private static Map<String, List<JsonNode>> groupByOriginalCluster(JsonNode clusters) {

@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Maps the configuration to the journal settings, as Akka configuration that overrides {@code reference.conf}. */
+/** Converts Quorate's configuration to the Akka journal settings that override {@code reference.conf}. */
 public final class ToJournal {
 
     /**

@@ -43,7 +43,7 @@ public final class ToKeyValueStores {
 
     private static ConsulSettings consul(Configuration config, String agent) {
         Optional<SSLContext> tls = config.get(PublishingKeys.CONSUL_SKIP_VERIFY)
-                ? Optional.of(TlsContexts.of(Optional.empty(), TlsContexts.trustManager(Optional.empty(), true)))
+                ? Optional.of(TlsContexts.of(Optional.empty(), TlsContexts.trustManager(Optional.empty(), /* skipVerify= */ true)))
                 : config.optionalText(PublishingKeys.CONSUL_CA_FILE)
                         .map(Path::of)
                         .map(TlsContexts::trusting);
@@ -69,7 +69,7 @@ public final class ToKeyValueStores {
                 ? Optional.of(TlsContexts.of(
                         certificate.map(file ->
                                 TlsContexts.keyManager(file, key.orElse(file), PassphrasePrompt::cachedPassphrase)),
-                        TlsContexts.trustManager(caFile, false)))
+                        TlsContexts.trustManager(caFile, /* skipVerify= */ false)))
                 : Optional.empty();
         return new EtcdSettings(
                 endpoints, config.get(PublishingKeys.ETCD_USER), config.get(PublishingKeys.ETCD_PASSWORD), tls);

@@ -53,7 +53,7 @@ public final class ToRaft {
                 tls(config),
                 Optional.empty(),
                 Optional.empty(),
-                true,
+                /* formsAkkaCluster= */ true,
                 Map.of());
     }
 

@@ -37,14 +37,14 @@ public final class Authenticator {
     /** Empty if the caller has no access at all. */
     public Optional<Caller> caller(HttpRequest request) {
         return switch (authentication.method()) {
-            case NONE -> Optional.of(new Caller("", true)).map(this::applyReadOnly);
-            case READ_ONLY -> Optional.of(new Caller("", false));
+            case NONE -> Optional.of(new Caller("", /* mayWrite= */ true)).map(this::applyReadOnly);
+            case READ_ONLY -> Optional.of(new Caller("", /* mayWrite= */ false));
             case TOKEN -> Optional.of(tokenCaller(request)).map(this::applyReadOnly);
             case PROXY -> Optional.of(proxyCaller(request)).map(this::applyReadOnly);
             case BASIC ->
                 credentials(request)
                         .filter(this::matchesConfiguredAccount)
-                        .map(credentials -> applyReadOnly(new Caller(credentials.user(), true)));
+                        .map(credentials -> applyReadOnly(new Caller(credentials.user(), /* mayWrite= */ true)));
             case MULTI ->
                 credentials(request)
                         .filter(credentials ->
@@ -59,15 +59,15 @@ public final class Authenticator {
     }
 
     private Caller applyReadOnly(Caller caller) {
-        return authentication.readOnly() ? new Caller("", false) : caller;
+        return authentication.readOnly() ? new Caller("", /* mayWrite= */ false) : caller;
     }
 
     private Caller tokenCaller(HttpRequest request) {
         boolean isConfiguredAccount = !authentication.user().isEmpty()
                 && credentials(request).filter(this::matchesConfiguredAccount).isPresent();
         return isConfiguredAccount
-                ? new Caller(authentication.user(), true)
-                : tokens.owner(request).map(owner -> new Caller(owner, true)).orElse(new Caller("", false));
+                ? new Caller(authentication.user(), /* mayWrite= */ true)
+                : tokens.owner(request).map(owner -> new Caller(owner, /* mayWrite= */ true)).orElse(new Caller("", /* mayWrite= */ false));
     }
 
     private Caller proxyCaller(HttpRequest request) {

@@ -38,7 +38,7 @@ public record PathLookup(FleetLookup fleet) {
     }
 
     public CompletionStage<InstanceKey> key(ApiRequest request, String hostParameter, String portParameter) {
-        return fleet.resolve(literalKey(request, hostParameter, portParameter), true);
+        return fleet.resolve(literalKey(request, hostParameter, portParameter), /* fuzzy= */ true);
     }
 
     /**
@@ -148,7 +148,7 @@ public record PathLookup(FleetLookup fleet) {
     }
 
     /**
-     * Resolves a second server in the path, if there is one. For the role {@code below}, for example, the server is in
+     * Resolves a second server in the path, if there is one. For the prefix {@code below}, for example, the server is in
      * the parameters {@code belowHost} and {@code belowPort}.
      */
     public CompletionStage<Optional<InstanceKey>> optionalKey(ApiRequest request, String role) {

@@ -25,8 +25,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Renders servers and clusters as API v1 JSON. Frequently requested documents are cached in the fleet view or cluster
- * view that they were rendered from, for up to one second.
+ * Renders servers and clusters as API v1 JSON. Frequently requested documents are cached for up to one second, in
+ * the fleet view or cluster view that they were rendered from.
  */
 public final class TopologyRenderer {
 

@@ -126,7 +126,7 @@ public final class MysqlStore implements JournalStore {
             connections.setLossDetection(session.connection(), true);
             MysqlServerCheck.rejectReadOnly(session, settings.mysql());
             ownership.verifyEpoch(session);
-            // Turn off loss detection: from this point on, closing the connection would fail the write.
+            // Stop detecting lost connections: from this point on, closing the connection would fail the write.
             connections.setLossDetection(session.connection(), false);
             return session;
         } catch (SQLException e) {

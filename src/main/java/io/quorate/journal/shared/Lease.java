@@ -21,8 +21,8 @@ public record Lease(
         LogPosition logEnd) {
 
     /**
-     * Whether a node with {@code LogMode: single} has opened the journal since this lease was written. The hash in the
-     * lease then does not cover the end of the log.
+     * Whether a node with {@code LogMode: single} has opened the journal since this lease was written. If so, the
+     * hash in {@code logEnd} does not cover the entries that the single node appended.
      */
     public boolean wasBypassedBySingleNode() {
         return ownerEpoch != epoch;

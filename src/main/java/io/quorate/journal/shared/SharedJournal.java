@@ -83,7 +83,7 @@ public final class SharedJournal {
     }
 
     private StreamState streamState(Session session) throws SQLException {
-        return events.find(session, PERSISTENCE_ID, false).orElseThrow();
+        return events.find(session, PERSISTENCE_ID, /* forUpdate= */ false).orElseThrow();
     }
 
     private List<EventRow> entriesAfter(Session session, long index) throws SQLException {
@@ -94,8 +94,8 @@ public final class SharedJournal {
 
     /**
      * Runs the first write of an epoch, which deletes all rows beyond the end of the log. The connected MySQL server
-     * has no such rows, but a former primary of the backend may have some that it never replicated. Statement-based
-     * replication runs the same statements on that server and so deletes them.
+     * has no such rows, but a former primary of the backend may have some that it never replicated. When that server
+     * becomes a replica, statement-based replication repeats the deletion there.
      *
      * @return the index of the newest snapshot
      */

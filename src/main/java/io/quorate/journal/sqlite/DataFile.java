@@ -17,7 +17,7 @@ import org.sqlite.SQLiteOpenMode;
  */
 public record DataFile(Path path) {
 
-    /** The orchestrator or ham4db node that is active on this file. */
+    /** The orchestrator or ham4db node that currently holds the leader election row in this file, if any. */
     public Optional<String> activeOrchestratorNode() throws SQLException {
         if (!Files.exists(path)) {
             return Optional.empty();

@@ -39,7 +39,7 @@ public final class SqliteStore implements JournalStore {
 
     /**
      * Twice the size of one write-ahead log (WAL) frame. The WAL needs one frame for each page written between two
-     * checkpoints, and is truncated when it has grown to more than twice that size.
+     * checkpoints. It is truncated when it is more than twice as large as those frames together.
      */
     private static final long MAX_WAL_BYTES_PER_PAGE = 2 * 4120L;
 

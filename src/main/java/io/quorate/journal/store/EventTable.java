@@ -45,7 +45,7 @@ public final class EventTable {
     }
 
     public StreamState findOrCreate(Session session, String persistenceId) throws SQLException {
-        Optional<StreamState> storedState = find(session, persistenceId, true);
+        Optional<StreamState> storedState = find(session, persistenceId, /* forUpdate= */ true);
         return storedState.isPresent() ? storedState.get() : create(session, persistenceId);
     }
 
@@ -163,7 +163,7 @@ public final class EventTable {
      */
     public void replay(Session session, String persistenceId, long from, long to, long max, Consumer<EventRow> sink)
             throws SQLException {
-        Optional<StreamState> storedState = find(session, persistenceId, false);
+        Optional<StreamState> storedState = find(session, persistenceId, /* forUpdate= */ false);
         if (storedState.isEmpty() || max <= 0) {
             return;
         }

@@ -95,7 +95,7 @@ public final class SnapshotTable {
 
     /** Deletes the rows of the snapshots in the range. Returns their IDs, whose chunks the caller must delete. */
     public List<Long> unpublish(Session session, String persistenceId, SnapshotRange range) throws SQLException {
-        Optional<StreamState> stream = eventTable.find(session, persistenceId, true);
+        Optional<StreamState> stream = eventTable.find(session, persistenceId, /* forUpdate= */ true);
         return stream.isPresent() ? unpublish(session, stream.get(), range) : List.of();
     }
 
@@ -141,7 +141,7 @@ public final class SnapshotTable {
     /** The newest snapshot in the range, verified; empty when there is none. */
     public Optional<SnapshotRow.Loaded> newest(Session session, String persistenceId, SnapshotRange range)
             throws SQLException {
-        Optional<StreamState> stream = eventTable.find(session, persistenceId, false);
+        Optional<StreamState> stream = eventTable.find(session, persistenceId, /* forUpdate= */ false);
         if (stream.isEmpty()) {
             return Optional.empty();
         }

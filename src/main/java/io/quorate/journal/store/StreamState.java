@@ -3,7 +3,7 @@ package io.quorate.journal.store;
 import java.util.Optional;
 
 /**
- * The writer's state of one persistence ID.
+ * The sequence numbers that the journal's writer tracks for one persistence ID.
  *
  * @param id the numeric key that stands for the persistence ID in the tables
  * @param highestNr the highest sequence number ever written, even if deleted; 0 before the first event

@@ -20,7 +20,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Writes publications to one Consul data center. */
+/**
+ * Writes publications to one Consul data center. A publication is the set of keys that hold a primary's address. Its
+ * stamp is a version, stored under a key of its own.
+ */
 final class ConsulDataCenter {
 
     private static final JsonNodeFactory JSON_NODES = JsonNodeFactory.instance;

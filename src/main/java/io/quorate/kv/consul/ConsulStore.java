@@ -12,7 +12,8 @@ import java.util.Optional;
 
 /**
  * Publishes to Consul through its HTTP API. A publication is one transaction that starts with a check-and-set of the
- * stamp. Each data center has its own stamp, and {@link #catalog} lists the data centers as separate destinations.
+ * stamp, a key that holds the revision of the last publication. Each data center has its own stamp, and
+ * {@link #catalog} lists the data centers as separate destinations.
  */
 public final class ConsulStore implements KeyValueStore {
 

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Publishes to etcd v3. A publication is one transaction, which requires that the stamp has not changed since it was
- * read. Reads are linearizable.
+ * Publishes to etcd v3. A publication (the keys that hold a primary's address) is written in one transaction, which
+ * succeeds only if the stored version, the stamp, has not changed since it was read. Reads are linearizable.
  */
 public final class EtcdStore implements KeyValueStore {
 

@@ -19,8 +19,8 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Publishes to ZooKeeper through Apache Curator. A publication is one transaction, which requires that the stamp's
- * version has not changed since it was read.
+ * Publishes to ZooKeeper through Apache Curator. Each publication is written in one transaction, together with a
+ * stamp that records its revision. The transaction fails if the stamp's znode has changed since it was read.
  */
 public final class ZooKeeperStore implements KeyValueStore {
 

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 public record NoPeers(String self) implements PeerChannel {
     @Override
     public List<PeerNode> nodes() {
-        return List.of(PeerNode.voter(self, Optional.empty(), true));
+        return List.of(PeerNode.voter(self, Optional.empty(), /* isActive= */ true));
     }
 
     @Override

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes snapshots and deletes the entries that they cover, in small steps within the leader's transactions. Entries
- * since the previous snapshot are kept, so that followers need not reload. For the log's thread only.
+ * since the previous snapshot are kept, so that followers need not load the new snapshot. Use only on the log's thread.
  */
 final class Compactor {
 

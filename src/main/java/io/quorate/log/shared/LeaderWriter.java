@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Runs the backend transactions that acquire, renew and release the lease, and that append entries. For the log's
- * thread only.
+ * Runs the backend transactions that acquire, renew and release the lease, and that append entries. Only the log's own
+ * thread may call this class.
  */
 final class LeaderWriter {
 

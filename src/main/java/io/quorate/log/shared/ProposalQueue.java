@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** This node's proposals, in order. Any thread may add; the log's thread takes. */
+/** This node's proposals, in order. Any thread may add proposals; only the shared log's thread removes batches. */
 final class ProposalQueue {
 
     static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -38,8 +38,8 @@ public final class ErrantGtids {
     }
 
     /**
-     * Like {@link #of}, but allows for transactions that reach the replica through its source although no ancestor
-     * wrote them. Examples are transactions of Galera or Group Replication members, or from another channel of the
+     * Like {@link #of}, but also handles transactions that no ancestor wrote and that still reach the replica through
+     * its source. Examples are transactions of Galera or Group Replication members, or from another channel of the
      * source. Such a transaction may simply be newer than the source's probe, so it counts as errant only if it is in
      * {@code executedBeforeSourceProbe}.
      *

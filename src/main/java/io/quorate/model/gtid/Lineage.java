@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Identifies a replica's ancestors and its replication group. Transactions that these servers wrote can appear in the
- * replica's probe before they appear in its source's probe, so {@link ErrantGtids} does not count them as errant.
+ * Identifies a replica's ancestors and its replication group. A probe of the replica can show transactions of these
+ * servers that the last probe of its source does not show yet, so {@link ErrantGtids} does not count them as errant.
  *
  * @param uuids the server UUIDs of the ancestors, and the UUIDs that their group uses in GTIDs
  * @param serverIds the server IDs of the ancestors; only MariaDB GTIDs contain them

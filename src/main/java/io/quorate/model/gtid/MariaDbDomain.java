@@ -43,6 +43,7 @@ record MariaDbDomain(@JsonProperty("heads") List<MariaDbGtid> lastGtids) {
         return of(Stream.concat(lastGtids.stream(), other.lastGtids.stream()).toList());
     }
 
+    /** Estimates how many of this domain's transactions {@code other} lacks. */
     long countBeyond(MariaDbDomain other) {
         boolean contained = lastGtids.stream().allMatch(other::contains);
         // If the histories have diverged, the point of divergence is unknown, but at least one transaction differs.

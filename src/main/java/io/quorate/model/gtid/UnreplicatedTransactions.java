@@ -1,12 +1,12 @@
 package io.quorate.model.gtid;
 
-/** Finds the transactions that one server has executed and another cannot be proven to have. */
+/** Finds the transactions that one server has executed and that may be missing on another server. */
 public final class UnreplicatedTransactions {
 
     private UnreplicatedTransactions() {}
 
     /**
-     * Returns the transactions of {@code executed} that {@code otherExecuted} does not provably contain. The result is
+     * Returns the transactions of {@code executed} that may be missing from {@code otherExecuted}. The result is
      * exact for MySQL. A MariaDB binary log state lists only the last GTID of each domain and server ID, so on MariaDB
      * the result may include transactions that the other server does have.
      */

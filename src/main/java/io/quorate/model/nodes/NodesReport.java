@@ -18,7 +18,7 @@ import java.util.Set;
  *
  * @param codesRequiringVote the analysis codes whose recovery needs a vote; empty when the leader decides alone
  * @param serverCount the number of known servers
- * @param tallies the tallies of the votes that the leader is currently holding
+ * @param tallies the current tally of each vote in progress on the leader
  * @param refutedVoteCount how many votes refuted a failure while this process was the leader
  * @param overdueVoteCount how many votes timed out while this process was the leader
  * @param isOverloaded whether this node is behind with its probes

@@ -16,7 +16,7 @@ public record Vote(
         State state,
         String detail) {
 
-    /** The result of the node's latest attempt. */
+    /** The result of the node's latest attempt to reach the server. */
     public enum State {
         FAILED("cannot reach it"),
         REACHED("reaches it"),

@@ -120,7 +120,7 @@ public final class ConnectionFactory {
         for (Accounts.Account account : candidates.subList(0, candidates.size() - 1)) {
             try {
                 return openWithAdminFallback(
-                        new Attempt(key, account, resolvedAddresses, readTimeout, deadline, pendingIoListener, false));
+                        new Attempt(key, account, resolvedAddresses, readTimeout, deadline, pendingIoListener, /* isAdminInterface= */ false));
             } catch (SQLException e) {
                 if (!SqlErrors.isAccessDenied(e)) {
                     throw e;
@@ -133,8 +133,7 @@ public final class ConnectionFactory {
                 resolvedAddresses,
                 readTimeout,
                 deadline,
-                pendingIoListener,
-                false));
+                pendingIoListener, /* isAdminInterface= */ false));
     }
 
     private ServerConnection openWithAdminFallback(Attempt attempt) throws SQLException, IOException {
@@ -169,7 +168,7 @@ public final class ConnectionFactory {
                     original.readTimeout(),
                     Deadline.in(timeout.dividedBy(2)),
                     original.pendingIoListener(),
-                    true));
+                    /* isAdminInterface= */ true));
         } catch (SQLException | IOException e) {
             tooManyConnections.addSuppressed(e);
             throw tooManyConnections;
@@ -187,8 +186,8 @@ public final class ConnectionFactory {
 
     private ServerConnection open(Attempt attempt) throws SQLException, IOException {
         return switch (settings.tls().use()) {
-            case NEVER -> connect(attempt, false);
-            case ALWAYS -> connect(attempt, true);
+            case NEVER -> connect(attempt, /* encrypted= */ false);
+            case ALWAYS -> connect(attempt, /* encrypted= */ true);
             case IF_REQUIRED -> openWithTlsFallback(attempt);
         };
     }
@@ -211,13 +210,13 @@ public final class ConnectionFactory {
             return openWithKnownTls(attempt);
         }
         try {
-            return connect(attempt, false);
+            return connect(attempt, /* encrypted= */ false);
         } catch (SQLException plaintextError) {
             if (!SqlErrors.isAccessDenied(plaintextError)) {
                 throw plaintextError;
             }
             try {
-                ServerConnection connection = connect(attempt, true);
+                ServerConnection connection = connect(attempt, /* encrypted= */ true);
                 tlsRequirements.add(attempt.key());
                 return connection;
             } catch (SQLException | IOException tlsError) {
@@ -232,7 +231,7 @@ public final class ConnectionFactory {
 
     private ServerConnection openWithKnownTls(Attempt attempt) throws SQLException, IOException {
         try {
-            return connect(attempt, true);
+            return connect(attempt, /* encrypted= */ true);
         } catch (SQLException e) {
             tlsRequirements.remove(attempt.key());
             throw e;

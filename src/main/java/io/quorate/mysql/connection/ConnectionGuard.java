@@ -115,7 +115,7 @@ public final class ConnectionGuard {
             String message = "The connection to " + key + " was still in use by another call after "
                     + deadline.limit().toMillis() + " ms";
             throw new ServerException(
-                    new ProbeFailure(ProbeFailure.Kind.SERVER_ERROR, message, false),
+                    new ProbeFailure(ProbeFailure.Kind.SERVER_ERROR, message, /* isPartial= */ false),
                     0,
                     new IllegalStateException(message));
         }

@@ -33,9 +33,9 @@ import java.util.function.Supplier;
  * abandoned handshake towards {@code max_connect_errors} and then blocks the node's host. The node could then no longer
  * fence the server.
  *
- * <p>After a timeout, the next caller for the same target continues to wait for the unfinished login. Further logins
- * start at growing intervals, in case a proxy has lost that connection. A login that finishes when no caller is waiting
- * is closed shortly afterwards. Thread-safe.
+ * <p>After a timeout, the next caller for the same target continues to wait for the unfinished login. Additional
+ * logins start at growing intervals, in case a proxy has dropped the unfinished login's connection. If a login finishes
+ * when no caller is waiting, its connection is closed shortly afterwards. Thread-safe.
  */
 final class Logins {
 

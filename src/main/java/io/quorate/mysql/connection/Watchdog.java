@@ -26,8 +26,8 @@ public final class Watchdog {
     /** Runs {@code onTimeout} once, unless the guard is closed before the timeout. */
     Guard guard(Duration timeout, Runnable onTimeout) {
         if (hasEarlyTask.compareAndSet(false, true)) {
-            // The timer thread is woken whenever a new task becomes the earliest one. Keeping this short task scheduled
-            // makes such wake-ups rare.
+            // The timer thread is woken whenever a new task becomes the earliest one. This placeholder task is due
+            // before most timeouts, which makes such wake-ups rare.
             var unused = timer.schedule(() -> hasEarlyTask.set(false), 1, TimeUnit.SECONDS);
         }
         AtomicBoolean fired = new AtomicBoolean();

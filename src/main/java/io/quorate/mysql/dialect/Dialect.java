@@ -87,10 +87,10 @@ public sealed interface Dialect permits MySqlDialect, MariaDbDialect {
      */
     List<String> failingTransactions(String channel);
 
-    /** The query returns 0 if the set was executed in time. */
+    /** A query that waits for the GTID set, and returns 0 if the set was executed in time. */
     String awaitExecuted(GtidSet set, Duration timeout);
 
-    /** The query returns a non-negative number if the channel reached the source's coordinates in time. */
+    /** A query that waits for the source's coordinates, and returns a non-negative number if they are reached in time. */
     String awaitPosition(String channel, String file, long position, Duration timeout);
 
     /** The dialect to try if the server rejects this dialect's syntax; empty if there is none. */

@@ -151,7 +151,7 @@ final class JdbcServerGateway implements ServerGateway {
         });
         if (script.hasRoles()
                 && instance.impairments().missingPrivileges().stream()
-                        .anyMatch(privilege -> Privileges.isRequired(privilege, true))) {
+                        .anyMatch(privilege -> Privileges.isRequired(privilege, /* makesWritable= */ true))) {
             // Reconnect for the next probe. Default roles are activated at login, so only a new connection sees a
             // privilege that was added through a role.
             guard.close();

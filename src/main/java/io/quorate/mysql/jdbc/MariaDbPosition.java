@@ -44,7 +44,7 @@ final class MariaDbPosition {
          * that the server wrote under an earlier {@code server_id}.
          */
         MariaDbGtidSet merged() {
-            return overlay(replicaPosition, binlogPosition, false);
+            return overlay(replicaPosition, binlogPosition, /* allowRewind= */ false);
         }
 
         /** Whether the server has replicated past the end of its binary log in some domain. */

@@ -19,7 +19,7 @@ final class NetTimeoutOverride {
     private static final String TIMEOUT_VARIABLE = "slave_net_timeout";
 
     /**
-     * Selects whether Quorate's account was the last to set the variable. Needs MySQL 8.0 or later. The old and the new
+     * Queries whether Quorate's account was the last to set the variable. Needs MySQL 8.0 or later. The old and the new
      * variable name each have their own row.
      */
     private static final String SET_BY_THIS_ACCOUNT = """

@@ -16,8 +16,8 @@ import java.util.Optional;
  * {@code replica_net_timeout}, by default a minute, and cannot be stopped meanwhile. So the timeout is lowered while
  * the thread connects, and always restored before returning.
  *
- * <p>A thread that has connected keeps the low timeout for its reads, so a forced reconnect restarts it once more with
- * the original value. If Quorate's account may not lower the timeout, the thread starts with the normal value, and a
+ * <p>An I/O thread that has connected keeps using the low timeout for its reads. A forced reconnect therefore restarts
+ * the thread a second time, after the original timeout is restored. If Quorate's account may not lower the timeout, the thread starts with the normal value, and a
  * failed source is detected only by later probes.
  *
  * <p>Source: MySQL manual, {@code replica_net_timeout}: "the number of seconds to wait for more data or a heartbeat
@@ -101,8 +101,8 @@ final class Reconnection {
     }
 
     /**
-     * Resets a timeout that a crashed node left lowered. It waits first, because a running node may have lowered the
-     * value, and would then restore it within the duration of one reconnect attempt.
+     * Resets a timeout that a crashed node left lowered. Waits for the duration of one reconnect attempt first: if a
+     * running node lowered the timeout, that node restores it within this time.
      */
     private static boolean resetLeftoverTimeout(ServerConnection connection, long seconds, Duration timeout)
             throws SQLException {

@@ -54,11 +54,11 @@ final class ScheduledEventCommands {
     boolean enable(List<Name> names) throws SQLException {
         Set<Name> wantedNames = Set.copyOf(names);
         List<Row> allEvents = session.query(EVENTS_QUERY);
-        List<Row> eventsToEnable = filterEvents(allEvents, false, wantedNames::contains);
+        List<Row> eventsToEnable = filterEvents(allEvents, /* isEnabled= */ false, wantedNames::contains);
         if (isOn("event_scheduler")) {
             alter(eventsToEnable, "ENABLE");
         } else {
-            alter(filterEvents(allEvents, true, name -> !wantedNames.contains(name)), disabledClause);
+            alter(filterEvents(allEvents, /* isEnabled= */ true, name -> !wantedNames.contains(name)), disabledClause);
             Cleanup.runWithCleanup(session, Statements.START_SCHEDULER, unused -> alter(eventsToEnable, "ENABLE"));
         }
         Set<Name> existingNames = allEvents.stream().map(EventReader::name).collect(Collectors.toSet());
@@ -75,7 +75,7 @@ final class ScheduledEventCommands {
 
     /** See {@link io.quorate.mysql.ServerGateway#disableEvents}. */
     boolean disable(List<Name> names) throws SQLException {
-        List<Row> events = filterEvents(session.query(EVENTS_QUERY), true, Set.copyOf(names)::contains);
+        List<Row> events = filterEvents(session.query(EVENTS_QUERY), /* isEnabled= */ true, Set.copyOf(names)::contains);
         if (events.isEmpty() || !profile.has("super_read_only") || !isOn("super_read_only")) {
             return alter(events, disabledClause);
         }

@@ -203,7 +203,8 @@ public final class Statements {
     }
 
     /**
-     * Sent before making the server writable; see {@link io.quorate.mysql.TransactionHistory#continueSequenceNumbers}.
+     * On MariaDB, makes new GTIDs continue after the last applied sequence number. Sent before making the server
+     * writable; see {@link io.quorate.mysql.TransactionHistory#continueSequenceNumbers}.
      */
     public List<String> continueSequenceNumbers() {
         return version.isMariaDb()

@@ -56,7 +56,7 @@ final class UnstoredAccounts {
         stoppedWithUnstoredAccount.remove(channel);
     }
 
-    /** Throws if the I/O thread would have no account after a stop. */
+    /** Throws if the I/O thread could not be restarted after a stop, because its account would be lost. */
     void requireRestartable(Session session, String channel) throws SQLException {
         if (hasUnstoredAccount(session, channel)
                 && readConfiguredAccount(session).isEmpty()) {

@@ -233,8 +233,8 @@ public final class ProbeScript {
     }
 
     /**
-     * Whether a channel's source, user or I/O thread state has changed, so that the stored accounts may have changed
-     * too.
+     * Whether a channel's source, user or I/O thread state has changed, so that the server's replication
+     * credentials may have changed too.
      */
     private boolean haveAccountsChanged(Map<ProbeQuery, List<Row>> results) {
         int previousHash = channelAccountsHash;

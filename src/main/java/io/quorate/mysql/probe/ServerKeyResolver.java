@@ -31,7 +31,7 @@ public final class ServerKeyResolver {
             String message = connectedKey + " has an empty " + variable
                     + ", which MySQLHostnameResolveMethod requires; set it on the server," + " or use another method";
             throw new ServerException(
-                    new ProbeFailure(ProbeFailure.Kind.SERVER_ERROR, message, true),
+                    new ProbeFailure(ProbeFailure.Kind.SERVER_ERROR, message, /* isPartial= */ true),
                     0,
                     new IllegalStateException(message));
         }

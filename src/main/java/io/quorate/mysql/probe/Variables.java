@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  */
 final class Variables {
 
-    /** Contains both old and new names. If a server has both, the reader uses the first one it finds. */
+    /** Contains both old and new names. If a server has both, the probe uses the first that it finds. */
     static final List<String> PROBED_VARIABLES = List.of(
             "hostname",
             "report_host",

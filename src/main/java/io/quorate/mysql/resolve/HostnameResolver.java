@@ -11,8 +11,9 @@ import java.util.SortedMap;
 
 /**
  * Maps each host name to one canonical name, so that a server reported under several names appears only once. Names are
- * resolved according to {@code HostnameResolveMethod}. In addition, the name by which a server was reached maps to the
- * name that the server reports for itself. Results are cached for {@code ExpiryHostnameResolvesMinutes}.
+ * resolved according to {@code HostnameResolveMethod}. In addition, if a server reports a different name than
+ * the one used to connect to it, the reported name becomes the canonical name. Results are cached for
+ * {@code ExpiryHostnameResolvesMinutes}.
  *
  * <p>A cache miss blocks for up to the DNS timeout. Thread-safe.
  */

@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks a source for its own name, when its replicas know it under a name that Quorate does not recognize. Results
- * expire, because names can move to other servers. While a replica is disconnected from its source, the last result is
- * kept. Thread-safe.
+ * Finds a source's own host name by querying that source. This is needed when replicas connect to the source by a name
+ * that Quorate does not recognize. Results expire, because names can move to other servers. While a replica is
+ * disconnected from its source, the last result is kept. Thread-safe.
  */
 public final class SourceIdentifier {
 

@@ -95,7 +95,7 @@ final class CloneRunner {
                 if (cloneStatus
                         .filter(c -> c.state() == CloneStatus.State.RUNNING)
                         .isEmpty()) {
-                    connection.setReadOnly(true, true, READ_ONLY_TIMEOUT);
+                    connection.setReadOnly(/* readOnly= */ true, /* withSuperReadOnly= */ true, READ_ONLY_TIMEOUT);
                     return cloneStatus.isEmpty() ? Optional.of(startFailure) : failureOf(cloneStatus.get());
                 }
                 restartDeadline = tasks.deadline(restartTimeout);

@@ -155,7 +155,7 @@ final class ServerStepsRun {
                     .run()
                     .<StepOutcome>map(reason -> calls.wasRejectedByGuard()
                             ? new StepOutcome.RejectedByGuard(reason)
-                            : new StepOutcome.Failed(reason, false))
+                            : new StepOutcome.Failed(reason, /* isEffectUnknown= */ false))
                     .orElseGet(StepOutcome::succeeded);
         } catch (ServerException e) {
             return new StepOutcome.Failed(

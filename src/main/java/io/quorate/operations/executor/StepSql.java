@@ -135,6 +135,7 @@ final class StepSql implements Step.Visitor<List<String>> {
 
     @Override
     public List<String> setReadOnly(Step.SetReadOnly step) {
+        // Before a MariaDB server becomes writable, its GTID sequence numbers must continue from its applied position.
         List<String> statements = new ArrayList<>(step.readOnly() ? List.of() : sql.continueSequenceNumbers());
         statements.addAll(sql.setReadOnly(step.readOnly(), step.superReadOnly(), step.timeout()));
         return statements;

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /** Identifies the failed precondition of a refused request. More specific than {@link RefusalCode}; internal only. */
 public enum Cause {
     UNKNOWN_SERVER,
-    /** A request to stop monitoring a server (forget) named a server that is not monitored. */
+    /** The server to forget (stop monitoring) is not monitored. */
     NOTHING_TO_FORGET,
     INVALID_KEY,
     TIMED_OUT,
@@ -68,7 +68,7 @@ public enum Cause {
     /** The target of a move by Pseudo-GTID is a binlog server. */
     MATCH_WITH_BINLOG_SERVER,
     BINARY_LOGS_NEEDED,
-    /** A request to flush binary logs up to a file named a file that is older than the current binary log. */
+    /** The file up to which binary logs should be flushed is older than the current binary log. */
     EARLIER_BINARY_LOG,
     NEGATIVE_DELAY,
     SQL_THREAD_RUNNING,

@@ -33,14 +33,13 @@ public interface Operation {
     }
 
     /**
-     * Returns the server, if any, that is now the root of its own cluster and that this operation attaches to another
-     * cluster.
+     * If this operation attaches the root of one cluster to another cluster, returns that root server.
      */
     default Optional<InstanceKey> joiningServer() {
         return Optional.empty();
     }
 
-    /** Returns the server, if any, that a recovery left out of its cluster and that this operation reattaches. */
+    /** If this operation reattaches a server that a recovery left out of its cluster, returns that server. */
     default Optional<InstanceKey> rejoiningServer() {
         return Optional.empty();
     }

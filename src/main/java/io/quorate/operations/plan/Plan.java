@@ -11,8 +11,8 @@ import java.util.function.Predicate;
  * A sequence of stages that run one after another. {@link #toString} gives the text for a dry run.
  *
  * @param finallySteps steps that restart the threads that the plan stopped. Like a {@code finally} block, they run
- *     whether the stages succeeded or failed, unless this node has lost the right to change the servers. An entry is
- *     skipped if the stages have already run all its steps.
+ *     whether the stages succeeded or failed, unless this node has lost the right to change the servers. A server's
+ * entry is skipped if the stages have already run all of that entry's steps.
  */
 public record Plan(List<Stage> stages, List<ServerSteps> finallySteps) {
 

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * The expected topology after a plan has run.
  *
  * @param sources maps each server whose source changes to its new source, or to an empty value if it will have none
- * @param skipped the servers that the request covered but the plan does not move, each with the reason
+ * @param skipped the requested servers that the plan does not move, each with the reason
  * @param risks one sentence for each thing that may go wrong or be lost
  * @param chosen the server that the planner selected, if the operation selects one
  */

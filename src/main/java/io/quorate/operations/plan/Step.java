@@ -248,8 +248,8 @@ public sealed interface Step
     /**
      * Waits until both threads run and the I/O thread is connected. Fails as soon as a thread stops with an error.
      *
-     * @param settleTime how long at most to keep watching the threads after they have started, if the replica is behind
-     *     its source. The first transaction may fail and stop them again. Zero disables the watch.
+     * @param settleTime the maximum time to keep watching the started threads of a replica that is behind its
+     * source. The first transaction may fail and stop them again. Zero disables the watch.
      */
     record AwaitReplicating(InstanceKey key, String channel, Duration timeout, Duration settleTime) implements Step {
 

@@ -174,7 +174,7 @@ final class LiveLogQueries implements LogQueries {
                     List.of(Kind.BINARY_LOG),
                     settings(),
                     services.policy().catchUpTimeout(),
-                    false);
+                    /* isPrecheck= */ false);
             CorrelationCache correlationCache = new CorrelationCache();
             Optional<String> failure = new Correlation(
                             step,

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * When a cluster's primary joins another cluster, moves the first cluster's manually set alias to the second cluster,
- * provided that the second cluster has no manual alias.
+ * Moves a cluster's manually set alias when its primary becomes a replica in another cluster. The other cluster gets
+ * the alias, unless it already has a manual alias.
  * Detected aliases need no move, because they are read from the servers.
  */
 final class ClusterAliasMover {

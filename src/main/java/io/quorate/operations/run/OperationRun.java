@@ -62,8 +62,8 @@ final class OperationRun {
     /**
      * The state shared by all operations of one node.
      *
-     * @param borrowedMaintenanceIds the IDs of the maintenance records that operators created and that running
-     *     operations use as their locks; see {@link ServerLocks}
+     * @param borrowedMaintenanceIds the IDs of operator-created maintenance records that running operations use
+     *     in place of their own locks; see {@link ServerLocks}
      * @param shutdownGuard a guard that rejects further steps once the node is shutting down
      */
     record SharedState(

@@ -198,8 +198,8 @@ public final class PrimaryPublisher implements AutoCloseable {
     }
 
     /**
-     * Creates the series ID if the replicated store has none. This random ID identifies the store, so that its version
-     * stamps are not compared with those of another store. Keys written earlier are published once the ID exists.
+     * Creates the random ID of the replicated store (the "series ID") if there is none yet. The ID keeps this store's
+     * version stamps from being compared with those of another store. Keys written earlier are published once the ID exists.
      */
     private void ensureSeriesId() {
         if (log.state().keyValues().get(StoredPrimaries.SERIES_KEY).isPresent()) {

@@ -59,14 +59,14 @@ final class PrimarySubmission {
 
     /** Checks the published primary of every cluster, and updates it if necessary. */
     void updateClusters() {
-        updateClusters(false);
+        updateClusters(/* checksOnlyChangedClusters= */ false);
     }
 
     /**
      * Updates only the clusters whose published server is not their primary. Cheap if there is no such cluster.
      */
     void updateChangedClusters() {
-        updateClusters(true);
+        updateClusters(/* checksOnlyChangedClusters= */ true);
     }
 
     private void updateClusters(boolean checksOnlyChangedClusters) {

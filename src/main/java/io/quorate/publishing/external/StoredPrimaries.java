@@ -21,7 +21,7 @@ import java.util.TreeSet;
  */
 record StoredPrimaries(String prefix) {
 
-    /** The key whose value uniquely identifies this store; see {@link Stamp#series}. */
+    /** The key of the series ID, which uniquely identifies this key-value store; see {@link Stamp#series}. */
     static final String SERIES_KEY = "quorate/series";
 
     /**

@@ -387,7 +387,7 @@ final class CoreDriver {
         Optional<NodeId> leader = state.leader();
         snapshots.onChunk(chunk).ifPresent(progress -> {
             SnapshotAck ack = new SnapshotAck(
-                    state.term(), chunk.snapshot().index(), progress.nextOffset(), false, chunk.round());
+                    state.term(), chunk.snapshot().index(), progress.nextOffset(), /* installed= */ false, chunk.round());
             leader.ifPresent(to -> router.send(to, new Payload.Protocol(ack), System.nanoTime()));
             progress.completedSnapshot().ifPresent(completeSnapshot -> {
                 StoredSnapshot bytes = new StoredSnapshot(completeSnapshot.content());

@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param lastAppend the duration of the last append; empty before the first
  * @param slowAppends the number of appends since the node started that took 500 ms or more
- * @param slowestAppend the slowest append of the current slow period; empty outside a slow period
+ * @param slowestAppend the slowest append since the disk became slow; empty while the disk is not considered slow
  */
 public record DiskLatency(Optional<Duration> lastAppend, long slowAppends, Optional<Duration> slowestAppend) {
 

@@ -109,7 +109,7 @@ final class Forwarding {
             }
         });
         return new Input.Proposal(
-                requestNumber, Optional.of(forwardedProposal.request()), forwardedProposal.data(), true);
+                requestNumber, Optional.of(forwardedProposal.request()), forwardedProposal.data(), /* isForwarded= */ true);
     }
 
     /**

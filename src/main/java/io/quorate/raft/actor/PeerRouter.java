@@ -53,7 +53,7 @@ final class PeerRouter {
     private Optional<Configuration> configuration = Optional.empty();
     private Optional<RaftClusterId> clusterId = Optional.empty();
 
-    /** The cluster ID of the leader that sent entries to this node before this node's cluster was established. */
+    /** The cluster ID of a leader that sent entries to this node while {@link #isEstablished} was still false. */
     private Optional<RaftClusterId> leaderClusterId = Optional.empty();
 
     private boolean isEstablished;

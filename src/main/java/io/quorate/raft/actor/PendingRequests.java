@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 /** The requests that await an answer from the core, by request number. For the {@link RaftActor}'s thread only. */
 final class PendingRequests {
 
-    /** Is notified whether a proposal was appended to the log. */
+    /** Receives the result of a proposal: appended to the log, or refused. */
     interface ProposalCallback {
         void appended(long index, long term);
 

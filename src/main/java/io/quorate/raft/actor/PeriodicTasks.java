@@ -185,7 +185,7 @@ final class PeriodicTasks {
     }
 
     private void sendHellos(long now) {
-        Payload hello = hello(true);
+        Payload hello = hello(/* wantsAnswer= */ true);
         driver.router().addresses().forEach(address -> driver.router().sendToAddress(address, hello, now));
     }
 
@@ -219,7 +219,7 @@ final class PeriodicTasks {
         driver.planner().onHello(header, hello, now);
         onLogReport(header, hello, now);
         if (hello.wantsAnswer()) {
-            driver.router().sendToAddress(header.address(), hello(false), now);
+            driver.router().sendToAddress(header.address(), hello(/* wantsAnswer= */ false), now);
         }
         RaftState state = driver.state();
         boolean isCommitted = state.configurationIndex() > 0 && state.configurationIndex() <= state.commitIndex();

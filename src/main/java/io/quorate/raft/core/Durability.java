@@ -5,7 +5,7 @@ import java.util.Deque;
 
 /**
  * Tracks how much of the log is on this node's disk. Each batch of writes has an increasing number, its token, which
- * the caller reports once the batch is on disk. Truncating the log lowers the index that each pending token stands for,
+ * the caller reports once the batch is on disk. Truncating the log lowers the last index of each pending batch,
  * so that a late report cannot mark an overwritten entry as durable (the ABA problem).
  */
 final class Durability {

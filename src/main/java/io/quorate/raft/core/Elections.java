@@ -115,7 +115,7 @@ final class Elections {
         state.votes.clear();
         state.transferRound = OptionalLong.empty();
         step.out.leadershipChangeReason = "no contact with the leader for an election timeout";
-        requestVotes(step, state.term() + 1, true);
+        requestVotes(step, state.term() + 1, /* preVote= */ true);
         countVotes(step);
     }
 
@@ -128,7 +128,7 @@ final class Elections {
         state.campaignCount++;
         step.resetElectionDeadline();
         step.write(new Write.HardState(state.term() + 1, Optional.of(step.self)));
-        requestVotes(step, state.term(), false);
+        requestVotes(step, state.term(), /* preVote= */ false);
     }
 
     private static void requestVotes(Step step, long term, boolean preVote) {

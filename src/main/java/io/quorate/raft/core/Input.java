@@ -48,7 +48,7 @@ public sealed interface Input {
         }
     }
 
-    /** The writes of all steps up to the step with this token ({@code Output.token}) are on disk. */
+    /** All writes are on disk, up to and including those of the {@link Output} that has this token. */
     record Persisted(long token) implements Input {}
 
     /** The state machine has applied everything up to this index. */

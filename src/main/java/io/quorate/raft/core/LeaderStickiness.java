@@ -32,8 +32,9 @@ final class LeaderStickiness {
     }
 
     /**
-     * Whether the candidate is campaigning because the leader transferred leadership to it. A heartbeat round later
-     * than the round in the request shows that the leader has since cancelled the transfer.
+     * Whether the candidate is campaigning because the leader transferred leadership to it. The request carries the
+     * number of the leader's heartbeat round at the time of the transfer. If this node has seen a later round, the
+     * leader has cancelled the transfer.
      */
     private static boolean isLeadershipTransfer(MutableState state, VoteRequest request) {
         return request.transfer().isPresent()

@@ -23,7 +23,7 @@ final class MembershipChanges {
         }
         Optional<String> failureReason = failureReason(step);
         if (failureReason.isPresent()) {
-            step.out.changes.add(new Output.ChangeAnswer.Failed(request.requestNumber(), failureReason.get(), false));
+            step.out.changes.add(new Output.ChangeAnswer.Failed(request.requestNumber(), failureReason.get(), /* isOutcomeUnknown= */ false));
             return;
         }
         Optional<String> deferralReason = deferralReason(step);
@@ -85,7 +85,7 @@ final class MembershipChanges {
         step.leaderState()
                 .pendingChange
                 .ifPresent(change -> step.out.changes.add(new Output.ChangeAnswer.Failed(
-                        change.requestNumber(), "leadership was lost before the change was committed", true)));
+                        change.requestNumber(), "leadership was lost before the change was committed", /* isOutcomeUnknown= */ true)));
         step.leaderState().pendingChange = Optional.empty();
     }
 

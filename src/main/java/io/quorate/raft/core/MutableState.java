@@ -24,8 +24,8 @@ final class MutableState {
     Configurations configurations;
     final Durability durability;
     /**
-     * The sequence number ("token") of the last step that produced writes, or messages that wait for writes. The caller
-     * reports a token back when all writes up to that step are on disk.
+     * The sequence number ("token") of the last step that either wrote something or held back a message until a write
+     * completes. The caller reports a token back when all writes up to that step are on disk.
      */
     long token;
 
@@ -65,7 +65,7 @@ final class MutableState {
 
     /** The other nodes that granted their vote to this candidate or pre-candidate. */
     final Set<NodeId> votes;
-    /** The round from the leader's {@code TimeoutNow}, if this campaign is a leadership transfer. */
+    /** The heartbeat round in the leader's {@code TimeoutNow}, if this campaign is a leadership transfer. */
     OptionalLong transferRound = OptionalLong.empty();
 
     /** Present on a leader only. */

@@ -29,7 +29,7 @@ final class Outbox {
     private final List<Outbound> immediateMessages = new ArrayList<>();
     private final List<Outbound> deferredMessages = new ArrayList<>();
 
-    /** Adds a write. Of two consecutive writes of the term and vote in one step, only the second is kept. */
+    /** Adds a write. A write of the term and vote replaces a directly preceding write of the same kind. */
     void write(Write write) {
         if (write instanceof Write.HardState
                 && !writes.isEmpty()

@@ -10,8 +10,8 @@ import java.util.Optional;
 
 /**
  * The actions that the caller must carry out after one step. The order is fixed: pass {@link #writes} to the disk, send
- * {@link #sendNow} at once, and send {@link #sendAfterPersist} when this step's token, and thus every earlier one, is
- * persisted. Everything else depends only on durable state and may be done at once.
+ * {@link #sendNow} at once, and send {@link #sendAfterPersist} when the writes of this step and all earlier steps are
+ * durable. Everything else depends only on durable state and may be done at once.
  *
  * @param token the sequence number of this step's writes. It increases by one if the step has {@code writes} or
  *     {@code sendAfterPersist} messages, and otherwise equals the previous step's token

@@ -40,7 +40,7 @@ final class Proposals {
         }
     }
 
-    /** The number of entries of this leader's term that it has not yet applied or does not yet have on disk. */
+    /** Counts the leader's entries from its current term that are not yet both applied and on disk. */
     static int pendingCount(MutableState state) {
         return state.leaderState.isEmpty() ? 0 : (int) (state.log().lastIndex() - firstPendingIndex(state) + 1);
     }

@@ -165,7 +165,7 @@ public final class RaftState {
         return incarnation;
     }
 
-    /** The log report that this node sends in its hello messages. */
+    /** The report on this node's log, which is sent to peers in hello messages and used to detect disk rollbacks. */
     public LogReport logReport() {
         return Rollbacks.report(state);
     }

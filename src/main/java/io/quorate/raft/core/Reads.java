@@ -20,6 +20,7 @@ final class Reads {
         enqueue(step, Optional.empty(), readId);
     }
 
+    /** Handles a follower's read. The request's {@code context} is the follower's ID for that read. */
     static void onRequest(Step step, NodeId from, ReadIndexRequest request) {
         if (step.isLeader() && request.term() == step.state.term()) {
             enqueue(step, Optional.of(from), request.context());

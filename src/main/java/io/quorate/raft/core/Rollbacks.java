@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 final class Rollbacks {
 
-    /** How many election timeouts a node waits after its start for all voters' reports; some voters may be down. */
+    /** After it starts, a node waits at most this many election timeouts for reports, because voters may be down. */
     static final int REPORT_WAIT_ELECTION_TIMEOUTS = 3;
 
     /**
@@ -108,8 +108,8 @@ final class Rollbacks {
 
     /**
      * Whether this node may vote for a candidate (possibly itself) whose log ends at the given position.
-     * A candidate that lacks a committed entry can win only with the vote of a node that has lost that entry, so
-     * refusing this candidate delays no valid election.
+     * Refusing a candidate that lacks a committed entry delays no valid election: such a candidate can win only with
+     * the vote of a node that has lost that entry.
      */
     static boolean mayVoteFor(Step step, LogPosition lastPosition) {
         MutableState state = step.state;

@@ -73,7 +73,7 @@ final class Rounds {
         lastRoundWithoutLease = current;
     }
 
-    /** Makes future rounds higher than this round, and excludes all earlier rounds from the lease. */
+    /** Raises the current round number to at least {@code round}, and excludes all rounds so far from the lease. */
     void skipTo(long round) {
         current = Math.max(current, round);
         invalidateLease();

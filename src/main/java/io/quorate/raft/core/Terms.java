@@ -12,8 +12,7 @@ import java.util.Optional;
 /**
  * Makes this node a follower when a response or read request carries a higher term (§5.1). Requests from candidates and
  * leaders are checked by their own handlers. A granted pre-vote is ignored because it carries a term that has not
- * started. A node whose incarnation (storage identity) is not in the configuration is ignored because its term
- * cannot be trusted.
+ * started. A sender's term is trusted only if the configuration lists the sender's incarnation (storage identity).
  */
 final class Terms {
 

@@ -47,7 +47,7 @@ final class Transfers {
                             .map(id -> TransferTargets.ineligibleReason(step, id))
                             .orElse("no other voter is reachable"));
         } else {
-            begin(step, Optional.of(request.requestNumber()), target.get(), false);
+            begin(step, Optional.of(request.requestNumber()), target.get(), /* stepsDownOnFailure= */ false);
         }
     }
 
@@ -66,7 +66,7 @@ final class Transfers {
         if (state.transfer.isPresent()) {
             state.transfer = state.transfer.map(Transfer::withStepDown);
         } else if (target.isPresent()) {
-            begin(step, Optional.empty(), target.get(), true);
+            begin(step, Optional.empty(), target.get(), /* stepsDownOnFailure= */ true);
         } else {
             Roles.stepDown(step, "this node is declining leadership");
         }
@@ -208,7 +208,7 @@ final class Transfers {
                 step.now + PRIORITY_CHECK_ELECTION_TIMEOUTS * step.raftTimeouts.election();
         if (step.leaderState().pendingChange.isEmpty()
                 && step.state.commitIndex >= step.leaderState().firstIndexOfTerm) {
-            TransferTargets.preferredVoter(step).ifPresent(id -> begin(step, Optional.empty(), id, false));
+            TransferTargets.preferredVoter(step).ifPresent(id -> begin(step, Optional.empty(), id, /* stepsDownOnFailure= */ false));
         }
     }
 }

@@ -18,7 +18,7 @@ final class Votes {
 
     static void onRequest(Step step, NodeId from, VoteRequest request) {
         if (!Rollbacks.mayVoteFor(step, new LogPosition(request.lastTerm(), request.lastIndex()))) {
-            step.out.sendNow(from, new VoteResponse(step.state.term(), request.preVote(), false));
+            step.out.sendNow(from, new VoteResponse(step.state.term(), request.preVote(), /* granted= */ false));
         } else if (request.preVote()) {
             onPreVote(step, from, request);
         } else {
@@ -37,13 +37,13 @@ final class Votes {
                 && !LeaderStickiness.forbidsVote(step, request)
                 && isUpToDate(state.log(), request);
         long term = granted ? request.term() : state.term();
-        step.out.sendNow(from, new VoteResponse(term, true, granted));
+        step.out.sendNow(from, new VoteResponse(term, /* preVote= */ true, granted));
     }
 
     private static void onVote(Step step, NodeId from, VoteRequest request) {
         MutableState state = step.state;
         if (request.term() < state.term() || LeaderStickiness.forbidsVote(step, request)) {
-            step.out.sendNow(from, new VoteResponse(state.term(), false, false));
+            step.out.sendNow(from, new VoteResponse(state.term(), /* preVote= */ false, /* granted= */ false));
             return;
         }
         if (request.term() > state.term()) {
@@ -58,7 +58,7 @@ final class Votes {
             step.write(new Write.HardState(state.term(), Optional.of(from)));
             step.resetElectionDeadline();
         }
-        step.out.sendAfterPersist(from, new VoteResponse(state.term(), false, granted));
+        step.out.sendAfterPersist(from, new VoteResponse(state.term(), /* preVote= */ false, granted));
     }
 
     /** The log with the later last term is more up to date; with the same last term, the longer one (§5.4.1). */

@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** After a network partition heals, decides whether a primary that an isolated Quorate node set read-only is made
- * writable again. */
+/**
+ * During a network partition, an isolated Quorate node may set a primary read-only. These rules decide whether to make
+ * that primary writable again once the partition heals.
+ */
 public final class IsolationRules {
 
     public enum Verdict {

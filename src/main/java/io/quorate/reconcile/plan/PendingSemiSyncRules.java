@@ -70,7 +70,7 @@ final class PendingSemiSyncRules {
                 RETRY_DELAY,
                 new ServerRepair.LogMessages(
                         "Enabled semi-sync on " + key + ", which now has enough acknowledging replicas",
-                        false,
+                        /* logsSuccessAsWarning= */ false,
                         "Semi-sync stays off on " + key + " for now",
                         "Failed to enable semi-sync on " + key + "; retrying"),
                 Optional.of(new ServerRepair.RemoveTag(key, PENDING_TAG)));

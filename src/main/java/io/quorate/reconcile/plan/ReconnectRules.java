@@ -24,7 +24,8 @@ final class ReconnectRules {
     private ReconnectRules() {}
 
     /**
-     * Finishes a forced reconnect whose tag another process left behind. If the server has been promoted in the
+     * Finishes a forced reconnect that another process began, as shown by the replica's {@link ReconnectIntent} tag.
+     * If the server has been promoted in the
      * meantime, it has no channel, and keeps the tag until it replicates again.
      */
     static Optional<ServerRepair> finishOrphanedReconnect(ServerFacts facts) {

@@ -15,11 +15,11 @@ import java.util.Optional;
  */
 public final class RepairRules {
 
-    /** The tags that stand for unfinished work. */
+    /** The server tags that mark a change that Quorate has yet to finish or undo. */
     public static final List<String> UNFINISHED_WORK_TAGS =
             List.of(ReconnectIntent.TAG, OriginalNetTimeout.TAG, IsolationFence.TAG, SemiSyncSettings.PENDING_TAG);
 
-    /** What makes a rule due. */
+    /** The event that causes a rule to be evaluated. */
     public enum Trigger {
         /** An observation of the server. The rule sees each observation at most once. */
         PROBE,

@@ -87,6 +87,7 @@ final class SemiSyncReplicaRule {
                         .isPresent();
     }
 
+    /** Disables source-side semi-sync, if a new probe shows that the applier is still blocked. */
     private record Repair(InstanceKey key) implements Operation {
 
         private SwitchSemiSync disableOperation() {

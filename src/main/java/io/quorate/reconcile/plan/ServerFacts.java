@@ -40,7 +40,7 @@ public record ServerFacts(
         Map<String, Instant> tagFirstSeenTimes,
         Instant now) {
 
-    /** What else this node is doing to replicas right now. */
+    /** Reports the other work that this node is running on a replica. */
     public interface Activity {
         /** Whether a forced reconnect is running or waits for its next attempt. */
         boolean isReconnecting(InstanceKey replica);
@@ -87,7 +87,7 @@ public record ServerFacts(
         return policies.of(cluster.name()).recovery();
     }
 
-    /** The policy of the server's cluster. The cluster's name is that of the current primary in the status. */
+    /** The policy of the server's cluster. A cluster is named after its current primary, which the status records. */
     RecoveryPolicy policy(ServerStatus status) {
         return policies.of(status.primary().toString()).recovery();
     }

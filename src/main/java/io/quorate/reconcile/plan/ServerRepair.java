@@ -28,7 +28,7 @@ public sealed interface ServerRepair {
     /**
      * Sets a fenced server read-only.
      *
-     * @param wasChangedBySql whether the server became writable without a restart
+     * @param wasChangedBySql whether an SQL statement, rather than a restart, made the server writable
      */
     record EnforceFence(ServerStatus status, Instance server, boolean wasChangedBySql) implements FenceRepair {}
 
@@ -56,7 +56,7 @@ public sealed interface ServerRepair {
     record Repoint(ServerStatus status, RecoveryRecord recovery) implements ServerRepair {}
 
     /**
-     * Attaches a returned server to the current primary.
+     * Attaches a former primary or lost replica to the current primary once the server is reachable again.
      *
      * @param replicatesFromFailedPrimary whether it is a lost replica that has reconnected to the failed primary
      * @param deadline no clone starts after this time

@@ -46,7 +46,7 @@ final class WritableReplicaRule {
                 RETRY_DELAY,
                 new ServerRepair.LogMessages(
                         "Replica " + key + " was writable and has been set read-only; check it for errant transactions",
-                        true,
+                        /* logsSuccessAsWarning= */ true,
                         "Writable replica " + key + " was not set read-only",
                         "Failed to set the writable replica " + key + " read-only; retrying"),
                 Optional.empty());

@@ -38,8 +38,8 @@ public final class IncompleteData {
     }
 
     /**
-     * Whether the source is an intermediate source that permanently lacks transactions. A gap then does not
-     * count against its replicas, which may only have inherited it.
+     * Whether the source is an intermediate source that permanently lacks transactions. In that case, gaps on its
+     * replicas are ignored, because the replicas may have inherited them from the source.
      */
     public static boolean isIntermediateWithPermanentGap(Member source, Topology topology) {
         return isIntermediate(source)

@@ -173,7 +173,7 @@ public record RecoveryPolicy(
      * @param ignoredHosts {@code PromotionIgnoreHostnameFilters}, searched for in {@code host:port}
      * @param refusesKnownLoss whether to refuse a failover if a replica has transactions that cannot be copied to the
      *     successor, because that replica has no binary log, is delayed or runs a later version
-     * @param lastResort which flawed replicas may be promoted when no better one can be
+     * @param lastResort which otherwise unsuitable replicas may be promoted if there is no better candidate
      * @param overrides maps each configuration key that the cluster's policy overrides to the name of the overriding
      *     setting
      */
@@ -297,7 +297,7 @@ public record RecoveryPolicy(
      *
      * @param isApplied {@code ApplyMySQLPromotionAfterMasterFailover}: run {@code RESET REPLICA ALL} and make the
      *     server writable
-     * @param detachesIfNotApplied {@code MasterFailoverDetachReplicaMasterHost}: if {@code isApplied} is false, detach
+     * @param detachesIfNotApplied {@code MasterFailoverDetachReplicaMasterHost}: if that promotion is off, detach
      *     the server from its old source
      * @param movesScheduledEvents {@code MoveScheduledEvents}: run scheduled events on the new primary instead of the
      *     old one

@@ -32,9 +32,9 @@ public record LoweredTimeouts(ReplicatedLog log, Tasks tasks) implements StepSta
     }
 
     /**
-     * Stores the server's timeout for the duration of the call. The call is also made if the tag could not be committed
-     * in time, because the call's result matters more than restoring the timeout. After a failed call the tag stays, so
-     * that the reconciler restores the timeout.
+     * Saves the server's original timeout in the tag while the call runs. The call is made even if the tag could not
+     * be committed in time, because the call's result matters more than restoring the timeout. After a failed call
+     * the tag stays, so that the reconciler restores the timeout.
      */
     public <T> T runWithSavedTimeout(ServerGateway server, LoweringCall<T> call) throws ServerException {
         long originalSeconds = server.netTimeout();

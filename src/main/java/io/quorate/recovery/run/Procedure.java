@@ -25,7 +25,7 @@ public interface Procedure {
         return List.of(HookPoint.PRE_FAILOVER);
     }
 
-    /** The values to pass to the hooks of the given point, which is among the {@link #preHooks}. */
+    /** The values to pass to the hooks at the given hook point, which is one of the {@link #preHooks}. */
     default HookContext hookValues(HookPoint point, HookContext context) {
         return context;
     }

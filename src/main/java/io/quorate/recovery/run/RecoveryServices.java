@@ -22,8 +22,8 @@ import java.util.function.Function;
  * @param policies the policy of each cluster; a recovery keeps the policy that applied at its start
  * @param keyValuePrefix {@code KVClusterMasterPrefix}, under which a new primary is published
  * @param hookExecutor a bounded pool for hooks that no running recovery waits for
- * @param votesAgainstFailure describes the votes of the Quorate nodes if they show that the failed server is reachable
- *     after all; empty otherwise
+ * @param votesAgainstFailure returns a description of the Quorate nodes' votes if the votes show that the failed
+ *     server is reachable after all; returns empty otherwise
  */
 public record RecoveryServices(
         String node,

@@ -80,8 +80,8 @@ public final class ReplicaMoves {
     /**
      * Runs a plan in which no replica's steps depend on those of another replica.
      *
-     * @param positions the replicas' last known positions; a replica that was blocked then is checked again before its
-     *     steps run
+     * @param positions the replicas' last known positions; if a position shows that the replica was blocked, the
+     *     replica is checked again before its steps run
      */
     public MoveOutcome run(Plan plan, Map<InstanceKey, ReplicaPosition> positions) {
         MoveOutcome combinedOutcome = MoveOutcome.EMPTY;

@@ -1,7 +1,9 @@
 /**
- * What the recovery procedures share. {@code control} starts a recovery and runs its lifecycle. The work on servers is
- * a {@link io.quorate.recovery.run.Procedure} in {@code failover}, {@code takeover}, {@code relocation} or
- * {@code adjustment}, which runs the plans of {@code recovery.plan} and records each step in the timeline.
+ * Code shared by the recovery procedures.
+ *
+ * <p>The subpackage {@code control} starts a recovery and runs its lifecycle. The subpackages {@code failover},
+ * {@code takeover}, {@code relocation} and {@code adjustment} implement {@link io.quorate.recovery.run.Procedure}. A
+ * procedure runs the plans of {@code recovery.plan} on the servers, and records each step in the timeline.
  *
  * <p>This code ranks no candidates and contains no SQL. It blocks, and takes time and threads only from
  * {@link io.quorate.concurrent.Tasks}.

@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Restores the recovery, audit and topology histories. Fences and downtimes that recoveries set are restored only if
- * probes show that they still apply.
+ * Restores the recovery, audit and topology histories. A fence or downtime created by a recovery is restored only if
+ * probes show that it still applies.
  */
 record HistoryRestore(RestorePlan plan, LiveServers servers) {
 
@@ -53,8 +53,8 @@ record HistoryRestore(RestorePlan plan, LiveServers servers) {
     }
 
     /**
-     * Whether the current state is newer than the backup for this server: it has a status for the server, or it
-     * contains the recovery that set the status in the backup.
+     * Whether the current state supersedes the backup for this server. It does if the current state has its own status
+     * for the server, or already contains the recovery that created the backed-up status.
      */
     private boolean hasNewerStatus(InstanceKey key) {
         RecoveryHistory currentHistory = plan.currentState.recoveries();

@@ -22,7 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Restores what operators and scripts have set for servers, and the key-value store. */
+/** Restores the key-value store, and the server metadata that operators and scripts have set. */
 record MetadataRestore(RestorePlan plan) {
 
     /**

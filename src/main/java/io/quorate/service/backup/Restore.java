@@ -45,7 +45,7 @@ public record Restore(
 
     private static final int ATTEMPTS = 3;
 
-    /** Whether the state holds nothing that a client or discovery has put there. */
+    /** Whether the state contains no data from clients or from discovery. */
     public boolean isStoreEmpty() {
         ReplicatedState state = log.state();
         return state.fleet().known().isEmpty()

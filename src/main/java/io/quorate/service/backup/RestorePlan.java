@@ -19,8 +19,8 @@ import java.util.function.Function;
 final class RestorePlan {
 
     /**
-     * The size at which a batch is closed. It leaves room for one more value of the maximum size within the size limit
-     * of a change.
+     * A new batch begins once the current batch has reached this size. Even if its last value has the maximum size, a
+     * batch then stays within the size limit of a change.
      */
     private static final long BATCH_BYTES = 256 * 1024;
 

@@ -64,6 +64,10 @@ import java.util.Optional;
 /**
  * Lists every operation with its public names in API v1 and v2. The names are spelled out, so that renaming a Java
  * class cannot change the API.
+ *
+ * <p>Each entry starts with a signature such as {@code "repoint replica below?"}: the API v2 name, then the API v2
+ * names of the operation's server and target. A question mark makes the target optional. The API v1 names of an entry
+ * are synonyms, separated by spaces.
  */
 public final class OperationCatalog {
 

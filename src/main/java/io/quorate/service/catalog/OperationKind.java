@@ -15,8 +15,9 @@ import java.util.stream.Stream;
  * One entry of the {@link OperationCatalog}.
  *
  * @param name the name in API v2
- * @param roles what API v2 calls the operation's server and, if it has one, its target, such as {@code replica} and
- *     {@code below}; a trailing question mark makes the target optional
+ * @param roles the API v2 names of the operation's server arguments, such as {@code replica} and
+ *     {@code below}. The first is the server to operate on. The second, if any, is the target; a trailing question
+ *     mark makes the target optional
  */
 public record OperationKind(
         String name,
@@ -39,18 +40,23 @@ public record OperationKind(
 
     /** What an API v1 command returns in the {@code Details} field of its response. */
     public enum Result {
+        /** The server that was operated on. */
         INSTANCE,
+        /** The replicas that were moved. */
         MOVED,
+        /** The key of the new source. */
         NEW_SOURCE,
+        /** The key of the promoted replica. */
         PROMOTED,
+        /** The replication delay in seconds. */
         DELAY
     }
 
     /**
      * An API v1 command.
      *
-     * @param names the command's synonyms. A slash in a name means that the route takes no target server. Any text
-     * after the slash lists the route's path parameters.
+     * @param names the command's synonyms. A name that contains a slash has no target server in its route; the text
+     *     after the slash, if any, lists the route's path parameters.
      * @param message the format of the response message; its arguments are the instance, the target and the number of
      *     moved replicas
      * @param impliedOptions the options that the name implies

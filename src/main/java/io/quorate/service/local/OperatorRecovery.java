@@ -16,7 +16,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Sends recovery requests to the supervisors.
  *
- * @param request makes the recovery run once per request ID; if empty, every call runs a recovery
+ * @param request identifies the client's request, so that a retry does not run a second recovery; if empty, every call
+ *     runs a recovery
  */
 public record OperatorRecovery(
         Supervisors supervisors,

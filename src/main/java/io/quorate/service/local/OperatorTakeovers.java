@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Runs each takeover request on a task of its own, because {@link TakeoverService} blocks. */
+/** Runs each takeover request as a separate background task, because {@link TakeoverService} blocks. */
 public final class OperatorTakeovers implements TakeoverCommands {
 
     /**

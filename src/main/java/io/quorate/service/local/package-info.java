@@ -1,4 +1,4 @@
-/** Implements the service ports with this node's actors. */
+/** Implements the interfaces of {@link io.quorate.service.port} with this node's actors. */
 @NullMarked
 package io.quorate.service.local;
 

@@ -36,8 +36,8 @@ public final class HealthMonitor {
         String token();
 
         /**
-         * A problem that the replicated log or the process has already detected, and that is reported without waiting
-         * for a tick.
+         * A problem detected outside the health checks, by the replicated log or the process. The monitor reports it
+         * without waiting for a tick.
          */
         Optional<HealthProblem> failure();
 

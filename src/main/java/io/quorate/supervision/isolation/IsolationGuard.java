@@ -43,8 +43,8 @@ public final class IsolationGuard {
     private static final Duration READ_ONLY_TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * A replica that had been refusing connections for this long before the quorum was lost counts as down, so its
-     * failure does not indicate that this node is isolated.
+     * If a replica was already refusing connections this long before the quorum was lost, it counts as down. Its
+     * failure is then no evidence that this node is isolated.
      */
     private static final Duration DOWN_AFTER_REFUSING_FOR = Duration.ofSeconds(3);
 
@@ -100,8 +100,8 @@ public final class IsolationGuard {
             lastQuorumAt = contactAge.map(now::minus);
             uncommittedFences.all().forEach(this::commitFence);
             if (!nextCheckAt.containsValue(Instant.MAX)) {
-                // Forget unconfirmed attempts. Otherwise, in a later isolation, a read_only that an operator has set
-                // since would be recorded as this node's fence.
+                // Forget unconfirmed attempts. Otherwise, if an operator sets the server read-only in the meantime, a
+                // later isolation would record that as this node's fence.
                 unconfirmedFences.clear();
             }
             return;
@@ -198,7 +198,7 @@ public final class IsolationGuard {
                 }
                 unconfirmedFences.putIfAbsent(key, lastKnownInstance);
                 ForcedReadOnly.set(
-                        server, services.gateways().forOperations(key), true, READ_ONLY_TIMEOUT, services.tasks());
+                        server, services.gateways().forOperations(key), /* superReadOnly= */ true, READ_ONLY_TIMEOUT, services.tasks());
                 LOG.warn(
                         "Set {} read-only: this node has no quorum and reaches no replica outside data center {}",
                         key,

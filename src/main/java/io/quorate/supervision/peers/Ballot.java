@@ -18,7 +18,7 @@ import java.util.Set;
 /** The votes on one uninterrupted failure of one server, within one leader's term. Guarded by {@link Voting}'s lock. */
 final class Ballot {
 
-    /** For this long after the vote opens, votes are requested at the fast interval instead of the normal one. */
+    /** For this long after the ballot opens, votes are requested at the fast interval instead of the normal one. */
     private static final Duration FAST_POLLING_PERIOD = Duration.ofSeconds(3);
 
     private static final Duration FAST_INTERVAL = Duration.ofMillis(100);
@@ -61,7 +61,7 @@ final class Ballot {
     private final Set<String> nodesAwaitingReply = new HashSet<>();
     private final Set<Tally.Verdict> reportedVerdicts = new HashSet<>();
     /**
-     * When the tally was last seen to have a verdict; initially, when the vote opened. The timeout counts from here.
+     * The start of the vote timeout: when the ballot opened, or the last time that a count of the votes gave a verdict.
      */
     private Instant decidedAt;
 
@@ -126,8 +126,9 @@ final class Ballot {
     }
 
     /**
-     * Whether to log the tally. Returns true at most once for each verdict: when the vote has timed out, or when the
-     * nodes still report the server as reachable after so long that a few lost pings cannot explain the failure.
+     * Whether to log the tally. Returns true at most once for each verdict, in two cases: the vote has timed out, or
+     * other nodes still reach the server after the fast polling period. By then, a few lost pings cannot explain the
+     * failure.
      */
     boolean shouldReport(Tally tally, Instant now) {
         return (tally.isOverdue() || (tally.verdict() == Tally.Verdict.REFUTED && !isInFastPollingPeriod(now)))

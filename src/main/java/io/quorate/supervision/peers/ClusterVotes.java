@@ -61,7 +61,7 @@ public final class ClusterVotes {
         return Optional.ofNullable(tallies.get(server));
     }
 
-    /** Adds the votes to the evidence, which is stored with the detection and the recovery. */
+    /** Adds the votes to the failure's evidence, which is stored with the detection and the recovery. */
     public FailureSummary addTo(FailureSummary failure) {
         List<String> evidence = new ArrayList<>(failure.evidence());
         of(failure.key()).map(Tally::describe).ifPresent(evidence::add);

@@ -17,9 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 final class LocalProbes implements ProbeSharing {
 
     /**
-     * This node reports that most servers are unreachable only after this time, which is long enough
-     * for the other nodes to
-     * notice the same outage.
+     * How long most servers must be unreachable before this node reports the outage. The delay gives the other nodes
+     * time to notice the same outage.
      */
     private static final Duration MIN_FAILURE_DURATION = Duration.ofSeconds(15);
 

@@ -85,8 +85,7 @@ final class PeerClocks {
 
     /**
      * How far this node's clock must move to agree with a majority of the voters; empty if the clock is close enough.
-     * The majority must consist of other nodes that answer, or the result is empty too, because
-     * the correction restarts this node
+     * Also empty unless the other nodes that answer form a majority on their own: the correction restarts this node,
      * and the Raft cluster must keep its quorum meanwhile.
      */
     Optional<Duration> correction(List<PeerNode> nodes) {

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
  * @param voteTimeout how long a vote may stay undecided before it raises an alarm
  * @param nodesPerSource with shared probing, how many nodes regularly probe each server that has replicas
  * @param nodesPerReplica with shared probing, how many nodes regularly probe each server that has no replicas
- * @param fallbackDataCenters for each data center, the data centers whose nodes probe its servers when it has no node
- *     of its own available, in order of preference
+ * @param fallbackDataCenters maps a data center to its fallbacks, in order of preference. If a data center has no
+ *     available node, the nodes of a fallback probe its servers
  */
 public record PeerSettings(
         Set<String> codesRequiringVote,

@@ -51,7 +51,7 @@ public final class Peers {
      */
     private static final Duration MIN_TRANSFER_INTERVAL = Duration.ofMinutes(5);
 
-    /** What the rest of the node provides. No method blocks. */
+    /** The services that this class needs from the rest of the node. No method blocks. */
     public interface Host {
         Leadership leadership();
 

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Chooses the nodes of the leader's {@link ProbePlan}. Not thread-safe. */
+/** Chooses the nodes among which the leader's {@link ProbePlan} divides the probing of servers. Not thread-safe. */
 final class ProbePlanner {
 
     /**
-     * How long a node that was dropped from the plan must be healthy before it gets servers again. Keeps a flapping
+     * How long a node that was dropped from the plan must be healthy before it is assigned servers again. Keeps a flapping
      * node from moving servers back and forth.
      */
     private static final Duration READMIT_AFTER = Duration.ofSeconds(10);
@@ -21,7 +21,7 @@ final class ProbePlanner {
     /** For each node that was dropped from the plan, when it was last unable to take part. */
     private final Map<String, Instant> droppedNodes = new HashMap<>();
 
-    /** @param isAvailable whether a node answers, shares its probes and is not impaired */
+    /** @param isAvailable whether a node answers, shares its probe results with other nodes, and is not impaired */
     ProbePlan nextPlan(
             ProbePlan current,
             List<PeerNode> nodes,

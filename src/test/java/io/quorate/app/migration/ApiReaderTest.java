@@ -76,7 +76,7 @@ class ApiReaderTest {
         stubRoutes(isHam4db, offsetMinutes);
         ImportRequest request = read("right-secret");
         FakeLog log = new FakeLog();
-        ImportPlan.of(request, false, log.state(), Values.DEFAULTS, sample.now).commit(log);
+        ImportPlan.of(request, /* replace= */ false, log.state(), Values.DEFAULTS, sample.now).commit(log);
         sample.assertImported(log.state());
         assertThat(request.source()).doesNotContain("secret");
     }
@@ -97,7 +97,7 @@ class ApiReaderTest {
         "check-global-recoveries, {}"
     })
     void failsOnAnUnexpectedResponseInsteadOfTreatingItAsEmpty(String route, String body) throws IOException {
-        stubRoutes(false, 0);
+        stubRoutes(/* isHam4db= */ false, 0);
         routes.put("/api/" + route, body);
         assertThatThrownBy(() -> read("right-secret")).isInstanceOf(SourceException.class);
     }

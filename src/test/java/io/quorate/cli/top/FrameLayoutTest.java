@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class FrameLayoutTest {
 
     private final Navigation navigation = new Navigation();
-    private final FrameLayout layout = new FrameLayout(new Style(false), true, navigation);
+    private final FrameLayout layout = new FrameLayout(new Style(false), /* isUnicode= */ true, navigation);
 
     private static String cluster(String id, String alias, String primary, String health) {
         return """

@@ -69,7 +69,7 @@ public record WebUser(Browser browser) {
         click("dialog [type=submit]:enabled");
     }
 
-    /** Submits a change that has no plan; the dialog closes on success. */
+    /** Submits a dialog that shows no plan to review; the dialog closes on success. */
     public void save() {
         submit();
         seesNo("dialog[open]");

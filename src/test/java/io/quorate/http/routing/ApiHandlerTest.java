@@ -127,7 +127,7 @@ class ApiHandlerTest {
     void requiresPostForChangesWhenConfigured() {
         HttpSettings settings = withTransport(
                 HttpSettingsFixtures.onLoopback(0),
-                new HttpSettings.Transport(Optional.empty(), Optional.empty(), false));
+                new HttpSettings.Transport(Optional.empty(), Optional.empty(), /* allowsMutationsByGet= */ false));
         try (TestNode postOnlyNode = new TestNode(settings)) {
             HttpRequest tagRequest = HttpRequest.GET("/api/tag/db1/3306?tag=x");
             HttpResponse refusedResponse = postOnlyNode.sendRaw(tagRequest);

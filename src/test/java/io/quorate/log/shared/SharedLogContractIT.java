@@ -7,7 +7,7 @@ import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;
 
-/** Runs the contract on a follower, whose proposals also pass through the leader. */
+/** Runs the {@link ReplicatedLogContract} tests on a follower, so that they also cover forwarding to the leader. */
 class SharedLogContractIT extends ReplicatedLogContract {
 
     private final SandboxServer server = TestServers.sharedServer(ServerDistribution.MYSQL_8_0);

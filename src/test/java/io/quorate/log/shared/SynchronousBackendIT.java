@@ -78,7 +78,7 @@ class SynchronousBackendIT {
         }
     }
 
-    /** Galera reports the abort on the next command, which here is the preparation of a statement. */
+    /** Galera reports an aborted transaction on the session's next command, which here prepares the UPDATE. */
     @Test
     void aTransactionThatGaleraAbortedDoesNotContinue() throws IOException {
         try (GaleraCluster galera = new GaleraCluster(folder)) {

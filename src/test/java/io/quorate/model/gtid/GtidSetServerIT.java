@@ -52,7 +52,7 @@ class GtidSetServerIT {
     void agreesWithMySql80() throws SQLException {
         try (SandboxServer server = start(ServerDistribution.MYSQL_8_0);
                 Connection connection = server.connect()) {
-            assertAgreesOnRandomSets(connection, false);
+            assertAgreesOnRandomSets(connection, /* tagged= */ false);
             assertAgreesOnTheLargestNumbers(connection);
             assertAgreesOnInvalidSets(connection);
         }
@@ -62,7 +62,7 @@ class GtidSetServerIT {
     void agreesWithMySql9OnTaggedSets() throws SQLException {
         try (SandboxServer server = start(ServerDistribution.MYSQL_9);
                 Connection connection = server.connect()) {
-            assertAgreesOnRandomSets(connection, true);
+            assertAgreesOnRandomSets(connection, /* tagged= */ true);
             assertAgreesOnTheLargestNumbers(connection);
             assertAgreesOnInvalidSets(connection);
             assertPrintsTaggedSetsLikeTheServer(connection);

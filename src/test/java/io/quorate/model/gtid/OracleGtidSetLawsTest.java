@@ -15,7 +15,7 @@ class OracleGtidSetLawsTest {
     private static final int CASES = 4000;
 
     private final long seed = TestSeed.get();
-    private final RandomGtids random = new RandomGtids(new Random(seed), true);
+    private final RandomGtids random = new RandomGtids(new Random(seed), /* tagged= */ true);
 
     @Test
     void everyOperationAgreesWithPlainSets() {

@@ -20,16 +20,16 @@ class ProbePlanTest {
     @Test
     void serversWithoutADataCenterAreSpreadEvenly() {
         Map<List<String>, Long> serverCountByOwners = SERVERS.stream()
-                .collect(Collectors.groupingBy(server -> PLAN.owners(server, "", false), Collectors.counting()));
+                .collect(Collectors.groupingBy(server -> PLAN.owners(server, "", /* isSource= */ false), Collectors.counting()));
         assertThat(serverCountByOwners.values()).hasSize(3).allMatch(count -> count > 250 && count < 350);
     }
 
     @Test
     void assignsAServerToTheNearestNodes() {
         for (InstanceKey server : SERVERS) {
-            assertThat(PLAN.owners(server, "east", false)).singleElement().isIn("a", "b");
-            assertThat(PLAN.owners(server, "east", true)).hasSize(2).endsWith("c");
-            assertThat(PLAN.owners(server, "south", false)).containsExactly("c");
+            assertThat(PLAN.owners(server, "east", /* isSource= */ false)).singleElement().isIn("a", "b");
+            assertThat(PLAN.owners(server, "east", /* isSource= */ true)).hasSize(2).endsWith("c");
+            assertThat(PLAN.owners(server, "south", /* isSource= */ false)).containsExactly("c");
         }
     }
 
@@ -37,8 +37,8 @@ class ProbePlanTest {
     void reassignsOnlyTheServersOfALostNode() {
         ProbePlan planWithoutC = new ProbePlan(Map.of("a", "east", "b", "east"), 2, 1, Map.of());
         assertThat(SERVERS)
-                .filteredOn(server -> !PLAN.isOwner("c", server, "", false))
+                .filteredOn(server -> !PLAN.isOwner("c", server, "", /* isSource= */ false))
                 .isNotEmpty()
-                .allMatch(server -> planWithoutC.owners(server, "", false).equals(PLAN.owners(server, "", false)));
+                .allMatch(server -> planWithoutC.owners(server, "", /* isSource= */ false).equals(PLAN.owners(server, "", /* isSource= */ false)));
     }
 }

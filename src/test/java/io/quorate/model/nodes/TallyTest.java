@@ -41,7 +41,7 @@ class TallyTest {
                         Vote.State.valueOf(word.toUpperCase(Locale.ROOT)),
                         ""))
                 .toList();
-        assertThat(new Tally(new InstanceKey("db1", 3306), Instant.EPOCH, votes, false).verdict())
+        assertThat(new Tally(new InstanceKey("db1", 3306), Instant.EPOCH, votes, /* isOverdue= */ false).verdict())
                 .isEqualTo(expected);
     }
 }

@@ -21,7 +21,7 @@ class MariaDbPositionTest {
             String replicaPosition, String binlogPosition, String expectedMergedPosition, boolean isBinlogBehind)
             throws SQLException {
         MariaDbPosition.Positions positions = new MariaDbPosition.Positions(
-                MariaDbPosition.parse(replicaPosition), MariaDbPosition.parse(binlogPosition), true);
+                MariaDbPosition.parse(replicaPosition), MariaDbPosition.parse(binlogPosition), /* hasBinaryLog= */ true);
         assertThat(positions.merged()).hasToString(expectedMergedPosition);
         assertThat(positions.isBinlogBehind()).isEqualTo(isBinlogBehind);
     }

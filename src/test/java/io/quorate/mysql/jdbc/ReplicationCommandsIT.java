@@ -213,13 +213,13 @@ class ReplicationCommandsIT {
     private static void assertSwitchesReadOnly(ServerGateway replica, ServerDistribution distribution)
             throws ServerException {
         boolean hasSuperReadOnly = !distribution.isMariaDb();
-        replica.setReadOnly(false, true, Duration.ofSeconds(7));
+        replica.setReadOnly(false, /* withSuperReadOnly= */ true, Duration.ofSeconds(7));
         assertThat(replica.readStatus().isReadOnly()).isFalse();
         assertThat(replica.readStatus().isSuperReadOnly()).isFalse();
-        replica.setReadOnly(true, false, Duration.ofSeconds(7));
+        replica.setReadOnly(true, /* withSuperReadOnly= */ false, Duration.ofSeconds(7));
         assertThat(replica.readStatus().isReadOnly()).isTrue();
         assertThat(replica.readStatus().isSuperReadOnly()).isFalse();
-        replica.setReadOnly(true, true, Duration.ofSeconds(7));
+        replica.setReadOnly(true, /* withSuperReadOnly= */ true, Duration.ofSeconds(7));
         assertThat(replica.readStatus().isSuperReadOnly()).isEqualTo(hasSuperReadOnly);
     }
 

@@ -61,15 +61,15 @@ class ReplicationCommandsTest {
     @Test
     void setsReadOnlyWithOneStatementUnderALockWaitTimeout() throws SQLException {
         FakeSession session = FakeSession.of("8.0.31", "read_only", "super_read_only");
-        commands.setReadOnly(session, false, true, Duration.ofSeconds(7));
+        commands.setReadOnly(session, /* readOnly= */ false, /* withSuperReadOnly= */ true, Duration.ofSeconds(7));
         assertThat(lastBatch(session)).containsExactly("SET GLOBAL super_read_only = 0", "SET GLOBAL read_only = 0");
-        commands.setReadOnly(session, true, true, Duration.ofSeconds(7));
+        commands.setReadOnly(session, /* readOnly= */ true, /* withSuperReadOnly= */ true, Duration.ofSeconds(7));
         assertThat(lastBatch(session))
                 .containsExactly(
                         "SET SESSION lock_wait_timeout = 7",
                         "SET GLOBAL super_read_only = 1",
                         "SET SESSION lock_wait_timeout = DEFAULT");
-        commands.setReadOnly(session, true, false, Duration.ofSeconds(7));
+        commands.setReadOnly(session, /* readOnly= */ true, /* withSuperReadOnly= */ false, Duration.ofSeconds(7));
         assertThat(lastBatch(session))
                 .containsExactly(
                         "SET SESSION lock_wait_timeout = 7",
@@ -80,9 +80,9 @@ class ReplicationCommandsTest {
     @Test
     void omitsSuperReadOnlyOnMariaDb() throws SQLException {
         FakeSession session = FakeSession.of("11.4.5-MariaDB", "read_only");
-        commands.setReadOnly(session, false, true, Duration.ofSeconds(7));
+        commands.setReadOnly(session, /* readOnly= */ false, /* withSuperReadOnly= */ true, Duration.ofSeconds(7));
         assertThat(lastBatch(session)).containsExactly("SET GLOBAL read_only = 0");
-        commands.setReadOnly(session, true, true, Duration.ofSeconds(7));
+        commands.setReadOnly(session, /* readOnly= */ true, /* withSuperReadOnly= */ true, Duration.ofSeconds(7));
         assertThat(lastBatch(session))
                 .containsExactly(
                         "SET SESSION lock_wait_timeout = 7",

@@ -48,23 +48,23 @@ class BinlogStartReaderTest {
 
     @Test
     void keepsReportingTheFirstFileAfterARotation() throws SQLException {
-        readStartFile("binlog.000002", false);
+        readStartFile("binlog.000002", /* isReadOnlyReplica= */ false);
 
-        assertThat(readStartFile("binlog.000003", false)).contains("binlog.000002");
+        assertThat(readStartFile("binlog.000003", /* isReadOnlyReplica= */ false)).contains("binlog.000002");
     }
 
     @Test
     void rereadsTheBinlogStartAfterTheBinaryLogsWereReset() throws SQLException {
-        readStartFile("binlog.000002", false);
+        readStartFile("binlog.000002", /* isReadOnlyReplica= */ false);
 
-        assertThat(readStartFile("binlog.000001", false)).contains("binlog.000001");
+        assertThat(readStartFile("binlog.000001", /* isReadOnlyReplica= */ false)).contains("binlog.000001");
     }
 
     @Test
     void rereadsTheBinlogStartWhenAFormerPrimaryIsPromotedAgain() throws SQLException {
-        readStartFile("binlog.000002", false);
+        readStartFile("binlog.000002", /* isReadOnlyReplica= */ false);
 
-        assertThat(readStartFile("binlog.000002", true)).isEmpty();
-        assertThat(readStartFile("binlog.000004", false)).contains("binlog.000004");
+        assertThat(readStartFile("binlog.000002", /* isReadOnlyReplica= */ true)).isEmpty();
+        assertThat(readStartFile("binlog.000004", /* isReadOnlyReplica= */ false)).contains("binlog.000004");
     }
 }

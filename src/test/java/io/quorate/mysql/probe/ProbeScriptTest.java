@@ -167,7 +167,7 @@ class ProbeScriptTest {
         assertThatThrownBy(() -> script.run(session))
                 .isInstanceOfSatisfying(
                         SQLException.class,
-                        e -> assertThat(SqlErrors.toServerException(KEY, e, false)
+                        e -> assertThat(SqlErrors.toServerException(KEY, e, /* isPartial= */ false)
                                         .failure()
                                         .kind())
                                 .isEqualTo(ProbeFailure.Kind.TIMEOUT));

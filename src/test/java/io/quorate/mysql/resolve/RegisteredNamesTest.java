@@ -66,7 +66,7 @@ class RegisteredNamesTest {
     @Test
     void verifyingTheRegisteredNameOfABinlogServerCanBeDisabled() {
         serverBehindVip = Optional.empty();
-        names.recordProbe(DB1, true);
+        names.recordProbe(DB1, /* isBinlogServer= */ true);
         assertThat(configuredSource(DB1)).isEqualTo(VIP);
         skipsVerificationForBinlogServers = false;
         assertThat(configuredSource(DB1)).isEqualTo(DB1);

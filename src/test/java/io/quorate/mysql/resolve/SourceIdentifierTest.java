@@ -34,39 +34,39 @@ class SourceIdentifierTest {
 
     @Test
     void cachesTheIdentityUntilItExpires() {
-        assertThat(identifier.identify(ALIAS, true)).isEqualTo(DB1);
+        assertThat(identifier.identify(ALIAS, /* isConnected= */ true)).isEqualTo(DB1);
         reportedKey = DB2;
-        assertThat(identifier.identify(ALIAS, true)).isEqualTo(DB1);
+        assertThat(identifier.identify(ALIAS, /* isConnected= */ true)).isEqualTo(DB1);
         assertThat(queryCount).isEqualTo(1);
         now = now.plus(Duration.ofMinutes(11));
-        assertThat(identifier.identify(ALIAS, true))
+        assertThat(identifier.identify(ALIAS, /* isConnected= */ true))
                 .as("the alias now points to db2")
                 .isEqualTo(DB2);
     }
 
     @Test
     void keepsTheLastIdentityOfAnUnreachableServer() {
-        identifier.identify(ALIAS, true);
+        identifier.identify(ALIAS, /* isConnected= */ true);
         now = now.plus(Duration.ofHours(5));
-        assertThat(identifier.identify(ALIAS, false)).isEqualTo(DB1);
+        assertThat(identifier.identify(ALIAS, /* isConnected= */ false)).isEqualTo(DB1);
         timesOut = true;
-        assertThat(identifier.identify(ALIAS, true)).isEqualTo(DB1);
+        assertThat(identifier.identify(ALIAS, /* isConnected= */ true)).isEqualTo(DB1);
     }
 
     @Test
     void doesNotQueryASourceThatItsReplicaCannotReach() {
-        assertThat(identifier.identify(ALIAS, false)).isEqualTo(ALIAS);
+        assertThat(identifier.identify(ALIAS, /* isConnected= */ false)).isEqualTo(ALIAS);
         assertThat(queryCount).isZero();
     }
 
     @Test
     void waitsAMinuteBeforeRetryingAnUnreachableServer() {
         timesOut = true;
-        assertThat(identifier.identify(ALIAS, true)).isEqualTo(ALIAS);
-        assertThat(identifier.identify(ALIAS, true)).isEqualTo(ALIAS);
+        assertThat(identifier.identify(ALIAS, /* isConnected= */ true)).isEqualTo(ALIAS);
+        assertThat(identifier.identify(ALIAS, /* isConnected= */ true)).isEqualTo(ALIAS);
         assertThat(queryCount).isEqualTo(1);
         timesOut = false;
         now = now.plus(Duration.ofSeconds(61));
-        assertThat(identifier.identify(ALIAS, true)).isEqualTo(DB1);
+        assertThat(identifier.identify(ALIAS, /* isConnected= */ true)).isEqualTo(DB1);
     }
 }

@@ -40,7 +40,7 @@ class SqlErrorsTest {
     void classifiesFailuresByCauseType(IOException cause, Kind kind) {
         SQLException sqlException = new SQLException(
                 "Communications link failure\n\nThe last packet …", "08S01", 0, new RuntimeException(cause));
-        ServerException exception = SqlErrors.toServerException(KEY, sqlException, true);
+        ServerException exception = SqlErrors.toServerException(KEY, sqlException, /* isPartial= */ true);
         assertThat(exception.failure().kind()).isEqualTo(kind);
         assertThat(exception.failure().isPartial()).isTrue();
         assertThat(exception.errorNumber()).isZero();
@@ -63,7 +63,7 @@ class SqlErrorsTest {
     })
     void classifiesFailuresByErrorNumber(int number, Kind kind, boolean isConnectionUsable) {
         SQLException error = new SQLException("localized error text", "HY000", number);
-        ServerException exception = SqlErrors.toServerException(KEY, error, false);
+        ServerException exception = SqlErrors.toServerException(KEY, error, /* isPartial= */ false);
         assertThat(exception.failure().kind()).isEqualTo(kind);
         assertThat(exception.errorNumber()).isEqualTo(number);
         assertThat(exception.getMessage()).contains(Integer.toString(number)).contains("localized error text");
@@ -73,7 +73,7 @@ class SqlErrorsTest {
     @Test
     void aLoginRejectedByTheDriverDoesNotMarkTheServerUnreachable() {
         SQLException error = new SQLException("Public Key Retrieval is not allowed", "08001");
-        assertThat(SqlErrors.toServerException(KEY, error, false).failure().isUnreachable())
+        assertThat(SqlErrors.toServerException(KEY, error, /* isPartial= */ false).failure().isUnreachable())
                 .isFalse();
     }
 

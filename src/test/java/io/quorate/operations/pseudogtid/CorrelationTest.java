@@ -47,7 +47,7 @@ class CorrelationTest {
     }
 
     private void assertMatchesAt(String file, long position) throws ServerException {
-        assertThat(correlate(false)).isEmpty();
+        assertThat(correlate(/* isPrecheck= */ false)).isEmpty();
         assertThat(correlationCache.matchedCoordinates(REPLICA, TARGET))
                 .contains(BinlogCoordinates.binary(file, position));
     }
@@ -83,7 +83,7 @@ class CorrelationTest {
     void refusesWhenTheTargetPurgedThePseudoGtidEntry() throws ServerException {
         replica.addBinaryLog("r.000001", pseudoGtid(1), insertEvent(1));
         target.addBinaryLog("d.000002", insertEvent(2), pseudoGtid(2), insertEvent(3));
-        assertThat(correlate(false))
+        assertThat(correlate(/* isPrecheck= */ false))
                 .contains("the binary logs of db3:3306 lack 'drop view `m`.`asc:0001`', the last Pseudo-GTID entry"
                         + " of db2:3306: the target is lagging, has purged the entry, or never received it");
     }
@@ -111,7 +111,7 @@ class CorrelationTest {
         replica.addRelayLog("relay.000005", pseudoGtid(1), insertEvent(1), insertEvent(2))
                 .setExecutedCoordinates("relay.000005", 30);
         target.addBinaryLog("d.000001", pseudoGtid(1), insertEvent(1), insertEvent(2), insertEvent(3));
-        assertThat(correlate(false).orElseThrow())
+        assertThat(correlate(/* isPrecheck= */ false).orElseThrow())
                 .contains("no event of db2:3306 begins at its executed position relay.000005:30");
     }
 
@@ -119,7 +119,7 @@ class CorrelationTest {
     void refusesWithoutAnyPseudoGtidEntry() throws ServerException {
         replica.addBinaryLog("r.000001", insertEvent(1)).addRelayLog("relay.000001", insertEvent(1));
         target.addBinaryLog("d.000001", pseudoGtid(1), insertEvent(1));
-        assertThat(correlate(false)).contains("there is no Pseudo-GTID entry in its relay logs up to relay.000001:24");
+        assertThat(correlate(/* isPrecheck= */ false)).contains("there is no Pseudo-GTID entry in its relay logs up to relay.000001:24");
     }
 
     @Test
@@ -137,7 +137,7 @@ class CorrelationTest {
     void refusesALaggingTargetThatIsStopped() throws ServerException {
         replica.addBinaryLog("r.000001", pseudoGtid(1), insertEvent(1), insertEvent(2));
         target.addBinaryLog("d.000001", pseudoGtid(1), insertEvent(1));
-        assertThat(correlate(false))
+        assertThat(correlate(/* isPrecheck= */ false))
                 .contains("db3:3306 is behind db2:3306, which has executed more: r.000001:34 Query 'insert 2' of"
                         + " server 1; match db3:3306 below db2:3306 instead");
     }
@@ -146,7 +146,7 @@ class CorrelationTest {
     void reportsBothEventsWhenTheLogsDiffer() throws ServerException {
         replica.addBinaryLog("r.000001", pseudoGtid(1), insertEvent(1), insertEvent(2));
         target.addBinaryLog("d.000001", pseudoGtid(1), insertEvent(1), insertEvent(3));
-        assertThat(correlate(false))
+        assertThat(correlate(/* isPrecheck= */ false))
                 .contains("the logs of db2:3306 and db3:3306 differ after 2 matching events: the replica has"
                         + " r.000001:34 Query 'insert 2' of server 1, the target has d.000001:34 Query"
                         + " 'insert 3' of server 1");
@@ -156,7 +156,7 @@ class CorrelationTest {
     void resumesWhereThePrecheckStopped() throws ServerException {
         replica.addBinaryLog("r.000001", pseudoGtid(1), insertEvent(1));
         target.addBinaryLog("d.000001", pseudoGtid(1)).setReplicating(true);
-        assertThat(correlate(true)).isEmpty();
+        assertThat(correlate(/* isPrecheck= */ true)).isEmpty();
         assertThat(correlationCache.matchedCoordinates(REPLICA, TARGET)).isEmpty();
         replica.appendEvents("r.000001", insertEvent(2));
         target.appendEvents("d.000001", insertEvent(1), insertEvent(2), insertEvent(3));
@@ -170,7 +170,7 @@ class CorrelationTest {
         logKinds = List.of(Kind.RELAY_LOG);
         replica.addRelayLog("relay.000001", pseudoGtid(1), insertEvent(1));
         target.addBinaryLog("d.000001", pseudoGtid(1), insertEvent(1), pseudoGtid(2), insertEvent(2), insertEvent(3));
-        assertThat(correlate(true)).isEmpty();
+        assertThat(correlate(/* isPrecheck= */ true)).isEmpty();
         replica.purge("relay.000001").addRelayLog("relay.000002", pseudoGtid(2), insertEvent(2));
         assertMatchesAt("d.000001", 54);
     }

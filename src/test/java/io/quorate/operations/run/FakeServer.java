@@ -231,7 +231,7 @@ public final class FakeServer {
 
     /** Stops the I/O thread, as an operator would. */
     public synchronized void stopIoThread() {
-        setThreadsRunning(true, false, false);
+        setThreadsRunning(/* affectsIoThread= */ true, /* affectsSqlThread= */ false, /* running= */ false);
     }
 
     /** Commits the transactions on this server, as a client would. */
@@ -241,7 +241,7 @@ public final class FakeServer {
 
     /** Starts both replication threads, as an operator would. */
     public synchronized void startReplicating() {
-        setThreadsRunning(true, true, true);
+        setThreadsRunning(/* affectsIoThread= */ true, /* affectsSqlThread= */ true, /* running= */ true);
     }
 
     /** Sets the sessions that are running statements. */

@@ -85,7 +85,7 @@ public final class FakeServers implements ServerGateways {
                         server.isUp()
                                 ? observation
                                 : observation.failed(
-                                        new ProbeFailure(ProbeFailure.Kind.REFUSED, "refused", false), now, now));
+                                        new ProbeFailure(ProbeFailure.Kind.REFUSED, "refused", /* isPartial= */ false), now, now));
             }
         }
         return Topology.of(name, observations, key -> Annotations.NONE);
@@ -163,7 +163,7 @@ public final class FakeServers implements ServerGateways {
         @Override
         public void startUntil(String channel, BinlogCoordinates endCoordinates) throws ServerException {
             server.beginCall("startUntil " + endCoordinates);
-            server.setThreadsRunning(true, false, true);
+            server.setThreadsRunning(/* affectsIoThread= */ true, /* affectsSqlThread= */ false, /* running= */ true);
         }
 
         @Override
@@ -172,13 +172,13 @@ public final class FakeServers implements ServerGateways {
             if (threads != ReplicationThreads.IO) {
                 server.requireStoppable();
             }
-            server.setThreadsRunning(threads != ReplicationThreads.SQL, threads != ReplicationThreads.IO, false);
+            server.setThreadsRunning(threads != ReplicationThreads.SQL, threads != ReplicationThreads.IO, /* running= */ false);
         }
 
         @Override
         public void startReplication(String channel, ReplicationThreads threads) throws ServerException {
             server.beginCall("start " + threads);
-            server.setThreadsRunning(threads != ReplicationThreads.SQL, threads != ReplicationThreads.IO, true);
+            server.setThreadsRunning(threads != ReplicationThreads.SQL, threads != ReplicationThreads.IO, /* running= */ true);
             advanceReplication(server);
         }
 

@@ -118,14 +118,14 @@ class OperationRunTest {
     void rejoinEndsTheDowntimeThatARecoverySet() {
         log.propose(new MetadataChange.BeginDowntime(
                 new Downtime(key("db2"), "quorate", Downtime.LOST_IN_RECOVERY, NOW, NOW.plusSeconds(60))));
-        servers.server("db2").setThreadsRunning(true, true, false);
+        servers.server("db2").setThreadsRunning(true, true, /* running= */ false);
         assertThat(runToCompletion(new Rejoin(key("db2"), key("db1"))).errors()).isEmpty();
         assertThat(log.state().metadata().downtimes()).isEmpty();
     }
 
     private List<String> previewStatements(Operation operation) {
         Preview preview = ((OperationReport.Previewed)
-                        run(new OperationRequest(operation, "ann", true, Optional.empty())))
+                        run(new OperationRequest(operation, "ann", /* isDryRun= */ true, Optional.empty())))
                 .preview();
         return preview.lines().stream()
                 .flatMap(line -> line.statements().stream())
@@ -136,7 +136,7 @@ class OperationRunTest {
     @Test
     void aRejoinDisablesOfflineModeOnlyIfARecoveryEnabledIt() {
         FakeServer formerPrimary = servers.server("db2");
-        formerPrimary.setThreadsRunning(true, true, false);
+        formerPrimary.setThreadsRunning(true, true, /* running= */ false);
         Operation rejoin = new Rejoin(key("db2"), key("db1"));
         PastRecoveries pastRecoveries = new PastRecoveries(log);
         String recoveryUid = pastRecoveries.addCompleted("db2", "db1");
@@ -151,7 +151,7 @@ class OperationRunTest {
         assertThat(formerPrimary.calls())
                 .containsSubsequence("setReadOnly true", "changeSource db1:3306", "start BOTH", "setOfflineMode false");
 
-        formerPrimary.setThreadsRunning(true, true, false);
+        formerPrimary.setThreadsRunning(true, true, /* running= */ false);
         pastRecoveries.addCompleted("db2", "db1");
         assertThat(previewStatements(rejoin)).noneMatch(line -> line.contains("offline_mode"));
     }
@@ -236,7 +236,7 @@ class OperationRunTest {
     @Test
     void aPreviewedPlanRunsOnlyOnAnUnchangedTopology() {
         Preview preview = ((OperationReport.Previewed)
-                        run(new OperationRequest(relocation, "ann", true, Optional.empty())))
+                        run(new OperationRequest(relocation, "ann", /* isDryRun= */ true, Optional.empty())))
                 .preview();
         assertThat(servers.server("db2").calls()).allMatch(call -> call.equals("probe"));
         assertThat(lockedServers()).isEmpty();
@@ -250,22 +250,22 @@ class OperationRunTest {
                 .containsExactly("CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'db3', SOURCE_PORT = 3306,"
                         + " SOURCE_AUTO_POSITION = 1 FOR CHANNEL ''");
 
-        servers.server("db2").setThreadsRunning(true, true, false);
-        OperationRequest applyRequest = new OperationRequest(relocation, "ann", false, Optional.of(preview.planId()));
+        servers.server("db2").setThreadsRunning(true, true, /* running= */ false);
+        OperationRequest applyRequest = new OperationRequest(relocation, "ann", /* isDryRun= */ false, Optional.of(preview.planId()));
         assertThat(refusal(applyRequest))
                 .startsWith("the topology has changed since plan " + preview.planId() + " was shown: previously: ")
                 .contains("threads STOPPED and STOPPED");
-        servers.server("db2").setThreadsRunning(true, true, true);
+        servers.server("db2").setThreadsRunning(true, true, /* running= */ true);
         assertThat(((OperationReport.FinishedRun) run(applyRequest)).isDone()).isTrue();
     }
 
     @Test
     void refusesAPlanIdFromADifferentOperation() {
         Preview preview = ((OperationReport.Previewed)
-                        run(new OperationRequest(relocation, "ann", true, Optional.empty())))
+                        run(new OperationRequest(relocation, "ann", /* isDryRun= */ true, Optional.empty())))
                 .preview();
         Operation otherOperation = new Relocate(key("db2"), key("db4"));
-        assertThat(refusal(new OperationRequest(otherOperation, "ann", false, Optional.of(preview.planId()))))
+        assertThat(refusal(new OperationRequest(otherOperation, "ann", /* isDryRun= */ false, Optional.of(preview.planId()))))
                 .startsWith(
                         "plan " + preview.planId() + " is for a different operation: relocate db2:3306 below db3:3306");
     }
@@ -275,7 +275,7 @@ class OperationRunTest {
         log.propose(new MetadataChange.BeginMaintenance(
                 key("db2"), "bob", "disk check", NOW, Optional.of(NOW.plusSeconds(60))));
         Preview preview = ((OperationReport.Previewed)
-                        run(new OperationRequest(relocation, "ann", true, Optional.empty())))
+                        run(new OperationRequest(relocation, "ann", /* isDryRun= */ true, Optional.empty())))
                 .preview();
         assertThat(preview.risks())
                 .containsExactly(
@@ -395,7 +395,7 @@ class OperationRunTest {
 
     @Test
     void aDryRunDoesNotUseUpItsRequestId() {
-        run(new OperationRequest(relocation, "ann", true, Optional.empty(), Optional.of("r1")));
+        run(new OperationRequest(relocation, "ann", /* isDryRun= */ true, Optional.empty(), Optional.of("r1")));
         assertThat(((OperationReport.RunResult) run(withRequestId(relocation))).isDone())
                 .isTrue();
     }

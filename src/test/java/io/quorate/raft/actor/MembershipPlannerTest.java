@@ -114,12 +114,12 @@ class MembershipPlannerTest {
                 .hasValueSatisfying(reason ->
                         assertThat(reason).endsWith("already belongs to a Raft cluster, which must add this node"));
 
-        receiveHelloFrom(NEW_NODE, Optional.empty(), false, later);
+        receiveHelloFrom(NEW_NODE, Optional.empty(), /* isMember= */ false, later);
         assertThat(membershipPlanner.reasonCannotBootstrap(later))
                 .hasValueSatisfying(
                         reason -> assertThat(reason).contains(OTHER, "is now unreachable", "restart this node"));
 
-        receiveHelloFrom(OTHER, Optional.empty(), false, later);
+        receiveHelloFrom(OTHER, Optional.empty(), /* isMember= */ false, later);
         assertThat(membershipPlanner.reasonCannotBootstrap(later)).isEmpty();
     }
 
@@ -142,7 +142,7 @@ class MembershipPlannerTest {
         WireMessage.Header header = new WireMessage.Header(
                 clusterId, new NodeId(node), incarnation(node), node, Optional.of(new NodeId(SELF)), 1, 1, now);
         List<String> nodes = NEW_NODE_LIST.stream().sorted().toList();
-        membershipPlanner.onHello(header, hello(false, isMember, nodes, labels(node)), now);
+        membershipPlanner.onHello(header, hello(/* wantsAnswer= */ false, isMember, nodes, labels(node)), now);
     }
 
     private RaftCore core() {

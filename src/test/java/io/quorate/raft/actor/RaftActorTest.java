@@ -111,7 +111,7 @@ class RaftActorTest {
                 new RaftActor.TransferLeadership(Optional.empty(), new CompletableFuture<>()),
                 new RaftActor.TakeSnapshot(new CompletableFuture<>()),
                 new RaftActor.AvoidAsLeader(Set.of(new NodeId(OTHER))),
-                new RaftActor.Inbound(wireMessage(hello(true, false, List.of(), Map.of()))),
+                new RaftActor.Inbound(wireMessage(hello(/* wantsAnswer= */ true, /* isClusterMember= */ false, List.of(), Map.of()))),
                 new RaftActor.FromLogWriter(new LogWriter.Written(0)),
                 new RaftActor.FromSnapshotWriter(new SnapshotWriter.StoreFailed(SNAPSHOT, "the disk is full")),
                 new RaftActor.FromSnapshotLoader(new SnapshotLoader.LoadFailed(7, "the snapshot does not exist")),
@@ -124,7 +124,7 @@ class RaftActorTest {
     private static Stream<Payload> payloads() {
         return Stream.of(
                 new Payload.Protocol(new TimeoutNow(1, 1)),
-                hello(true, true, List.of(SELF, OTHER), Map.of()),
+                hello(/* wantsAnswer= */ true, /* isClusterMember= */ true, List.of(SELF, OTHER), Map.of()),
                 new Payload.ForwardedProposal(new RequestId("request"), WordListStateMachine.bytes("word")),
                 new Payload.ProposalRefused("request", "no leader"),
                 new Payload.MembershipReport(1, List.of()),
@@ -223,7 +223,7 @@ class RaftActorTest {
     /** The reply to a hello does not depend on durable state, so it needs no disk write. */
     @Test
     void aHelloIsAnsweredAtOnce() {
-        actor.run(new RaftActor.Inbound(wireMessage(hello(true, false, List.of(), Map.of()))));
+        actor.run(new RaftActor.Inbound(wireMessage(hello(/* wantsAnswer= */ true, /* isClusterMember= */ false, List.of(), Map.of()))));
         assertThat(sentMessages)
                 .singleElement()
                 .satisfies(message -> assertThat(message.payload()).isInstanceOf(Payload.Hello.class));
@@ -237,7 +237,7 @@ class RaftActorTest {
         deliverFrom(THIRD, bootstrapVote);
         assertThat(sentTo(THIRD, Payload.Protocol.class)).hasSize(1);
 
-        Payload memberHello = hello(false, true, List.of(SELF, OTHER, THIRD), Map.of());
+        Payload memberHello = hello(/* wantsAnswer= */ false, /* isClusterMember= */ true, List.of(SELF, OTHER, THIRD), Map.of());
         actor.run(new RaftActor.Inbound(
                 wireMessage(OTHER, Optional.of(SNAPSHOT.configuration().clusterId()), memberHello)));
         deliverFrom(THIRD, bootstrapVote);
@@ -247,7 +247,7 @@ class RaftActorTest {
         assertThat(sentTo(OTHER, Payload.Protocol.class)).hasSize(1);
     }
 
-    /** The former leader may have committed the proposal, and the other nodes may have evicted its request ID. */
+    /** The barrier is needed because the proposal may already be committed, and its request ID already evicted. */
     @Test
     void aForwardedProposalIsResentToTheNewLeaderAfterAReadBarrier() {
         deliverFrom(OTHER, new AppendRequest(1, 0, 0, List.of(), 0, 1));

@@ -76,8 +76,8 @@ class RaftNodeLifecycleIT {
     }
 
     /**
-     * When it bootstrapped, the isolated node had contact with only one of the other two nodes. The node that it never
-     * had contact with becomes the leader.
+     * The isolated node bootstraps while only one other node is running. The third node starts later and becomes the
+     * leader.
      */
     @Test
     void aNodeIsolatedDuringBootstrapJoinsALeaderThatItNeverHeardFrom() {

@@ -67,6 +67,7 @@ class WriteQueueTest {
     void aProcessPauseIsNotReportedAsAHungWrite() {
         queue.add(output(1, List.of(termWrite(1)), List.of()));
         assertThat(queue.nextBatch(0)).isPresent();
+        // Each call of isHung counts as a tick, and a write counts as hung only from the 100th tick.
         assertThat(isHungAfterTicks(99, 30_000_000_000L)).isFalse();
         assertThat(queue.isHung(30_000_000_000L)).isTrue();
     }

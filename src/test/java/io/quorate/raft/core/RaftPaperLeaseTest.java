@@ -204,8 +204,7 @@ class RaftPaperLeaseTest {
         RaftSettings leaseReadSettings = new RaftSettings(
                 defaults.electionTimeout(),
                 defaults.heartbeat(),
-                defaults.lease(),
-                true,
+                defaults.lease(), /* leaseReads= */ true,
                 1000,
                 10,
                 10,

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests membership changes (Raft thesis §4) and incarnations, which messages call storage identities. */
+/** Tests membership changes (Raft thesis §4) and incarnations ("storage identities" in error messages). */
 class RaftPaperMembershipTest {
 
     private final ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");

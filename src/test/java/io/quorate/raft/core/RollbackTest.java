@@ -69,7 +69,7 @@ class RollbackTest {
         long lastIndex = cluster.propose("a", "key");
         cluster.deliverAll();
 
-        cluster.deliver("a", "b", new AppendResponse(cluster.state("a").term(), false, lastIndex - 1, 1, round));
+        cluster.deliver("a", "b", new AppendResponse(cluster.state("a").term(), /* accepted= */ false, lastIndex - 1, 1, round));
 
         assertThat(cluster.peer("a", "b").matchIndex()).isEqualTo(lastIndex);
         assertThat(cluster.state("a").logReport().rolledBack()).isEmpty();
@@ -136,11 +136,11 @@ class RollbackTest {
         cluster.step("b", new Input.LogReportReceived(id("a"), new LogReport(5, logEnd, logEnd, List.of())));
         cluster.step("b", new Input.LogReportReceived(id("c"), new LogReport(4, logEnd, logEnd, List.of())));
 
-        cluster.deliver("b", "c", new VoteRequest(5, false, 2, 1, OptionalLong.empty()));
-        cluster.deliver("b", "c", new VoteRequest(6, false, 2, 1, OptionalLong.empty()));
+        cluster.deliver("b", "c", new VoteRequest(5, /* preVote= */ false, 2, 1, OptionalLong.empty()));
+        cluster.deliver("b", "c", new VoteRequest(6, /* preVote= */ false, 2, 1, OptionalLong.empty()));
 
         assertThat(cluster.sentTo("c", VoteResponse.class))
-                .containsExactly(new VoteResponse(5, false, false), new VoteResponse(6, false, true));
+                .containsExactly(new VoteResponse(5, false, /* granted= */ false), new VoteResponse(6, false, /* granted= */ true));
     }
 
     @Test

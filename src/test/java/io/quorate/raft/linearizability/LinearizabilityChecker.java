@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  */
 public final class LinearizabilityChecker {
 
-    /** Ample for the concurrency that the class comment recommends. A search takes a few seconds to reach it. */
+    /** Ample for the concurrency that the class comment recommends. A search reaches this limit in a few seconds. */
     private static final long DEFAULT_MAX_STEPS = 20_000_000;
 
     private final long maxSteps;

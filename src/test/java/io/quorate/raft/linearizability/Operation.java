@@ -73,7 +73,7 @@ public record Operation(
         return result == Result.OK;
     }
 
-    /** A copy with an unknown outcome, for a prefix that ends before the response arrived. */
+    /** A copy with an unknown outcome, for a history that is cut off before the response arrived. */
     Operation withUnknownOutcome() {
         return new Operation(
                 id,

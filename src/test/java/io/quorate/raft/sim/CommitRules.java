@@ -32,7 +32,6 @@ final class CommitRules {
         this.world = world;
     }
 
-    /** The last committed index. */
     long lastCommittedIndex() {
         return committedEntries.size();
     }

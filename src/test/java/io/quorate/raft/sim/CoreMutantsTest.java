@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Reports an outdated patch in every build, because {@link RaftMutationIT} runs only in the full profile. */
+/**
+ * Checks that each mutation-testing patch still applies to the Raft source code. This test runs in every build, whereas
+ * {@link RaftMutationIT} runs only in the full profile.
+ */
 class CoreMutantsTest {
 
     @Test

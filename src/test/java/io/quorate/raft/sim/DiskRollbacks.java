@@ -16,8 +16,8 @@ final class DiskRollbacks {
     private static final long READMISSION_TIMEOUT = 30 * SimulationPlan.ELECTION_TIMEOUT.toNanos();
 
     /**
-     * The longest time from the start of a rolled-back node until it can reach a peer. It is shorter than the time for
-     * which a starting node waits for log reports.
+     * The longest time from the start of a rolled-back node until it can reach a peer. It is shorter than the time
+     * that a starting node waits for its peers' log reports.
      */
     private static final long MAX_CONTACT_DELAY = 2_500 * Schedule.MILLI;
 

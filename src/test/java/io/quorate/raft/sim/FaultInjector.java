@@ -207,7 +207,8 @@ final class FaultInjector {
     }
 
     /**
-     * Isolates a minority first. A node of that minority then lacks entries, and the rolled-back node might elect it.
+     * Schedules the rollback of one node's disk to an earlier copy. A minority of the nodes is isolated first, so that
+     * those nodes lack entries and the rolled-back node might wrongly elect one of them.
      */
     private void scheduleNextRollback() {
         world.schedule().runAfter(random.exponential(Schedule.SECOND), "chaos", "prepares a rollback", () -> {

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 
 /**
  * Bootstraps the cluster from a random subset of the voters. Each bootstrapping node lists all voters in its
- * configuration, but records only the incarnations that it knows. It always knows its own and those of a majority.
+ * configuration, but records only the incarnations (storage identities) that it knows. It always knows its own and those of a majority.
  */
 final class InitialBootstrap {
 

@@ -12,8 +12,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks that two nodes never hold a lease at the same time. Also checks the rule behind that: after leader contact or
- * a restart, a voter grants no vote for an election timeout (thesis §4.2.3, §6.4.1).
+ * Checks that two nodes never hold a lease at the same time. Also checks the rule that guarantees this: a voter
+ * grants no vote until one election timeout has passed since its last leader contact or restart (Raft thesis §4.2.3,
+ * §6.4.1).
  */
 final class LeaseRules {
 

@@ -29,7 +29,7 @@ final class RaftProcess {
 
     private static final long TICK = 20 * Schedule.MILLI;
 
-    /** Output that waits for a disk sync. */
+    /** Output that waits until the writes with this sequence number ({@code Output.token()}) are synced to disk. */
     private record UnsyncedOutput(
             long token, List<Output.Outbound> messages, Optional<SnapshotMeta> snapshotToRestore) {}
 
@@ -89,7 +89,7 @@ final class RaftProcess {
     }
 
     private void sendLogReports() {
-        world.machines().stream().filter(other -> other != machine).forEach(other -> sendLogReport(other, true));
+        world.machines().stream().filter(other -> other != machine).forEach(other -> sendLogReport(other, /* wantsAnswer= */ true));
         boolean hasRejoined = state.leader().isPresent() && !state.isRejoining();
         machine.deliverLater(
                 (hasRejoined ? 5_000 : 250) * Schedule.MILLI, "sends log reports", RaftProcess::sendLogReports);
@@ -119,7 +119,7 @@ final class RaftProcess {
         }
         step(new Input.LogReportReceived(from.id(), report));
         if (wantsAnswer) {
-            sendLogReport(from, false);
+            sendLogReport(from, /* wantsAnswer= */ false);
         }
     }
 

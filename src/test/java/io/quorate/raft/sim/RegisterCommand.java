@@ -5,7 +5,7 @@ import io.quorate.raft.linearizability.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** A change of one register, as bytes in the log. */
+/** A write, compare-and-set or delete of one key, and its encoding in the Raft log. */
 record RegisterCommand(Operation.Kind kind, String key, Optional<String> value, Optional<String> expected) {
 
     /**

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The keys that the clients use. There are few, so that operations conflict. A key is retired after a few unknown
- * outcomes, because they make checking expensive.
+ * The keys that the clients use. There are few, so that operations conflict. A key is replaced after a few of its
+ * operations end with an unknown outcome, because such operations make the linearizability check expensive.
  */
 final class Registers {
 

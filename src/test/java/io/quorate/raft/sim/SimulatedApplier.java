@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The applier of one process: its state machine, and the requests that wait for entries to be applied. */
+/**
+ * The applier of one process: its state machine, and the requests that wait for entries to be applied.
+ * {@link Tampering} injects deliberate bugs, to test that the simulation detects them.
+ */
 final class SimulatedApplier {
 
     private record PendingProposal(long term, Request request) {}

@@ -118,7 +118,7 @@ final class SimulatedMachine {
         bootstrapConfiguration.ifPresent(newProcess::bootstrap);
     }
 
-    /** Kills the process. The disk keeps a random prefix of the pending batches. */
+    /** Kills the process. A random number of the oldest unsynced write batches survive on the disk. */
     void crash() {
         if (raftProcess != null) {
             raftProcess = null;

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Takes, sends and receives the snapshots of one process. */
+/** Takes, sends and receives the snapshots of one simulated Raft process. */
 final class SimulatedSnapshotManager {
 
     private static final Duration RESEND_INTERVAL = Duration.ofMillis(200);
@@ -120,7 +120,7 @@ final class SimulatedSnapshotManager {
     private void acknowledge(SnapshotChunk chunk, long nextOffset) {
         raftProcess.state().leader().ifPresent(leader -> {
             SnapshotAck ack = new SnapshotAck(
-                    raftProcess.state().term(), chunk.snapshot().index(), nextOffset, false, chunk.round());
+                    raftProcess.state().term(), chunk.snapshot().index(), nextOffset, /* installed= */ false, chunk.round());
             raftProcess.send(new Output.Outbound(leader, ack));
         });
     }

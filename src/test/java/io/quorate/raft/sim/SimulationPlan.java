@@ -13,7 +13,7 @@ import java.util.Set;
  * @param spares the number of additional machines that may join
  * @param unboundVoters the number of voters whose incarnation is unknown at bootstrap
  * @param faultPhaseEvents the number of events before all faults end
- * @param keys the number of registers in use at a time
+ * @param keys the number of registers (keys that the clients read and write) in use at a time
  * @param syncMillis the mean sync time of a healthy disk
  * @param messageLossRate the fraction of peer messages that are lost, if {@link Fault#MESSAGE_LOSS} is enabled
  */

@@ -67,7 +67,7 @@ final class SimulationSeries {
         return rollbacks;
     }
 
-    /** The number of rollbacks that a leader detected, so that the node took a new incarnation. */
+    /** How often a node took a new incarnation (storage identity) because a leader detected its rolled-back disk. */
     long incarnationChanges() {
         return incarnationChanges;
     }

@@ -40,7 +40,7 @@ interface Tampering {
         return false;
     }
 
-    /** Whether the state machine remembers answered requests. */
+    /** Whether the state machine remembers answered requests, so that a retry is not applied again. */
     default boolean remembersRequests() {
         return true;
     }

@@ -52,7 +52,7 @@ class CoPrimaryTest {
 
     @Test
     void theOtherCoPrimaryIsPromotedAndKeepsItsSourceAlthoughAReplicaIsAhead() {
-        Incident incident = incident(TOPOLOGY, true);
+        Incident incident = incident(TOPOLOGY, /* mustPromoteOtherCoPrimary= */ true);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).as("%s", incident.timeline()).contains(key("db2"));
         assertThat(result.lostReplicas()).isEmpty();
@@ -98,14 +98,14 @@ class CoPrimaryTest {
                 + db3 io-error gtid=1-900
                 + db4 io-error gtid=1-905
                 """;
-        Incident incident = incident(topologyText, true);
+        Incident incident = incident(topologyText, /* mustPromoteOtherCoPrimary= */ true);
         new PastRecoveries(incident.log).addCompleted(RecoveryKind.CO_PRIMARY, "db2", "db1");
         RecoveryRecord.Result result = result(incident.recover(incident.forcedRequest(Optional.empty())));
         assertThat(result.successor()).as("%s", incident.timeline()).contains(key("db4"));
         assertThat(incident.servers.server("db4").source()).isEmpty();
         assertThat(incident.servers.server("db3").source()).contains(key("db4"));
 
-        Incident afterTwoFailovers = incident(topologyText, true);
+        Incident afterTwoFailovers = incident(topologyText, /* mustPromoteOtherCoPrimary= */ true);
         new PastRecoveries(afterTwoFailovers.log).addCompleted(RecoveryKind.CO_PRIMARY, "db2", "db1");
         new PastRecoveries(afterTwoFailovers.log).addCompleted(RecoveryKind.CO_PRIMARY, "db1", "db2");
         assertThat(afterTwoFailovers.recover(afterTwoFailovers.forcedRequest(Optional.empty())))
@@ -130,7 +130,7 @@ class CoPrimaryTest {
 
     @Test
     void promotesTheMostAdvancedReplicaIfTheSuccessorNeedNotBeACoPrimary() {
-        Incident incident = incident(TOPOLOGY, false);
+        Incident incident = incident(TOPOLOGY, /* mustPromoteOtherCoPrimary= */ false);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).as("%s", incident.timeline()).contains(key("db3"));
         assertThat(incident.servers.server("db3").source()).isEmpty();
@@ -175,7 +175,7 @@ class CoPrimaryTest {
 
     @Test
     void automaticRecoveryRequiresTheClusterFilterForPrimaries() {
-        Incident incident = incident(TOPOLOGY, true);
+        Incident incident = incident(TOPOLOGY, /* mustPromoteOtherCoPrimary= */ true);
         incident.policy = withScope(
                 incident.policy, withIntermediateSourceFilter(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
         assertThat(incident.recover())

@@ -115,7 +115,7 @@ public final class Incident {
     }
 
     public RecoveryRequest forcedRequest(Optional<String> candidate) {
-        return RecoveryRequest.forced(UID, failure(), kind, topology, candidate.map(Topologies::key), false);
+        return RecoveryRequest.forced(UID, failure(), kind, topology, candidate.map(Topologies::key), /* skipsHooks= */ false);
     }
 
     public RecoveryOutcome recover() {

@@ -182,7 +182,8 @@ class RelocationTest {
     void theNextLeaderCompletesInterruptedMoves() {
         for (String call : new String[] {"stop", "changeSource", "start"}) {
             Incident interruptedIncident = incident(TOPOLOGY);
-            // "start" is the last statement, so only a lost quorum keeps the recovery from finishing there.
+            // "start" is the last statement. Losing only leadership there would still let the recovery finish, so the
+            // test loses the quorum instead.
             interruptedIncident
                     .servers
                     .server("db5")

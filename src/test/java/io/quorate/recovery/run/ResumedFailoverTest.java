@@ -80,8 +80,8 @@ class ResumedFailoverTest {
     }
 
     /**
-     * The next leader has not yet seen that the replicas were repointed. A client writes between the leader's
-     * probe of the successor and its read of a replica's status, so the replica seems to be ahead.
+     * The next leader has not yet seen that the replicas were repointed. The leader probes the successor, a client
+     * writes, and only then does the leader read a replica's status. The replica therefore seems to be ahead.
      */
     @Test
     void aRepointedReplicaIsNotLostIfItHasNewWritesFromTheSuccessor() {

@@ -224,7 +224,7 @@ class ReturnedPrimaryTest {
         return blockedFailover;
     }
 
-    /** Also asserts that the result lists no participants, so that it blocks the next failover only briefly. */
+    /** Also asserts that there are no participants: a recovery without any blocks the next failover only briefly. */
     private static void assertFailoverWasUndone(Incident blockedFailover, RecoveryRecord.Result result) {
         assertThat(result.successor()).isEmpty();
         assertThat(result.participants()).as("%s", blockedFailover.timeline()).isEmpty();

@@ -48,7 +48,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Recoveries with a stuck replica, and the retries after them, on servers in memory. */
+/** Tests recoveries in which a replica is stuck, and the later retries to repoint it. Uses in-memory fake servers. */
 class StuckReplicaTest {
 
     private static final String TOPOLOGY = """
@@ -201,7 +201,7 @@ class StuckReplicaTest {
                 currentTopology.member(key("db3")).flatMap(Member::instance).orElseThrow(),
                 Optional.empty(),
                 currentTopology.member(key("db2")).flatMap(Member::instance),
-                true);
+                /* shouldStartReplication= */ true);
 
         assertThat(decision).isInstanceOf(isRepointed ? RetryPlanner.Run.class : RetryPlanner.GiveUp.class);
     }

@@ -20,8 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Failovers of random topologies in which the successor cannot catch up from some replicas. The simulation tests do
- * not model most of these defects. The new primary must have every transaction that a reachable replica received,
+ * Failovers of random topologies with defective replicas (no binary log, errant transactions, a delay and so on) that
+ * the successor cannot catch up from. The simulation tests do not model most of these defects.
+ * The new primary must have every transaction that a reachable replica received,
  * unless the result reports the loss.
  */
 class UnfitReplicasTest {

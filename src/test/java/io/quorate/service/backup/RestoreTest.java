@@ -128,10 +128,10 @@ class RestoreTest {
     void restoresTheWholeStateIntoAnEmptyStoreIdempotently() {
         RestoreDocument preview = restoreInto(restoredLog).preview(Backup.of(originalLog.state(), NOW), false);
         assertThat(restoreInto(restoredLog).isStoreEmpty()).isTrue();
-        assertThat(restore(false)).isEqualTo(preview);
+        assertThat(restore(/* replaceExisting= */ false)).isEqualTo(preview);
         assertThat(restoredLog.state()).isEqualTo(originalLog.state());
         List<Change> proposedChanges = restoredLog.proposedChanges();
-        assertThat(restore(true).restored()).isEmpty();
+        assertThat(restore(/* replaceExisting= */ true).restored()).isEmpty();
         assertThat(restoredLog.proposedChanges()).isEqualTo(proposedChanges);
     }
 
@@ -139,7 +139,7 @@ class RestoreTest {
     void aRestoreInterruptedAnywhereIsSafeAndCanBeCompleted() {
         failOver();
         currentTopology = Topologies.parse("db2 primary\n+ db3");
-        restore(false);
+        restore(/* replaceExisting= */ false);
         for (int count = 1; count < restoredLog.proposedChanges().size(); count++) {
             FakeLog partialLog = new FakeLog();
             apply(partialLog, restoredLog.proposedChanges().subList(0, count).toArray(Change[]::new));
@@ -159,7 +159,7 @@ class RestoreTest {
     @Test
     void aRejectedChangeStopsTheRestoreBeforeServersAreRegistered() {
         restoredLog.rejectNext(MetadataChange.RegisterCandidate.class);
-        assertThatThrownBy(() -> restore(false)).isInstanceOf(Rejected.class);
+        assertThatThrownBy(() -> restore(/* replaceExisting= */ false)).isInstanceOf(Rejected.class);
         assertThat(restoredLog.state().fleet().known()).isEmpty();
     }
 
@@ -175,11 +175,11 @@ class RestoreTest {
                 new RecoveryChange.SetRecoveriesDisabled(true),
                 new MetadataChange.PutTag(key("db9"), IncompleteData.TAG, "filtered"),
                 new MetadataChange.PutTag(key("db9"), "t", ""));
-        assertThat(restore(false).kept()).isEqualTo(Map.of("keys", 2, "tags", 1, "recoveriesDisabled", 1));
+        assertThat(restore(/* replaceExisting= */ false).kept()).isEqualTo(Map.of("keys", 2, "tags", 1, "recoveriesDisabled", 1));
         assertThat(restoredLog.state().keyValues().get("k")).contains("new");
         assertThat(restoredLog.state().recoveries().areRecoveriesDisabled()).isTrue();
 
-        restore(true);
+        restore(/* replaceExisting= */ true);
         assertThat(restoredLog.state().keyValues().pairs())
                 .isEqualTo(Map.of("k", "old", "mysql/master/shop", "db9:3306"));
         assertThat(restoredLog.state().metadata().tags().get(key("db9"))).containsOnlyKeys(IncompleteData.TAG);
@@ -201,7 +201,7 @@ class RestoreTest {
             String liveTopology, boolean isFenced, boolean isDowntimed, String primary) {
         failOver();
         currentTopology = Topologies.parse(liveTopology.replace(';', '\n'));
-        restore(false);
+        restore(/* replaceExisting= */ false);
         assertThat(restoredLog.state().recoveries().serverStatuses().isFenced(key("db1")))
                 .isEqualTo(isFenced);
         assertThat(restoredLog.state().metadata().downtimes().containsKey(key("db1")))
@@ -220,7 +220,7 @@ class RestoreTest {
         currentRecoveries.addCompleted("db2", "db1");
         apply(restoredLog, new ClusterChange.RegisterCluster("db1:3306", "c-2", "db1:3306", keys("db1", "db3")));
         ServerStatuses statusesBeforeRestore = restoredLog.state().recoveries().serverStatuses();
-        restore(true);
+        restore(/* replaceExisting= */ true);
         assertThat(restoredLog.state().recoveries().serverStatuses()).isEqualTo(statusesBeforeRestore);
         assertThat(restoredLog.state().clusters().byName()).containsOnlyKeys("db1:3306");
         assertThat(restoredLog
@@ -251,7 +251,7 @@ class RestoreTest {
         List<RecoveryRecord> appliedRecoveries = new ArrayList<>();
         restoredLog.onApplied(
                 state -> appliedRecoveries.addAll(state.recoveries().recoveries()));
-        assertThat(restore(true).warnings()).anyMatch(warning -> warning.contains(uid));
+        assertThat(restore(/* replaceExisting= */ true).warnings()).anyMatch(warning -> warning.contains(uid));
         assertThat(appliedRecoveries)
                 .isNotEmpty()
                 .noneMatch(recovery -> recovery.mayBlockAt(NOW) || recovery.hasPendingHooks());
@@ -264,9 +264,9 @@ class RestoreTest {
     void restoresRecoveriesOnlyAfterTheFormatUpgradeIsComplete() {
         failOver();
         restoredLog.limitFormat(Formats.V2);
-        assertThat(restore(false).restored()).containsKey("servers").doesNotContainKey("recoveries");
+        assertThat(restore(/* replaceExisting= */ false).restored()).containsKey("servers").doesNotContainKey("recoveries");
         restoredLog.limitFormat(Formats.V3);
-        assertThat(restore(false).restored()).containsOnlyKeys("recoveries");
+        assertThat(restore(/* replaceExisting= */ false).restored()).containsOnlyKeys("recoveries");
     }
 
     @Test
@@ -278,7 +278,7 @@ class RestoreTest {
                     new RecoveryChange.RecordSteps(
                             "u", List.of(new RecoveryChange.RecordSteps.Step(NOW, i + "x".repeat(200_000)))));
         }
-        restore(false);
+        restore(/* replaceExisting= */ false);
         assertThat(restoredLog.proposedChanges())
                 .allMatch(change -> StateCodec.encode(change).length <= RaftNode.MAX_COMMAND_BYTES);
         assertThat(restoredLog.state().keyValues().pairs())

@@ -15,7 +15,7 @@ class CandidateTest {
 
     private static final String[] REPLICAS = {"replica1", "replica2", "replica3"};
 
-    /** Waits for a probe before the kill: the replica ranks last only if Quorate has seen the rows that it lacks. */
+    /** Waits for a probe of the primary before killing it, so that Quorate knows that the replica is behind. */
     private static void killPrimaryFarAheadOf(Simulation sim, SimCluster cluster, String replica) {
         cluster.writeRowsNotReplicatedTo(replica);
         cluster.await(

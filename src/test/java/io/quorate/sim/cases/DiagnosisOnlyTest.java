@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Failures that are diagnosed but never recovered automatically. */
+/**
+ * Failures that are diagnosed but never recovered automatically. An empty last argument makes {@code awaitDiagnosis}
+ * accept any reason for not recovering.
+ */
 class DiagnosisOnlyTest {
 
     private static void start(Simulation sim) {

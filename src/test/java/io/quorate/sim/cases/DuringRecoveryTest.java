@@ -31,7 +31,7 @@ class DuringRecoveryTest {
             sim.faults().kill("primary");
             cluster.awaitHook(HookPoint.PRE_FAILOVER);
 
-            sim.faults().restart("primary", true, 0);
+            sim.faults().restart("primary", /* isWritable= */ true, 0);
             for (String replica : List.of("replica1", "replica2")) {
                 sim.server(replica).stopReplication(ReplicationThreads.IO);
                 cluster.startReplication(replica);

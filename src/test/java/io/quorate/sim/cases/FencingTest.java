@@ -76,7 +76,7 @@ class FencingTest {
             RecoveryRecord recovery = cluster.awaitRecovery();
             cluster.acknowledgeAll();
 
-            sim.faults().restart("primary", true, 0);
+            sim.faults().restart("primary", /* isWritable= */ true, /* lostTransactions= */ 0);
             sim.faults().endOutage("replica2");
             cluster.awaitHealthy("primary", 1);
             cluster.await("the old primary to be fenced", oldPrimary::isReadOnly);
@@ -92,7 +92,7 @@ class FencingTest {
 
             sim.nodeNames().forEach(node -> sim.faults().crash(node, Duration.ofMillis(100)));
             sim.awaitLeader();
-            sim.faults().restart("primary", true, 0);
+            sim.faults().restart("primary", /* isWritable= */ true, /* lostTransactions= */ 0);
             cluster.await("the old primary to be fenced after the restarts", oldPrimary::isReadOnly);
             oldPrimary.setReadOnly(false);
             cluster.await("the old primary to be fenced again", oldPrimary::isReadOnly);
@@ -144,7 +144,7 @@ class FencingTest {
     }
 
     private static void restartOldPrimary(Simulation sim, SimCluster cluster, RecoveryRecord recovery) {
-        sim.faults().restart("primary", true, 0);
+        sim.faults().restart("primary", /* isWritable= */ true, /* lostTransactions= */ 0);
         cluster.await(
                 "the old primary to be fenced",
                 () -> sim.timeline(recovery).contains(sim.key("primary") + ": disconnect"));

@@ -44,7 +44,7 @@ class IntermediateTest {
     @Test
     void recoversAHungIntermediateSourceLikeADeadOne() {
         Simulation.run(sim -> {
-            SimCluster cluster = start(sim, true, LEAVES);
+            SimCluster cluster = start(sim, /* hasSibling= */ true, LEAVES);
 
             sim.faults().beginOutage("middle", Outage.HANG);
 
@@ -59,7 +59,7 @@ class IntermediateTest {
     @Test
     void aReplicaThatIsFarBehindMovesLast() {
         Simulation.run(sim -> {
-            SimCluster cluster = create(sim, true, LEAVES);
+            SimCluster cluster = create(sim, /* hasSibling= */ true, LEAVES);
             sim.addReplica("late", "middle").setSqlDelay(Duration.ofHours(1));
             sim.configure(RecoveryKeys.POSTPONE_REPLICA_RECOVERY_ON_LAG_MINUTES, 5);
             sim.start();
@@ -84,7 +84,7 @@ class IntermediateTest {
     @Test
     void movesReplicasAwayFromASourceThatOnlyQuorateCanReach() {
         Simulation.run(sim -> {
-            SimCluster cluster = start(sim, true, LEAVES);
+            SimCluster cluster = start(sim, /* hasSibling= */ true, LEAVES);
 
             cluster.disconnectReplicas("middle", LEAVES);
 
@@ -99,7 +99,7 @@ class IntermediateTest {
     @Test
     void withoutASiblingPromotesAReplicaAndLeavesAStoppedReplicaStopped() {
         Simulation.run(sim -> {
-            SimCluster cluster = start(sim, false, LEAVES);
+            SimCluster cluster = start(sim, /* hasSibling= */ false, LEAVES);
             cluster.stopReplication("low3");
 
             sim.faults().kill("middle");
@@ -118,7 +118,7 @@ class IntermediateTest {
     @Test
     void replacesAPrimaryThatDiesRightAfterAnIntermediateRecovery() {
         Simulation.run(sim -> {
-            SimCluster cluster = start(sim, true, LEAVES);
+            SimCluster cluster = start(sim, /* hasSibling= */ true, LEAVES);
             sim.faults().kill("middle");
             awaitSuccess(cluster, "DeadIntermediateMaster");
 
@@ -134,7 +134,7 @@ class IntermediateTest {
     @Test
     void recoversAnIntermediateSourceThatDiesWithOneOfItsReplicas() {
         Simulation.run(sim -> {
-            SimCluster cluster = start(sim, true, LEAVES);
+            SimCluster cluster = start(sim, /* hasSibling= */ true, LEAVES);
 
             sim.faults().kill("low2");
             sim.faults().kill("middle");
@@ -147,7 +147,7 @@ class IntermediateTest {
     @Test
     void movesTheOnlyReplicaOfADeadIntermediateSource() {
         Simulation.run(sim -> {
-            SimCluster cluster = start(sim, true, "low1");
+            SimCluster cluster = start(sim, /* hasSibling= */ true, "low1");
 
             sim.faults().kill("middle");
 

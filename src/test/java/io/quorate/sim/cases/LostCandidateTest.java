@@ -37,7 +37,7 @@ class LostCandidateTest {
     /** Afterwards only the candidate's replica, named {@code below}, has the last three transactions. */
     private static void restartCandidateWithoutItsLastTransactions(Simulation sim) {
         sim.faults().kill("best");
-        sim.faults().restart("best", false, 3);
+        sim.faults().restart("best", /* isWritable= */ false, 3);
     }
 
     private static void assertLossIsReported(Simulation sim, RecoveryRecord recovery) {
@@ -193,7 +193,7 @@ class LostCandidateTest {
             sim.faults().kill("primary");
             cluster.await("the promotion", sim.server("best")::isWritable);
             sim.sleep(Duration.ofSeconds(3));
-            sim.faults().restart("primary", true, 0);
+            sim.faults().restart("primary", /* isWritable= */ true, 0);
 
             sim.sleep(Duration.ofSeconds(3));
             assertThat(sim.recoveries()).singleElement().matches(RecoveryRecord::isRunning);

@@ -26,7 +26,7 @@ class RejoinTest {
             SimServer newPrimary = cluster.successorOf(recovery);
 
             sim.faults().endOutage("replica3");
-            sim.faults().restart("primary", true, 0);
+            sim.faults().restart("primary", /* isWritable= */ true, /* lostTransactions= */ 0);
 
             cluster.awaitHealthy(newPrimary.name(), 3);
             for (String name : List.of("primary", "replica3")) {

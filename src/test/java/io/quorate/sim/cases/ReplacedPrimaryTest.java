@@ -35,7 +35,7 @@ class ReplacedPrimaryTest {
             sim.sleep(Duration.ofSeconds(3));
 
             // The target's replication was not reset, so the target restarts as a replica of the dead former primary.
-            sim.faults().restart("target", false, 0);
+            sim.faults().restart("target", /* isWritable= */ false, 0);
 
             sim.sleep(SimCluster.OBSERVATION_PERIOD);
             assertThat(sim.recoveries()).hasSize(2);

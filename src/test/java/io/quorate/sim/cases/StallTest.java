@@ -60,7 +60,7 @@ class StallTest {
             cluster.beginDowntime("primary");
             sim.faults().kill("primary");
             sim.sleep(Duration.ofSeconds(2));
-            sim.faults().restart("primary", true, 0);
+            sim.faults().restart("primary", /* isWritable= */ true, /* lostTransactions= */ 0);
             sim.sleep(Duration.ofSeconds(2));
             cluster.awaitHealthy("primary", 0);
 

@@ -4,7 +4,10 @@ import io.quorate.mutation.Patch;
 import io.quorate.sim.Invariant;
 import java.util.List;
 
-/** The deliberate bugs. A bug needs two patches if two separate guards prevent it. */
+/**
+ * The deliberate bugs that the simulation must detect. The number in each entry is the seed that last caught the bug. A
+ * bug needs two patches if two separate guards prevent it.
+ */
 final class Mutants {
 
     private static final String FAILOVER = "recovery/run/failover/PrimaryFailover";

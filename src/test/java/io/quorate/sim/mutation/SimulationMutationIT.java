@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * Injects one bug at a time into the product. A generated scenario must violate the expected invariant with the bug,
  * and must pass without the bug.
  *
- * <p>A change to the scenarios or to the product's timing changes what a seed does, so if the recorded seed fails to
- * catch the bug, the test searches from seed 1. To keep the test fast, copy the seeds that it prints into
+ * <p>A change to the scenarios or to the product's timing changes what a seed does. If the recorded seed no longer
+ * catches the bug, the test searches from seed 1. To keep the test fast, copy the seeds that it prints into
  * {@link Mutants}. {@code -Dmutation.bugs=REGEX} selects bugs by name.
  */
 @Tag("long")

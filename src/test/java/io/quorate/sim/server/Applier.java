@@ -123,7 +123,7 @@ final class Applier {
             fail(1062, "Could not execute Write_rows event; Duplicate entry '" + write.row() + "' for key 'PRIMARY'");
         } else {
             isCommitting = true;
-            server.commits.commit(transaction, true, this::onApplied);
+            server.commits.commit(transaction, /* isReplicated= */ true, this::onApplied);
         }
     }
 

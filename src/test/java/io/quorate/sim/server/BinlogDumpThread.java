@@ -17,8 +17,8 @@ final class BinlogDumpThread {
 
     private int nextEntryIndex;
     /**
-     * The index up to which a semi-sync replica has received entries, and which it must acknowledge. An
-     * acknowledgement that is lost in a partition is sent again later.
+     * A semi-sync replica has received the entries up to this index and must acknowledge them. An acknowledgement that
+     * is lost in a partition is sent again later.
      */
     private int sentUpToIndex;
 

@@ -156,7 +156,7 @@ final class Channel {
         if (newPositioning == (server.isMariaDb() ? Positioning.ORACLE_GTID : Positioning.MARIADB_GTID)) {
             throw server.error(0, server.flavor() + " cannot use " + newPositioning);
         }
-        beginChange(true, !keepsPositioning);
+        beginChange(/* affectsReceiver= */ true, !keepsPositioning);
         if (!change.source().equals(source)) {
             receiver.sourceUuid = "";
             receiver.hasConnected = false;
@@ -171,7 +171,7 @@ final class Channel {
 
     /** Simulates a change of connection options. A missing channel is created with a placeholder host. */
     void changeOptions() throws ServerException {
-        beginChange(true, false);
+        beginChange(/* affectsReceiver= */ true, /* affectsApplier= */ false);
         if (source == null) {
             source = new InstanceKey("_", InstanceKey.DEFAULT_PORT);
         }

@@ -53,7 +53,7 @@ final class Commits {
         } else {
             Transaction transaction = new Transaction(storage.nextId(), write, server.now());
             write.markLogged(transaction);
-            commit(transaction, false, () -> {});
+            commit(transaction, /* isReplicated= */ false, () -> {});
         }
     }
 
@@ -79,7 +79,7 @@ final class Commits {
             fallBackToAsync();
         }
         if (!isSemiSyncActive) {
-            finish(commit, false);
+            finish(commit, /* isAcknowledgedByReplicas= */ false);
             return;
         }
         if (!semiSyncSettings.isLossless()) {
@@ -126,7 +126,7 @@ final class Commits {
         }
         while (!waitingCommits.isEmpty()
                 && isAcknowledgedByReplicas(waitingCommits.element().index())) {
-            finish(waitingCommits.remove(), true);
+            finish(waitingCommits.remove(), /* isAcknowledgedByReplicas= */ true);
         }
         completePendingReadOnly();
     }
@@ -147,7 +147,7 @@ final class Commits {
 
     private void releaseWaitingCommits() {
         while (!waitingCommits.isEmpty()) {
-            finish(waitingCommits.remove(), false);
+            finish(waitingCommits.remove(), /* isAcknowledgedByReplicas= */ false);
         }
         completePendingReadOnly();
     }
@@ -248,7 +248,7 @@ final class Commits {
                 write.end(Write.State.UNKNOWN);
                 if (server.isMariaDb()) {
                     waitingCommits.remove(commit);
-                    finish(commit, false);
+                    finish(commit, /* isAcknowledgedByReplicas= */ false);
                 }
             }
         }

@@ -109,7 +109,7 @@ final class Connection {
         });
     }
 
-    /** Answers without blocking, as if nothing changed during the call. */
+    /** Returns the reply without blocking, as if the server's state did not change during the call. */
     <T> Reply<T> readNow(Duration timeout, Function<SimServer, T> query) {
         eventQueue.advance();
         if (server == null) {
@@ -159,7 +159,7 @@ final class Connection {
                     && server.isHung()
                     && server.incarnation() == incarnationAtSend
                     && !network.isCut(gateways.node, server.name())) {
-                // The request is in the socket buffer, where closing the connection does not remove it.
+                // The request stays in the socket buffer of the hung server, even if the connection is closed.
                 SimServer hungServer = server;
                 hungServer.runOrDefer(() -> {
                     network.reportLateStatement(new Statement(gateways.node, hungServer, kind, text, sentAt));

@@ -111,7 +111,7 @@ final class RealServerFixture implements ContractServerFixture {
         inserts.forEach(tasks::await);
         inserts.clear();
         onEachServer(gateway -> {
-            gateway.setReadOnly(false, true);
+            gateway.setReadOnly(/* readOnly= */ false, /* withSuperReadOnly= */ true);
             gateway.stopReplication("", ReplicationThreads.BOTH);
             gateway.resetReplication("");
         });

@@ -96,8 +96,8 @@ abstract class ServerContract {
         for (int replica : List.of(REPLICA_A_INDEX, REPLICA_B_INDEX)) {
             servers.replicate(replica, PRIMARY_INDEX);
         }
-        replicaA.setReadOnly(true, true);
-        replicaB.setReadOnly(true, true);
+        replicaA.setReadOnly(true, /* withSuperReadOnly= */ true);
+        replicaB.setReadOnly(true, /* withSuperReadOnly= */ true);
         commit(PRIMARY_INDEX, 1);
         awaitApplied(replicaA, primary);
         awaitApplied(replicaB, primary);
@@ -147,7 +147,7 @@ abstract class ServerContract {
         softly.assertThat(awaitOutcome(servers.insert(REPLICA_A_INDEX, 9))).isEqualTo(REJECTED);
         softly.assertThat(replicaA.readStatus().isSuperReadOnly()).isEqualTo(!isMariaDb());
 
-        replicaA.setReadOnly(false, false);
+        replicaA.setReadOnly(false, /* withSuperReadOnly= */ false);
 
         softly.assertThat(replicaA.readStatus().isReadOnly()
                         || replicaA.readStatus().isSuperReadOnly())
@@ -308,7 +308,7 @@ abstract class ServerContract {
         replicaB.stopReplication("", BOTH);
         commit(PRIMARY_INDEX, 2);
         awaitApplied(replicaA, primary);
-        primary.setReadOnly(true, true);
+        primary.setReadOnly(true, /* withSuperReadOnly= */ true);
         promote(replicaA);
         commit(REPLICA_A_INDEX, 3);
 
@@ -423,7 +423,7 @@ abstract class ServerContract {
 
     @Test
     void anErrantTransactionStopsReplicationOnlyOnMariaDbInStrictMode() throws ServerException {
-        replicaA.setReadOnly(false, true);
+        replicaA.setReadOnly(false, /* withSuperReadOnly= */ true);
         commit(REPLICA_A_INDEX, 9);
         softly.assertThat(executedGtids(primary).contains(executedGtids(replicaA)))
                 .isFalse();
@@ -442,7 +442,7 @@ abstract class ServerContract {
 
     @Test
     void aDuplicateRowStopsTheSqlThreadUntilTheTransactionIsSkipped() throws ServerException {
-        replicaA.setReadOnly(false, true);
+        replicaA.setReadOnly(false, /* withSuperReadOnly= */ true);
         commit(REPLICA_A_INDEX, 2);
         commit(PRIMARY_INDEX, 2);
         await(
@@ -474,7 +474,7 @@ abstract class ServerContract {
         if (isMariaDb()) {
             servers.disableGtidStrictMode(REPLICA_A_INDEX);
         }
-        replicaA.setReadOnly(false, true);
+        replicaA.setReadOnly(false, /* withSuperReadOnly= */ true);
         commit(REPLICA_A_INDEX, 8);
         commit(REPLICA_A_INDEX, 9);
         commit(PRIMARY_INDEX, 2);
@@ -597,7 +597,7 @@ abstract class ServerContract {
         await(
                 "a pending STOP REPLICA",
                 () -> pendingStop.isDone()
-                        || replicaA.clients().findBlockage(false).equals(Optional.of(Blockage.STOP_PENDING)));
+                        || replicaA.clients().findBlockage(/* hasBacklog= */ false).equals(Optional.of(Blockage.STOP_PENDING)));
         softly.assertThat(servers.tasks().waitFor(pendingStop, SHORT_TIMEOUT)).isFalse();
         secondConnection.close();
         softly.assertThat(servers.tasks().await(pendingStop)).contains(ProbeFailure.Kind.TIMEOUT);
@@ -628,7 +628,7 @@ abstract class ServerContract {
     void aHungServerExecutesAnAbandonedStatementWhenItResumes() throws ServerException {
         servers.hang(REPLICA_A_INDEX);
         CompletableFuture<Optional<ProbeFailure.Kind>> call =
-                servers.fork(() -> failureOf(() -> replicaA.setReadOnly(false, true)));
+                servers.fork(() -> failureOf(() -> replicaA.setReadOnly(false, /* withSuperReadOnly= */ true)));
         await(
                 "the statement to be sent",
                 () -> replicaA.replyWaitTime()
@@ -685,7 +685,7 @@ abstract class ServerContract {
     void aWaitingCommitBlocksSetReadOnlyAndSucceedsWhenSemiSyncIsDisabled() throws ServerException {
         Supplier<Write.State> write = startWaitingCommit(2);
 
-        softly.assertThat(errorNumberOf(() -> primary.setReadOnly(true, true, SECOND)))
+        softly.assertThat(errorNumberOf(() -> primary.setReadOnly(true, /* withSuperReadOnly= */ true, SECOND)))
                 .isEqualTo(1205);
         softly.assertThat(primary.readStatus().isReadOnly()).isFalse();
 
@@ -698,7 +698,7 @@ abstract class ServerContract {
         Supplier<Write.State> write = startWaitingCommit(2);
         ServerGateway secondConnection = connect(PRIMARY_INDEX);
         CompletableFuture<Integer> setReadOnlyError =
-                servers.fork(() -> errorNumberOf(() -> secondConnection.setReadOnly(true, true, LONG_TIMEOUT)));
+                servers.fork(() -> errorNumberOf(() -> secondConnection.setReadOnly(true, /* withSuperReadOnly= */ true, LONG_TIMEOUT)));
         await("a pending SET read_only", () -> primary.clients().isSetReadOnlyPending());
 
         primary.clients().disconnect();
@@ -765,7 +765,7 @@ abstract class ServerContract {
 
         await(
                 "a waiting SQL thread",
-                () -> replicaA.clients().findBlockage(true).equals(Optional.of(Blockage.SEMI_SYNC_WAIT)));
+                () -> replicaA.clients().findBlockage(/* hasBacklog= */ true).equals(Optional.of(Blockage.SEMI_SYNC_WAIT)));
         softly.assertThat(replicaA.probe().impairments().applierWaitState()).startsWith("Waiting for semi-sync ACK");
         softly.assertThat(servers.rows(REPLICA_A_INDEX)).containsExactly(1L);
         replicaA.setSemiSyncSource(false);
@@ -833,7 +833,7 @@ abstract class ServerContract {
         replica.stopReplication("", BOTH);
         replica.resetReplication("");
         replica.history().continueSequenceNumbers();
-        replica.setReadOnly(false, true);
+        replica.setReadOnly(false, /* withSuperReadOnly= */ true);
     }
 
     private void repoint(ServerGateway replica, int source) throws ServerException {

@@ -181,7 +181,7 @@ final class ServerView {
                 commits.isSemiSyncActive,
                 commits.semiSyncSettings.timeout(),
                 commits.semiSyncSettings.waitForReplicas(),
-                commits.semiSyncSettings.waitsAlone(),
+                commits.semiSyncSettings.waitsAlone(), // rpl_semi_sync_source_wait_no_replica
                 commits.semiSyncClients(),
                 commits.waitingCount(),
                 server.channel.receiver.isSemiSyncEnabled,

@@ -23,7 +23,7 @@ record SimChannelSettings(Connection connection) implements ChannelSettings {
                 Statement.Kind.CHANGE_CHANNEL,
                 "CHANGE REPLICATION SOURCE TO SOURCE_DELAY = " + delay.toSeconds(),
                 server -> {
-                    server.channel.beginChange(false, true);
+                    server.channel.beginChange(/* affectsReceiver= */ false, /* affectsApplier= */ true);
                     server.channel.applier.delay = Duration.ofSeconds(delay.toSeconds());
                 });
     }
@@ -42,7 +42,7 @@ record SimChannelSettings(Connection connection) implements ChannelSettings {
                 Statement.Kind.CHANGE_CHANNEL,
                 "CHANGE REPLICATION SOURCE TO SOURCE_USER = " + credentials.user(),
                 server -> {
-                    server.channel.beginChange(true, false);
+                    server.channel.beginChange(/* affectsReceiver= */ true, /* affectsApplier= */ false);
                     server.channel.user = credentials.user();
                 });
     }

@@ -114,7 +114,7 @@ class SimNetworkTest {
         assertThat(failureOf(() -> gateways.forProbing(primary.key()).ping(SECOND)))
                 .isEqualTo(ProbeFailure.Kind.TIMEOUT);
         primary.loseBinlogTail(1);
-        primary.start(true);
+        primary.start(/* writable= */ true);
         Write writeWithReusedGtid = client.write(primary);
         environmentTasks.sleep(SECOND);
         assertThat(primary.instance().replicas())
@@ -149,7 +149,7 @@ class SimNetworkTest {
         primary.kill();
         replica.powerOff();
         replica.loseRelayLog();
-        replica.start(false);
+        replica.start(/* writable= */ false);
 
         assertThat(replica.hasReceived(write)).isFalse();
         assertThat(replica.isWritable()).isFalse();
@@ -246,9 +246,9 @@ class SimNetworkTest {
     @EnumSource
     void aRunWithRandomFaultsIsReproducibleAndLosesNoAcknowledgedWrite(Flavor flavor) {
         for (long seed = 0; seed < 20; seed++) {
-            assertThat(runWithFaults(flavor, seed, true))
+            assertThat(runWithFaults(flavor, seed, /* readsBetweenFaults= */ true))
                     .as("seed " + seed)
-                    .isEqualTo(runWithFaults(flavor, seed, false));
+                    .isEqualTo(runWithFaults(flavor, seed, /* readsBetweenFaults= */ false));
         }
     }
 

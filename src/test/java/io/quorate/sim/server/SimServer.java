@@ -54,7 +54,7 @@ public final class SimServer {
     private final InstanceKey key;
     private final Flavor flavor;
     private Status status = Status.UP;
-    /** Increased when the process ends. */
+    /** Counts how often the process has ended, so that work scheduled by an earlier process can be dropped. */
     private int incarnation;
     /** Actions that became due while the server hung. */
     private final List<Runnable> deferredActions = new ArrayList<>();
@@ -147,7 +147,7 @@ public final class SimServer {
     public void setReadOnly(boolean isEnabled) {
         runAsOperator(
                 isEnabled
-                        ? () -> commits.setReadOnly(true, Duration.ofDays(365), new StatementExecution())
+                        ? () -> commits.setReadOnly(/* setsSuperReadOnly= */ true, Duration.ofDays(365), new StatementExecution())
                         : commits::makeWritable);
     }
 

@@ -89,7 +89,7 @@ final class SimServerFixture implements ContractServerFixture {
 
     @Override
     public void start(int server) {
-        server(server).start(true);
+        server(server).start(/* writable= */ true);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.quorate.sim.server;
 
 /**
- * Quorate made a call that the model does not implement. This is an {@link Error} so that Quorate's
+ * Quorate made a call that the simulated servers do not implement. This is an {@link Error} so that Quorate's
  * exception handlers cannot hide it.
  */
 public final class UnmodelledCall extends AssertionError {

@@ -80,16 +80,16 @@ class HealthChecksTest {
         Map<String, PeerChannel.Handler> handlers = new HashMap<>();
         MemberStatus otherMember = FakeNodeCluster.ofThree().status().members().get(1);
         PeerReports reports = PeerReports.serve(new Loopback(handlers));
-        reports.exchange(List.of(HUNG_ATTEMPT_PROBLEM), List.of(otherMember), true);
+        reports.exchange(List.of(HUNG_ATTEMPT_PROBLEM), List.of(otherMember), /* isUrgent= */ true);
         assertThat(reports.of(otherMember).problems()).contains(List.of(HUNG_ATTEMPT_PROBLEM));
 
         handlers.clear();
         handlers.put(PeerReports.LEGACY_TOPIC, request -> CompletableFuture.completedFuture(new byte[0]));
-        reports.exchange(List.of(), List.of(otherMember), true);
+        reports.exchange(List.of(), List.of(otherMember), /* isUrgent= */ true);
         assertThat(reports.of(otherMember)).isEqualTo(new MemberReports.Report(true, Optional.empty()));
 
         handlers.clear();
-        reports.exchange(List.of(), List.of(otherMember), true);
+        reports.exchange(List.of(), List.of(otherMember), /* isUrgent= */ true);
         assertThat(reports.of(otherMember).isReachable()).isFalse();
     }
 

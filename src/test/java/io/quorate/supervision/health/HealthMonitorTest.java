@@ -114,7 +114,7 @@ class HealthMonitorTest implements HealthMonitor.Host, MemberReports {
 
     @Test
     void transfersLeadershipToANodeOfAnOlderReleaseOnlyIfTheLeaderIsUnhealthy() {
-        reports.put("n2", new Report(true, Optional.empty()));
+        reports.put("n2", new Report(/* isReachable= */ true, Optional.empty()));
         kill("n3");
         tick(MANY_TICKS);
         assertThat(raftCluster.calls).isEmpty();

@@ -146,7 +146,7 @@ class IsolationFencingTest {
     @CsvSource({"failover", "promotion by SQL", "not the leader", "already read-only", "damaged file"})
     void thePrimaryStaysReadOnlyIfReleasingTheFenceIsUnsafe(String cause) throws Exception {
         if (cause.equals("already read-only")) {
-            servers.forOperations(PRIMARY).setReadOnly(true, true);
+            servers.forOperations(PRIMARY).setReadOnly(/* readOnly= */ true, /* withSuperReadOnly= */ true);
         }
         isolatePrimary();
         switch (cause) {
@@ -164,7 +164,7 @@ class IsolationFencingTest {
 
     @Test
     void dropsAFenceRecordIfThePrimaryHasWrittenSinceItWasFenced() throws ServerException {
-        servers.forOperations(PRIMARY).setReadOnly(true, true);
+        servers.forOperations(PRIMARY).setReadOnly(/* readOnly= */ true, /* withSuperReadOnly= */ true);
         new UncommittedFences(fencesFile()).put(PRIMARY, new IsolationFence("older.000001:4", false));
 
         endPartitionAndRestartNode();
@@ -210,7 +210,7 @@ class IsolationFencingTest {
         ServerGateway replica = servers.forOperations(Topologies.key("db2"));
         replica.stopReplication("", ReplicationThreads.BOTH);
         replica.resetReplication("");
-        replica.setReadOnly(false, false);
+        replica.setReadOnly(/* readOnly= */ false, /* withSuperReadOnly= */ false);
     }
 
     private IsolationGuard isolatePrimary() {

@@ -29,7 +29,7 @@ final class FakePeers {
 
     FakePeers() {
         PeerSettings settings = new PeerSettings(
-                PeerSettings.votableCodes(), Duration.ofSeconds(10), Duration.ofMillis(400), true, 2, 1, Map.of());
+                PeerSettings.votableCodes(), Duration.ofSeconds(10), Duration.ofMillis(400), /* sharesProbes= */ true, 2, 1, Map.of());
         for (int i = 0; i < 3; i++) {
             nodes.add(new FakeNode(i, settings));
         }
@@ -79,9 +79,9 @@ final class FakePeers {
                     .map(node -> new PeerNode(
                             node.self(),
                             Optional.of("dc" + node.self()),
-                            true,
+                            /* isVoter= */ true,
                             node.isUp,
-                            false,
+                            /* isLegacy= */ false,
                             Optional.of("up"),
                             Optional.of(node.isReachable),
                             Optional.empty()))

@@ -105,7 +105,7 @@ class PeersTest {
     }
 
     private void failAllProbes(FakeNode node) {
-        node.peers.sharing().assignRole(failedObservation, true);
+        node.peers.sharing().assignRole(failedObservation, /* isSource= */ true);
         node.peers.sharing().onProbed(failedObservation);
         node.probeResult.complete(failedObservation);
     }
@@ -144,7 +144,7 @@ class PeersTest {
 
     private List<FakeNode> probeOwners() {
         return fakePeers.nodes.stream()
-                .filter(node -> node.peers.sharing().assignRole(healthyObservation, false) == ProbeSharing.Role.OWNER)
+                .filter(node -> node.peers.sharing().assignRole(healthyObservation, /* isSource= */ false) == ProbeSharing.Role.OWNER)
                 .toList();
     }
 

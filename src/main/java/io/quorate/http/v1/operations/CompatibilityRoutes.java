@@ -26,10 +26,10 @@ public record CompatibilityRoutes(PathLookup lookup) {
 
     public void addTo(EndpointTable table) {
         table.readAsync(
-                "can-replicate-from/:host/:port/:belowHost/:belowPort", request -> checkCanReplicate(request, false));
+                "can-replicate-from/:host/:port/:belowHost/:belowPort", request -> checkCanReplicate(request, /* byGtid= */ false));
         table.readAsync(
                 "can-replicate-from-gtid/:host/:port/:belowHost/:belowPort",
-                request -> checkCanReplicate(request, true));
+                request -> checkCanReplicate(request, /* byGtid= */ true));
         table.readAsync("get-candidate-replica/:host/:port", this::bestCandidateResponse);
         table.readAsync("get-candidate-slave/:host/:port", this::bestCandidateResponse);
     }

@@ -26,9 +26,9 @@ public record RecoveryRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
         table.changeWithDryRun(
                 "recover/:host/:port/:candidateHost/:candidatePort",
                 request -> recover(request, shouldSkipHooks(request)));
-        table.changeWithDryRun("recover-lite/:host/:port", request -> recover(request, true));
+        table.changeWithDryRun("recover-lite/:host/:port", request -> recover(request, /* skipHooks= */ true));
         table.changeWithDryRun(
-                "recover-lite/:host/:port/:candidateHost/:candidatePort", request -> recover(request, true));
+                "recover-lite/:host/:port/:candidateHost/:candidatePort", request -> recover(request, /* skipHooks= */ true));
         table.change("disable-global-recoveries", request -> setRecoveriesDisabled(request, true));
         table.change("enable-global-recoveries", request -> setRecoveriesDisabled(request, false));
         table.read("check-global-recoveries", this::globalRecoveriesStatus);

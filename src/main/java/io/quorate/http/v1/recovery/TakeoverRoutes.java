@@ -32,14 +32,14 @@ public record TakeoverRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
 
     public void addTo(EndpointTable table) {
         for (String clusterPath : new String[] {CLUSTER_HINT_PATH, SERVER_PATH}) {
-            table.changeWithDryRun("graceful-master-takeover" + clusterPath, request -> takeOver(request, false));
+            table.changeWithDryRun("graceful-master-takeover" + clusterPath, request -> takeOver(request, /* isAuto= */ false));
             table.changeWithDryRun(
                     "graceful-master-takeover" + clusterPath + DESIGNATED_SERVER_PATH,
-                    request -> takeOver(request, false));
-            table.changeWithDryRun("graceful-master-takeover-auto" + clusterPath, request -> takeOver(request, true));
+                    request -> takeOver(request, /* isAuto= */ false));
+            table.changeWithDryRun("graceful-master-takeover-auto" + clusterPath, request -> takeOver(request, /* isAuto= */ true));
             table.changeWithDryRun(
                     "graceful-master-takeover-auto" + clusterPath + DESIGNATED_SERVER_PATH,
-                    request -> takeOver(request, true));
+                    request -> takeOver(request, /* isAuto= */ true));
             table.changeWithDryRun(
                     "force-master-failover" + clusterPath, request -> forceTakeover(request, "force-master-failover"));
             table.changeWithDryRun(

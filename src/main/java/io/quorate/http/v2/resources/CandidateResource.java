@@ -33,8 +33,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * Lists promotion candidates, control replicas, promotion rules and advertised host names. Also waits until a replica
- * has executed up to given binlog coordinates.
+ * Lists promotion candidates, promotion rules, advertised host names and control replicas (the replicas whose lag an
+ * online schema change tool watches). Also waits until a replica has executed up to given binlog coordinates.
  */
 final class CandidateResource {
 

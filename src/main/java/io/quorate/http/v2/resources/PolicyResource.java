@@ -37,21 +37,21 @@ record PolicyResource(FleetLookup fleet, Clusters clusters) {
                         .supportsDryRun()
                         .conditional()
                         .handledAsyncBy(call -> setOverrides(
-                                call, true, call.body(PolicyRequest.class).settings())),
+                                call, /* replaceAll= */ true, call.body(PolicyRequest.class).settings())),
                 Endpoint.patch(policyPath, "Changes some of a cluster's overrides")
                         .takes(PolicyChange.class)
                         .returns(PolicyDocument.class)
                         .mayFailWith(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .supportsDryRun()
                         .conditional()
-                        .handledAsyncBy(call -> setOverrides(call, false, values(call.body(PolicyChange.class)))),
+                        .handledAsyncBy(call -> setOverrides(call, /* replaceAll= */ false, values(call.body(PolicyChange.class)))),
                 Endpoint.delete(policyPath, "Removes all of a cluster's overrides")
                         .returnsNoContent()
                         .mayFailWith(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .supportsDryRun()
                         .conditional()
                         .handledAsyncBy(
-                                call -> setOverrides(call, true, Map.of()).thenApply(ignored -> Reply.noContent())));
+                                call -> setOverrides(call, /* replaceAll= */ true, Map.of()).thenApply(ignored -> Reply.noContent())));
     }
 
     private PolicyDocument document(ReplicatedState state, ClusterView cluster) {

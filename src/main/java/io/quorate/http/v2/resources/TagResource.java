@@ -107,7 +107,7 @@ record TagResource(FleetLookup fleet, Tags tags) {
     private CompletionStage<Reply> removeEverywhere(Call call) {
         String name = call.path("tag");
         Optional<String> value = call.query(VALUE.name());
-        TagSelector tag = new TagSelector(name, value.orElse(""), value.isPresent(), false);
+        TagSelector tag = new TagSelector(name, value.orElse(""), value.isPresent(), /* isNegated= */ false);
         return tags.removeMatching(call, tag, key -> true)
                 .thenApply(servers -> Reply.of(new AffectedServers(
                         servers.stream().map(InstanceKey::toString).toList())));

@@ -61,8 +61,8 @@ record TakeoverResource(FleetLookup fleet, Recoveries recoveries) {
                         new PlannedRequest(
                                 cluster,
                                 target,
-                                true,
-                                !request.leaveStopped().orElse(false),
+                                /* mayChooseSuccessor= */ true,
+                                /* startsReplicationOnOldPrimary= */ !request.leaveStopped().orElse(false),
                                 call.isDryRun(),
                                 request.planId())))
                 .thenApply(TakeoverResource::reply);

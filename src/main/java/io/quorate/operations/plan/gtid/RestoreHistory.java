@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Completes a {@link ForgetErrant} that was interrupted after the binary logs were deleted: sets
- * {@code gtid_purged} and starts replication.
+ * Sets {@code gtid_purged} and starts replication. This completes a removal of errant GTIDs ({@link ForgetErrant}) that
+ * was interrupted after it had deleted the binary logs.
  *
  * @param kept the GTIDs to restore, which were saved before the reset
  */

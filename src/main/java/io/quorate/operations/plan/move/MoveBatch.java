@@ -101,7 +101,7 @@ final class MoveBatch {
         skipped.put(replica, refusal.message());
     }
 
-    /** Records the replicas' new source as the chosen server of the prediction, for API responses that report it. */
+    /** Records which server was chosen as the replicas' new source, so that the API response can report it. */
     MoveBatch withChosen(InstanceKey chosenServer) {
         prediction = prediction.withChosen(chosenServer);
         return this;

@@ -85,7 +85,7 @@ record PseudoGtidMove(Replica replica, Instance source) {
         OperationPolicy policy = planContext.policy();
         List<Step> steps = new ArrayList<>();
         if (replica.runningThreads().isPresent()) {
-            steps.add(Correlate.of(replica, source, policy, PRECHECK_TIMEOUT, true));
+            steps.add(Correlate.of(replica, source, policy, PRECHECK_TIMEOUT, /* isPrecheck= */ true));
         }
         if (mustApplyRelayLogsFirst(planContext)) {
             steps.add(new Step.AwaitRelayLogsApplied(
@@ -93,7 +93,7 @@ record PseudoGtidMove(Replica replica, Instance source) {
         }
         steps.add(replica.stopStep());
         steps.add(new Step.ReadPositions(replica.key()));
-        steps.add(Correlate.of(replica, source, policy, policy.catchUpTimeout(), false));
+        steps.add(Correlate.of(replica, source, policy, policy.catchUpTimeout(), /* isPrecheck= */ false));
         steps.addAll(PositionMove.changeSource(
                 replica, source.key(), new Position.CorrelatedWith(replica.key(), source.key()), policy));
         return new ServerSteps(replica.key(), failurePolicy, steps, PositionMove.rollback(replica));
@@ -128,7 +128,7 @@ record PseudoGtidMove(Replica replica, Instance source) {
             risks.add(source.key() + " is lagging or not replicating: the move fails if that server is behind "
                     + replica.key());
         }
-        if (Correlate.of(replica, source, planContext.policy(), PRECHECK_TIMEOUT, true)
+        if (Correlate.of(replica, source, planContext.policy(), PRECHECK_TIMEOUT, /* isPrecheck= */ true)
                         .logKinds()
                         .size()
                 == 1) {

@@ -46,7 +46,7 @@ import java.util.Set;
  * has all of those GTIDs, because its errant transactions would spread to all servers after a later promotion. The
  * former primary keeps its own replicas. If a recovery enabled {@code offline_mode} on it, the mode is disabled once it
  * replicates.
- *
+ * @param below the successor, which becomes the server's source
  * @param isCloned whether to replace all the server's data with a clone first; see {@link CloneRejoin}
  */
 public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) implements Operation {
@@ -270,7 +270,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
      */
     List<Stage> stages(RejoinServers pair, String channel, Optional<Replica> accountSource, PlanContext planContext) {
         List<Step> steps = new ArrayList<>();
-        steps.add(new Step.SetReadOnly(server, true, planContext.policy().useSuperReadOnly(), READ_ONLY_TIMEOUT, true));
+        steps.add(new Step.SetReadOnly(server, true, planContext.policy().useSuperReadOnly(), READ_ONLY_TIMEOUT, /* isForced= */ true));
         steps.add(new Step.StopReplication(server, channel, Step.Threads.BOTH));
         List<ScheduledEvents.Name> events = eventsToDisable(pair, accountSource, planContext);
         if (!events.isEmpty()) {
@@ -333,8 +333,8 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
     }
 
     /**
-     * Returns the scheduled events to disable on the rejoining server. An event that also runs on the replica
-     * {@code accountSource} is not tied to the primary role and stays enabled.
+     * Returns the scheduled events to disable on the rejoining server. An event that also runs on the given replica of
+     * the successor is not tied to the primary role and stays enabled.
      */
     private static List<ScheduledEvents.Name> eventsToDisable(
             RejoinServers pair, Optional<Replica> accountSource, PlanContext planContext) {

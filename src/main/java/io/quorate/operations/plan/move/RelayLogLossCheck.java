@@ -30,7 +30,7 @@ public final class RelayLogLossCheck {
         return check(topology, replica, newSource, "changing the source of ");
     }
 
-    /** Checks an operation that does not change the source. Returns its plan, or a refusal if it would lose data. */
+    /** Checks an operation that keeps the source. Returns the given plan, or a refusal if the steps would lose data. */
     public static PlanningResult refuseIfDataLoss(
             Topology topology, Replica replica, List<Step> steps, PlanningResult plan) {
         return actionThatDeletesRelayLogs(replica, steps)

@@ -20,7 +20,7 @@ import java.util.Optional;
 /**
  * Makes a server read-only or writable. On a server with a semi-sync priority, source-side semi-sync is enabled before
  * the server becomes writable and disabled after it becomes read-only, so that every write is replicated
- * semi-synchronously. A primary that has restarted gets its earlier settings back when it is made writable
+ * semi-synchronously. When a restarted primary is made writable, its earlier settings are restored
  * ({@link RoleRestoration}).
  */
 public record SwitchReadOnly(InstanceKey key, boolean readOnly) implements Operation {

@@ -80,7 +80,7 @@ public final class PeerMessenger {
         UUID id = UUID.randomUUID();
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         pendingReplies.put(id, reply);
-        send(address, new PeerMessage(currentDirectory.clusterId(), self, node, id, false, topic, Bytes.wrap(request)));
+        send(address, new PeerMessage(currentDirectory.clusterId(), self, node, id, /* isReply= */ false, topic, Bytes.wrap(request)));
         return reply.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete((body, failure) -> pendingReplies.remove(id));
     }
@@ -116,7 +116,7 @@ public final class PeerMessenger {
                                 self,
                                 request.from(),
                                 request.id(),
-                                true,
+                                /* isReply= */ true,
                                 request.topic(),
                                 Bytes.wrap(body)));
             } else {

@@ -35,7 +35,7 @@ public class LogWriter extends AbstractPersistentActor {
 
     public sealed interface Command {}
 
-    /** A batch to store atomically; {@link Written} repeats its token. Send only after the previous acknowledgement. */
+    /** A batch to store atomically; {@link Written} echoes its token. Send only after the previous acknowledgement. */
     public record Append(long token, List<Write> writes) implements Command {
         public Append {
             writes = List.copyOf(writes);
@@ -43,7 +43,7 @@ public class LogWriter extends AbstractPersistentActor {
     }
 
     /**
-     * Bases the log on an older snapshot, or on none, because the newest snapshot is unreadable. Send only after
+     * Falls back to an older snapshot, or to no snapshot, because the newest snapshot is unreadable. Send only after
      * {@link Recovered} and before the first batch. Answered by {@link Rebased}.
      */
     public record Rebase(DurableState fallbackState) implements Command {}
@@ -278,7 +278,7 @@ public class LogWriter extends AbstractPersistentActor {
                 durableState.log().lastIndex());
     }
 
-    /** Deletes the events before the one that holds the first kept entry. */
+    /** Deletes the journal events that precede the oldest Raft log entry that is still needed. */
     private void trim(JournalEvent.Checkpoint checkpoint) {
         writeMarker();
         long firstNeededSequenceNr = eventIndex.firstNeededSequenceNr(checkpoint, lastSequenceNr());

@@ -4,7 +4,7 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Decides when the two outbound connections to one node are pinged and replaced. Artery opens a message connection,
+ * Decides when to ping and when to reset the two outbound connections to one node. Artery opens a message connection,
  * which carries Raft, and a control connection, which carries Akka Cluster's heartbeats.
  *
  * <p>Only a reply to a ping shows that an outbound connection works; other incoming messages do not. Time is counted in

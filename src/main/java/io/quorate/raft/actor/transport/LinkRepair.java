@@ -41,7 +41,7 @@ final class LinkRepair {
     private static final int FORGET_AFTER_TICKS = 60;
 
     /**
-     * How long a peer's notice that it has quarantined this node stays valid. A peer that lifts the quarantine stops
+     * How long a quarantine notice from a peer stays valid. A peer that lifts the quarantine stops
      * sending notices at once, so only a recent notice shows that the quarantine persists.
      */
     private static final int QUARANTINE_NOTICE_TTL_TICKS = 2;

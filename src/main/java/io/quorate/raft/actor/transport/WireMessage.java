@@ -15,7 +15,7 @@ public record WireMessage(Header header, Payload payload) {
      * @param address the sender's {@code host:port}
      * @param to the intended recipient; if a different node receives the message, that node ignores it
      * @param connectionId a random number that changes each time the sender starts
-     * @param sequence increases with each message that has the same {@code connectionId}
+     * @param sequence increases with each message that has the same {@code senderRunId}
      * @param sentNanos the sender's monotonic clock; only differences are meaningful
      */
     public record Header(

@@ -35,7 +35,7 @@ public final class EntryCodec {
 
     public static List<Entry> getEntries(BinaryIn in) {
         int start = in.position();
-        int count = in.getCount(25);
+        int count = in.getCount(/* minBytesEach= */ 25);
         List<Entry> entries = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             entries.add(getEntry(in));
@@ -88,7 +88,7 @@ public final class EntryCodec {
 
     public static Configuration getConfiguration(BinaryIn in) {
         RaftClusterId clusterId = new RaftClusterId(in.getUuid());
-        int count = in.getCount(14);
+        int count = in.getCount(/* minBytesEach= */ 14);
         List<Member> members = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             members.add(new Member(
@@ -103,7 +103,7 @@ public final class EntryCodec {
 
     private static SortedMap<String, String> getLabels(BinaryIn in) {
         SortedMap<String, String> labels = new TreeMap<>();
-        for (int remaining = in.getCount(8); remaining > 0; remaining--) {
+        for (int remaining = in.getCount(/* minBytesEach= */ 8); remaining > 0; remaining--) {
             labels.put(in.getText(), in.getText());
         }
         return labels;

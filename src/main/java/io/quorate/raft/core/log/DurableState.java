@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A node's persistent state (figure 2): the result of all its {@link Write}s. The core's copy may be ahead of the disk.
- * Replaying the journal rebuilds the same state.
+ * A node's persistent state (Raft paper, figure 2): the result of all its {@link Write}s. The copy in
+ * memory may be ahead of the disk. Replaying the journal rebuilds the same state.
  *
  * @param term the highest term seen; 0 on a new node
  * @param votedFor the vote in that term

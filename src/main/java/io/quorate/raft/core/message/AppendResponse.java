@@ -7,7 +7,7 @@ package io.quorate.raft.core.message;
  * @param index if accepted, the index up to which the follower's durable log matches the leader's; otherwise the last
  *     index that may match (fast backtracking, end of §5.3)
  * @param conflictTerm if not accepted, the term of the follower's entry at {@code index}, or 0 if it has none
- * @param round the round of the request
+ * @param round the heartbeat round, copied from the {@link AppendRequest}
  */
 public record AppendResponse(long term, boolean accepted, long index, long conflictTerm, long round)
         implements Message {}

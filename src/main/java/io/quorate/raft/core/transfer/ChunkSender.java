@@ -40,8 +40,10 @@ public final class ChunkSender {
     /** All bytes before this offset were sent. */
     private long sentOffset;
 
-    /** Whether a chunk was sent since the start or the last resend timeout. The offsets cannot show this for an empty
-     * snapshot, which is sent as one empty chunk. */
+    /**
+     * Whether a chunk was sent since the start or the last resend timeout. The offsets cannot show this for an empty
+     * snapshot, which is sent as one empty chunk.
+     */
     private boolean hasSentChunk;
 
     private long lastProgressNanos;

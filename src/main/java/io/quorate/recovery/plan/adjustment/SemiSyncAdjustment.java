@@ -62,7 +62,7 @@ public record SemiSyncAdjustment(InstanceKey key, SemiSyncRule rule) implements 
         }
         List<Stage> stages = new ArrayList<>();
         addStageIfNotEmpty(stages, "Disable source-side semi-sync on replicas", disableSourceSideSteps(planContext));
-        addStageIfNotEmpty(stages, "Enable semi-sync on replicas", stepsForChanges(requiredChanges, true, planContext));
+        addStageIfNotEmpty(stages, "Enable semi-sync on replicas", stepsForChanges(requiredChanges, /* isEnabling= */ true, planContext));
         if (balance(planContext).countSemiSyncReplicas(semiSync) < semiSync.waitForReplicas()) {
             Step releaseStep = new ClientStep.ReleaseCommits(key);
             stages.add(Stage.of(
@@ -72,7 +72,7 @@ public record SemiSyncAdjustment(InstanceKey key, SemiSyncRule rule) implements 
         addStageIfNotEmpty(
                 stages,
                 "Disable semi-sync on the other replicas",
-                stepsForChanges(requiredChanges, false, planContext));
+                stepsForChanges(requiredChanges, /* isEnabling= */ false, planContext));
         return new Ready(new Plan(stages), Prediction.UNCHANGED);
     }
 

@@ -109,9 +109,9 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
     }
 
     /**
-     * The replica's transactions from an earlier primary that the current primary lacks, as when a new primary restarts
-     * without its predecessor's last commits. Only origins that appear in the primary's GTID set are compared.
-     * Transactions that the replica wrote itself count as errant instead.
+     * Returns the transactions of an earlier primary that the replica has and the current primary lacks. This happens
+     * if a new primary restarts without its predecessor's last commits. Only server UUIDs or MariaDB domains that appear
+     * in the primary's GTID set are compared. Transactions that the replica wrote itself count as errant instead.
      */
     private static Optional<GtidSet> missingTransactionsOfEarlierPrimary(Instance replica, Instance primary) {
         GtidSet executed = primary.gtid().executed().orElse(null);

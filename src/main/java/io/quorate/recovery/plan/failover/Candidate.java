@@ -132,8 +132,8 @@ record Candidate(
     /**
      * The GTIDs in the relay logs. Empty on MariaDB if the SQL thread was stopped without an error, because MariaDB
      * discards the relay logs when GTID replication starts with both threads stopped. If the SQL thread stopped with an
-     * error, the GTIDs count as received, although other replicas cannot copy those transactions. The same holds on
-     * MySQL.
+     * error, the GTIDs count as received, on both MariaDB and MySQL, although other replicas cannot copy those
+     * transactions.
      */
     private Optional<GtidSet> relayLogGtids() {
         boolean areDiscarded = instance.version().isMariaDb()

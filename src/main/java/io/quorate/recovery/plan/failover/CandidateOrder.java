@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Orders candidates before objections and operator preferences apply. Replicas that kept up with the primary count as
+ * Gives the candidates their initial order, before eligibility checks and the operator's preferences are applied.
+ * Replicas that kept up with the primary count as
  * equally advanced. It is a matter of chance which of them received the very last transactions, so ranking them by
  * those transactions would keep the readiness report from predicting the successor. The remaining replicas follow,
  * ordered by how much they received.
@@ -22,7 +23,7 @@ final class CandidateOrder {
     static List<Candidate> sort(CandidateSet candidateSet, PrimaryFailure failure) {
         Member primary = failure.failedMember();
         Optional<ReplicationProgress> primaryProgress =
-                LastWrites.of(primary.observation()).flatMap(lastWrites -> lastWrites.progress(primary, false));
+                LastWrites.of(primary.observation()).flatMap(lastWrites -> lastWrites.progress(primary, /* byCoordinates= */ false));
         Comparator<Candidate> order = Comparator.comparingLong(c -> amountBehind(c, candidateSet, primaryProgress));
         if (candidateSet.areComparedByCoordinates()) {
             order = order.thenComparing(c -> c.channel().readCoordinates(), Comparator.reverseOrder())

@@ -112,8 +112,8 @@ record CatchUp(List<Candidate> donors, Optional<ReplicationProgress> reachedProg
 
     /**
      * Whether a donor with errant transactions may be used. The catch-up copies the errant transactions too, just as
-     * promoting the donor would spread them. A replica that must never be promoted may hold different data on purpose,
-     * so it is used only if it is a semi-sync replica and may therefore hold acknowledged commits.
+     * promoting the donor would spread them. A replica that must never be promoted may hold different data on purpose.
+     * Such a replica is used only if it has semi-sync enabled, because it may then hold acknowledged commits.
      */
     private static boolean mayCopyErrantTransactions(Candidate donor, RecoveryPolicy policy) {
         boolean isExcluded = donor.promotionRule() == PromotionRule.MUST_NOT

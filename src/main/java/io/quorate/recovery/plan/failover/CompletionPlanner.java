@@ -67,7 +67,7 @@ public final class CompletionPlanner {
                 ? Optional.empty()
                 : successor.gtid().executed().map(ReplicationProgress.Transactions::new);
         RepointPlan repointPlan = new RepointPlan(
-                new RepointPlan.NewPrimary(successor, successorProgress, false),
+                new RepointPlan.NewPrimary(successor, successorProgress, /* canStartAtBinlogEnd= */ false),
                 remainingCandidates.candidates(),
                 unreachableReplicas,
                 policy);

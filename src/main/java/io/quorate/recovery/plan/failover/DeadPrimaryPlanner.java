@@ -67,7 +67,7 @@ public final class DeadPrimaryPlanner {
     /** Returns the steps that stop and read the replicas, or a refusal before any server is changed. */
     public Preparation prepare(PrimaryFailure failure) {
         CandidateSet candidateSet = CandidateSet.of(failure, latestPositions(failure));
-        Eligibility eligibility = checkEligibility(failure, candidateSet, Measurement.of(Map.of()), false);
+        Eligibility eligibility = checkEligibility(failure, candidateSet, Measurement.of(Map.of()), /* isMeasured= */ false);
         Optional<Refusal> refusal = refusal(failure, candidateSet, eligibility);
         // If the failover is going to be refused, refuse it now. After a later refusal the I/O threads would be
         // restarted, and MariaDB would discard the relay logs with the very transactions that the refusal protects.
@@ -103,7 +103,7 @@ public final class DeadPrimaryPlanner {
      */
     public List<InstanceKey> promotableReplicas(PrimaryFailure failure) {
         CandidateSet candidateSet = CandidateSet.of(failure, latestPositions(failure));
-        Eligibility eligibility = checkEligibility(failure, candidateSet, Measurement.of(Map.of()), false);
+        Eligibility eligibility = checkEligibility(failure, candidateSet, Measurement.of(Map.of()), /* isMeasured= */ false);
         return candidateSet.candidates().stream()
                 .filter(c -> eligibility.mayBePromoted(c) || !eligibility.isIneligible(c))
                 .map(Candidate::key)
@@ -145,7 +145,7 @@ public final class DeadPrimaryPlanner {
 
     /** Makes the plan from the positions of the stopped replicas. */
     public PlanResult decide(PrimaryFailure failure, Measurement measurement) {
-        return decide(failure, measurement, true);
+        return decide(failure, measurement, /* arePositionsFinal= */ true);
     }
 
     /**
@@ -156,7 +156,7 @@ public final class DeadPrimaryPlanner {
      */
     private PlanResult decide(PrimaryFailure failure, Measurement measurement, boolean arePositionsFinal) {
         CandidateSet candidateSet = CandidateSet.of(failure, measurement.positions());
-        Eligibility eligibility = checkEligibility(failure, candidateSet, measurement, true);
+        Eligibility eligibility = checkEligibility(failure, candidateSet, measurement, /* isMeasured= */ true);
         Optional<Refusal> refusal = refusal(failure, candidateSet, eligibility);
         if (refusal.isPresent()) {
             return refusal.get();
@@ -296,7 +296,7 @@ public final class DeadPrimaryPlanner {
         return new Selection(
                 failure,
                 candidateSet,
-                checkEligibility(failure, candidateSet, Measurement.of(positions), true),
+                checkEligibility(failure, candidateSet, Measurement.of(positions), /* isMeasured= */ true),
                 policy);
     }
 

@@ -28,8 +28,8 @@ public record FailoverRanking(RecoveryPolicy policy) implements ReplicaRanking {
                 defaults.promotion(),
                 defaults.lostServers(),
                 operationPolicy.compatibility(),
-                new RecoveryPolicy.OtherFailures(true, false, operationPolicy),
-                false));
+                new RecoveryPolicy.OtherFailures(/* mustPromoteOtherCoPrimary= */ true, /* makesPrimaryWritable= */ false, operationPolicy),
+                /* failsOnHookFailure= */ false));
     }
 
     public FailoverRanking withLastResort(LastResort lastResort) {
@@ -75,7 +75,7 @@ public record FailoverRanking(RecoveryPolicy policy) implements ReplicaRanking {
         if (source.depth() == 0 || source.isCoPrimary()) {
             return source.isLastCheckValid() ? policy.with(relaxedConstraints) : policy;
         }
-        return policy.with(new RecoveryPolicy.Promotion(false, false))
+        return policy.with(new RecoveryPolicy.Promotion(/* isApplied= */ false, /* detachesIfNotApplied= */ false))
                 .with(relaxedConstraints
                         .withSameDataCenter(false)
                         .withSameRegion(false)

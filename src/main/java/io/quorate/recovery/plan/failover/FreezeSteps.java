@@ -38,8 +38,8 @@ final class FreezeSteps {
         List<ServerSteps> blockingSteps = new ArrayList<>();
         List<ServerSteps> undoSteps = new ArrayList<>();
         for (Candidate candidate : candidateSet.candidates()) {
-            nonBlockingSteps.add(freezeSteps(candidate, true));
-            blockingSteps.add(freezeSteps(candidate, false));
+            nonBlockingSteps.add(freezeSteps(candidate, /* isNonBlocking= */ true));
+            blockingSteps.add(freezeSteps(candidate, /* isNonBlocking= */ false));
             if (!candidate.wasStoppedByOperator()) {
                 undoSteps.add(ServerSteps.of(
                         candidate.key(),

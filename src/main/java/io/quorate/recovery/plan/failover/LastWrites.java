@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The transactions that a primary had written by the time {@code readAt}. If the primary was already read-only at that
+ * The transactions that a primary had written as of {@code readAt}. If the primary was already read-only at that
  * time, they include every commit that it acknowledged.
  *
  * @param executed empty without GTIDs

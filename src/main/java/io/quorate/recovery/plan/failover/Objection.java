@@ -6,7 +6,7 @@ import io.quorate.recovery.plan.Drawback;
 public record Objection(String reason, Drawback drawback, Topic topic) {
 
     /**
-     * What the objection is about. A caller that makes some of the same checks uses the topic to avoid reporting a
+     * What the objection is about. A caller that runs overlapping checks of its own uses the topic to avoid reporting a
      * problem twice.
      */
     public enum Topic {

@@ -16,14 +16,14 @@ import java.util.Optional;
 enum PositioningMethod {
     /** By the replica's GTIDs. */
     GTID,
-    /** The replica starts at the end of the new source's binary log, as read while both had the same transactions. */
+    /** The replica starts where the new source's binary log ended when both servers had the same transactions. */
     LOG_END,
     /** The new source is a binlog server for the log that the replica has read, so the coordinates stay the same. */
     SAME_LOG,
     /** Both binary logs hold Pseudo-GTID entries, and are compared event by event from the replica's last entry. */
     PSEUDO_GTID;
 
-    /** The method by which the replica can catch up from the donor; empty if none applies. */
+    /** The method by which the replica can catch up from a more advanced server, the donor; empty if none applies. */
     static Optional<PositioningMethod> forCatchUp(Candidate replica, Candidate donor, RecoveryPolicy policy) {
         if (replica.gtidPositioning().isPresent() && donor.gtidPositioning().isPresent()) {
             return PurgedGtidCheck.check(
@@ -71,7 +71,7 @@ enum PositioningMethod {
                 Replica replicaToCorrelate = new Replica(replica.instance(), replica.channel());
                 yield List.of(
                         Correlate.of(
-                                replicaToCorrelate, source, operationPolicy, operationPolicy.catchUpTimeout(), false),
+                                replicaToCorrelate, source, operationPolicy, operationPolicy.catchUpTimeout(), /* isPrecheck= */ false),
                         Step.ChangeSource.at(
                                 key, channel, source.key(), new Position.CorrelatedWith(key, source.key())));
             }

@@ -131,7 +131,7 @@ final class PromotionSteps {
     }
 
     Plan makeWritable(InstanceKey successor) {
-        Step makeWritableStep = new Step.SetReadOnly(successor, false, false, Step.STATEMENT_TIMEOUT);
+        Step makeWritableStep = new Step.SetReadOnly(successor, /* readOnly= */ false, /* superReadOnly= */ false, Step.STATEMENT_TIMEOUT);
         return policy.promotion().isApplied()
                 ? Plan.of(requiredStage("Make " + successor + " writable", successor, List.of(makeWritableStep)))
                 : Plan.EMPTY;
@@ -211,7 +211,7 @@ final class PromotionSteps {
     /** As {@link #fencing()}, for any server that may be writable. */
     Plan fencing(InstanceKey server) {
         List<Step> steps = new ArrayList<>();
-        steps.add(new Step.SetReadOnly(server, true, true, FENCING_TIMEOUT, true));
+        steps.add(new Step.SetReadOnly(server, /* readOnly= */ true, /* superReadOnly= */ true, FENCING_TIMEOUT, /* isForced= */ true));
         steps.add(new ClientStep.DisconnectClients(server));
         if (isSemiSyncSource(server)) {
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.SOURCE, false));
@@ -238,7 +238,7 @@ final class PromotionSteps {
      * because two writable servers are worse than none.
      */
     Plan setReadOnly() {
-        return setReadOnly(FENCING_TIMEOUT, false);
+        return setReadOnly(FENCING_TIMEOUT, /* isForced= */ false);
     }
 
     Plan setReturnedPrimaryReadOnly() {
@@ -250,7 +250,7 @@ final class PromotionSteps {
      * for those commits.
      */
     Plan setReadOnlyQuickly() {
-        return setReadOnly(Duration.ofSeconds(1), false);
+        return setReadOnly(Duration.ofSeconds(1), /* isForced= */ false);
     }
 
     private Plan setReadOnly(Duration timeout, boolean isForced) {
@@ -259,7 +259,7 @@ final class PromotionSteps {
                 ServerSteps.of(
                         failedPrimary,
                         FailurePolicy.REPORT_ONLY,
-                        new Step.SetReadOnly(failedPrimary, true, true, timeout, isForced))));
+                        new Step.SetReadOnly(failedPrimary, /* readOnly= */ true, /* superReadOnly= */ true, timeout, isForced))));
     }
 
     /**
@@ -283,7 +283,7 @@ final class PromotionSteps {
                 ServerSteps.of(
                         failedPrimary,
                         FailurePolicy.REPORT_ONLY,
-                        new Step.SetReadOnly(failedPrimary, false, false, FENCING_TIMEOUT))));
+                        new Step.SetReadOnly(failedPrimary, /* readOnly= */ false, /* superReadOnly= */ false, FENCING_TIMEOUT))));
         if (wasOfflineModeEnabled) {
             stages.add(Stage.of(
                     "Disable offline_mode on " + failedPrimary,

@@ -23,9 +23,9 @@ final class RepointPlan {
      * The server to which the replicas are repointed.
      *
      * @param progress the failed primary's transactions that this server has; empty if unknown
-     * @param canStartAtBinlogEnd whether a replica with the same progress can start at the position that this server's
-     *     binary log had reached at the promotion. This server must have executed all of {@code progress}, and its
-     *     binary log must hold nothing that such a replica lacks
+     * @param canStartAtBinlogEnd whether a replica with the same progress can start at the end of this server's binary
+     *     log, as of the promotion. True only if this server has executed all of {@code progress}, and its binary log
+     *     holds nothing that such a replica lacks
      */
     record NewPrimary(Instance instance, Optional<ReplicationProgress> progress, boolean canStartAtBinlogEnd) {
 
@@ -38,7 +38,7 @@ final class RepointPlan {
      * One replica to repoint.
      *
      * @param appliesRelayLogsFirst whether the replica must apply its relay logs first, because changing the source
-     *     discards them. True if it cannot fetch all those transactions again, or starts at the end of the new
+     *     discards them. True if the replica cannot fetch those transactions again, or if it starts at the end of the new
      *     primary's binary log
      */
     record Move(Candidate replica, PositioningMethod positioningMethod, boolean appliesRelayLogsFirst) {}

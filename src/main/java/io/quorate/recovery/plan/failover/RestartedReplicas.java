@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
  * Commits from before that probe need no such check, because {@link UnreceivedTransactions} finds them by GTID.
  *
  * @param replicaKeys the restarted replicas that may have acknowledged commits
- * @param mayHaveLostCommits whether the restarted and the unreachable replicas together could have given all
- *     acknowledgements for a commit
+ * @param mayHaveLostCommits whether a commit may have been acknowledged only by replicas that have restarted or are
+ *     unreachable
  * @param hasNoOtherReachableSemiSyncReplica whether no other semi-sync replica is reachable
  */
 public record RestartedReplicas(

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Releases appliers that wait for semi-sync acknowledgements which no replica sends. While it waits, such a replica
- * cannot be stopped or repointed, and cannot pass on transactions that only it has received.
+ * Unblocks replicas whose applier waits for a semi-sync acknowledgement that will never arrive. Such a replica cannot
+ * be stopped or repointed, and cannot pass on transactions that only it has received.
  */
 public final class SemiSyncRelease {
 

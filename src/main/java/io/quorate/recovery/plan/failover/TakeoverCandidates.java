@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Evaluates the replicas of a healthy primary as takeover targets, by the same rules as in a failover. Progress matters
- * least here, because the target receives everything that it lacks.
+ * Evaluates the replicas of a healthy primary as takeover targets, by the same rules as in a failover. A replica's
+ * replication position matters least here, because the target catches up with the primary before it is promoted.
  */
 public final class TakeoverCandidates {
 

@@ -7,6 +7,7 @@ import java.util.Locale;
  * {@code docs/reference/recovery/gates.md} has a section for each.
  */
 public enum Gate {
+    /** Whether a kind of recovery exists for the diagnosis. */
     KIND(
             "Does this diagnosis have a recovery?",
             "Some diagnoses are only reported, because no automatic recovery would be safe or useful."
@@ -23,6 +24,7 @@ public enum Gate {
             "Is the cluster free of running recoveries?",
             "Concurrent recoveries would conflict. When the running recovery ends, the next recovery"
                     + " starts automatically if it is still needed."),
+    /** Whether this kind of recovery is enabled and would change a setting. */
     KIND_SWITCH(
             "Is this recovery type enabled, and would it change a setting?",
             "Two types of recovery must be enabled explicitly: making a read-only primary writable, and"

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Why a cluster with a reachable primary is not ready, even if a failover would pass every gate. */
+/** A problem that makes a cluster with a reachable primary "not ready", even if nothing would block a failover. */
 public record Defect(String sentence, String remedy) {
 
     static Optional<Defect> of(ReadinessEvaluator.ClusterSnapshot snapshot, ReadinessForecast primaryForecast) {

@@ -9,7 +9,8 @@ public enum MaxLoss {
     /** Transactions that no reachable replica received. */
     UNRECEIVED,
     /**
-     * As {@code UNRECEIVED}, plus transactions that only reached replicas from which the successor cannot copy them.
+     * As {@code UNRECEIVED}, plus transactions that some replica received but no donor did. A donor is a replica from
+     * which the successor can copy missing transactions.
      */
     UNRECEIVED_BY_DONORS
 }

@@ -15,10 +15,11 @@ import java.util.Optional;
  *
  * @param primaryForecast empty if no primary is known
  * @param sourceForecasts a forecast for each other server that has replicas
- * @param risk describes which recent transactions would be lost if the primary failed
+ * @param risk a sentence that says which recent transactions would be lost if the primary failed
  * @param maxLoss the same risk as an enum value; empty if no primary is known
  * @param stallPolicy how long a failover would wait for an unresponsive primary; empty if no primary is known
- * @param defect why the cluster is not ready although no gate blocks a failover
+ * @param defect a problem that makes the cluster not ready, even though every precondition ("gate") of an automatic
+ *     failover is met
  */
 public record Readiness(
         Topology topology,

@@ -101,7 +101,7 @@ public final class ReadinessEvaluator {
     public List<ReadinessForecast> currentFailures() {
         return snapshot.diagnoses().stream()
                 .filter(diagnosis -> diagnosis.code() != DiagnosisCode.NO_PROBLEM)
-                .map(diagnosis -> evaluate(diagnosis, snapshot.topology(), false))
+                .map(diagnosis -> evaluate(diagnosis, snapshot.topology(), /* isSimulated= */ false))
                 .toList();
     }
 
@@ -110,7 +110,7 @@ public final class ReadinessEvaluator {
         return snapshot.diagnoses().stream()
                 .filter(d -> d.key().equals(member.key()) && !member.isLastCheckValid())
                 .findFirst()
-                .map(diagnosis -> evaluate(diagnosis, snapshot.topology(), false))
+                .map(diagnosis -> evaluate(diagnosis, snapshot.topology(), /* isSimulated= */ false))
                 .orElseGet(() -> simulateFailure(member.key()));
     }
 
@@ -297,7 +297,7 @@ public final class ReadinessEvaluator {
                         Adjustment.startRule(kind.get(), failure, topology, rules.policy(), snapshot.now()),
                         topology,
                         snapshot.gateState().relevantTo(kind.get()),
-                        false,
+                        /* isForced= */ false,
                         snapshot.now())
                 .stream()
                 .map(check -> check.gate() == Gate.DOWNTIME && !check.hasFailed() && diagnosis.areReplicasDowntimed()
@@ -323,7 +323,7 @@ public final class ReadinessEvaluator {
     }
 
     /**
-     * The downtime check that fails because the diagnosis is about the server's replicas, and all are downtimed.
+     * The failed downtime check for a diagnosis about the server's replicas, when all those replicas are downtimed.
      */
     private static Check replicasDowntimedCheck() {
         return Check.fail(

@@ -11,8 +11,8 @@ import java.util.Optional;
  * The predicted outcome of one failure.
  *
  * @param diagnosis the current diagnosis, or the one that a failure of the server would get
- * @param isSimulated whether the server has not actually failed
- * @param checks the result of every gate, in order
+ * @param isSimulated true if the failure is hypothetical, false if the server has really failed
+ * @param checks the result for each precondition ({@link Gate}) of a recovery, in the order of checking
  * @param successorForecast which server would replace the failed one, and how
  */
 public record ReadinessForecast(

@@ -21,7 +21,7 @@ import java.util.List;
  */
 public record RecoveryPreview(Plan plan, Prediction prediction, List<String> notes) {
 
-    /** Guards against an endless loop. No real cluster needs this many rounds. */
+    /** Limits the rounds of replica moves, to prevent an endless loop. No real cluster needs this many. */
     private static final int MAX_ROUNDS = 100;
 
     public RecoveryPreview {

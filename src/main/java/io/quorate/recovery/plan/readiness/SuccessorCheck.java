@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Evaluates the successor gate for the failure of a primary. For a simulated failure, the check passes only if the
+ * Checks whether a replica can be promoted if a primary fails ({@link Gate#SUCCESSOR}). For a simulated failure, the check passes only if the
  * failover would succeed regardless of which replica received the last transactions.
  */
 final class SuccessorCheck {

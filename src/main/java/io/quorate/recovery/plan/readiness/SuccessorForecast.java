@@ -27,10 +27,10 @@ import java.util.TreeMap;
 /**
  * Which server would replace a failed server, and how.
  *
- * @param check the result of the successor gate: whether any server can take over
+ * @param check whether any server can take over ({@link Gate#SUCCESSOR})
  * @param successor the new primary, or the new source of most replicas; empty if there is none
  * @param candidates the verdict on each replica, best first; empty if the recovery promotes no server
- * @param losses transactions that are known to be left behind, one sentence each
+ * @param losses descriptions of the transactions that are known to be lost, one sentence each
  * @param lostReplicas replicas that could not be repointed, each with the reason
  * @param preview the steps; empty if there would be none
  * @param inFlightRisk how the outcome could differ depending on which replica receives the last transactions;

@@ -3,7 +3,7 @@ package io.quorate.recovery.plan.readiness;
 /**
  * A weakness that does not block a recovery, but makes it riskier or slower.
  *
- * @param sentence names the affected servers
+ * @param sentence the text of the warning, which names the affected servers
  */
 public record Warning(Kind kind, String sentence) {
 
@@ -57,7 +57,7 @@ public record Warning(Kind kind, String sentence) {
         REPLICATION_ACCOUNT,
         /** A replica is stopped, makes no progress, or cannot obtain transactions that it lacks. */
         UNHEALTHY_REPLICA,
-        /** The cluster has a further reason not to be ready, besides the gate that blocks a failover. */
+        /** A failover is blocked, and the cluster also has a separate problem, such as a read-only primary. */
         UNHEALTHY_CLUSTER
     }
 }

@@ -12,8 +12,8 @@ import java.util.Optional;
 
 /**
  * Moves the asynchronous replicas of a dead Group Replication member below another member that is reachable and online.
- * Targets in the same data center come first, then secondaries before the primary, then the order is by name. The group
- * elects its own primary.
+ * Targets are ordered by data center (the dead member's first), then by role (secondaries first), then by name. The
+ * group elects its own primary.
  */
 public final class GroupMemberPlanner implements RelocationPlanner {
 
@@ -31,7 +31,7 @@ public final class GroupMemberPlanner implements RelocationPlanner {
         return eligibleTargets(state).stream()
                 .flatMap(target ->
                         attempts
-                                .moveTo(target, replicas, "an online member of the same replication group", false)
+                                .moveTo(target, replicas, "an online member of the same replication group", /* movesReplacement= */ false)
                                 .stream())
                 .findFirst();
     }

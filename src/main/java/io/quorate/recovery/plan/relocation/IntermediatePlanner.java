@@ -44,14 +44,13 @@ public final class IntermediatePlanner implements RelocationPlanner {
                         sibling -> attempts.moveTo(
                                 sibling,
                                 replicas,
-                                "a sibling of " + state.failed() + " in the same data center",
-                                false))
+                                "a sibling of " + state.failed() + " in the same data center", /* movesReplacement= */ false))
                 .or(() -> moveReplacement(state, previousRounds, replicas, attempts, siblingTargets))
                 .or(() -> moveToReplacement(state, previousRounds, replicas, attempts))
                 .or(() -> tryRemoteSiblingsThenSource(
                         state,
                         siblingTargets,
-                        target -> attempts.moveTo(target, replicas, describeTarget(state, target), false)));
+                        target -> attempts.moveTo(target, replicas, describeTarget(state, target), /* movesReplacement= */ false)));
     }
 
     /**
@@ -82,8 +81,7 @@ public final class IntermediatePlanner implements RelocationPlanner {
                 target -> attempts.moveTo(
                         target,
                         List.of(key),
-                        describeTarget(state, target) + "; it replaces " + state.failed(),
-                        true)));
+                        describeTarget(state, target) + "; it replaces " + state.failed(), /* movesReplacement= */ true)));
     }
 
     private static Optional<Round> moveToReplacement(
@@ -98,7 +96,7 @@ public final class IntermediatePlanner implements RelocationPlanner {
                         .filter(replacement -> !replicas.contains(replacement)
                                 && !state.skippedReplicas().contains(replacement))
                         .toList(),
-                replacement -> attempts.moveTo(replacement, replicas, "it has replaced their source", false));
+                replacement -> attempts.moveTo(replacement, replicas, "it has replaced their source", /* movesReplacement= */ false));
     }
 
     private static Optional<Round> tryRemoteSiblingsThenSource(

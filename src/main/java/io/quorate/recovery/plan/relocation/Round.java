@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
  *
  * @param replicas the replicas that can be moved below the target; the plan has steps for each
  * @param reason why this target was chosen
- * @param movesReplacement whether the moved replica will replace the failed server as the source of its other replicas
+ * @param movesReplacement whether the moved replica will become the source of the failed server's other replicas
  */
 public record Round(
         InstanceKey target, List<InstanceKey> replicas, String reason, boolean movesReplacement, Plan plan) {

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Adapts the steps that repoint a replica to whatever blocks that replica. */
+/** Adapts a replica's repoint steps so that they work although the replica is blocked. */
 public final class RepointSteps {
 
     private RepointSteps() {}

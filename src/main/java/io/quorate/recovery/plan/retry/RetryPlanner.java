@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 
 /**
  * Decides the next attempt to repoint a replica that a recovery could not repoint at the time. Hours may have passed,
- * so the decision relies on fresh probes and not on the recovery's plan. Pure.
+ * so the decision relies on fresh probes and not on the recovery's plan. Has no side effects.
  *
  * @param promotionPoint the coordinates of the promotion; empty with GTIDs, and on a node that did not run the recovery
  */
@@ -213,7 +213,7 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
         return List.of(
                 stop,
                 new Step.ReadPositions(key),
-                Correlate.of(replica, target, movePolicy, movePolicy.catchUpTimeout(), false),
+                Correlate.of(replica, target, movePolicy, movePolicy.catchUpTimeout(), /* isPrecheck= */ false),
                 Step.ChangeSource.at(
                         key, channel.name(), target.key(), new Position.CorrelatedWith(key, target.key())));
     }

@@ -206,7 +206,7 @@ public final class InterruptedTakeover {
      */
     public Plan rollForward() {
         Plan plan = singleStepPlan(
-                "Set " + primary + " read-only", new Step.SetReadOnly(primary, true, true, STEP_TIMEOUT));
+                "Set " + primary + " read-only", new Step.SetReadOnly(primary, /* readOnly= */ true, /* superReadOnly= */ true, STEP_TIMEOUT));
         Optional<ReplicationChannel> targetChannel = reachableInstance(target)
                 .flatMap(Instance::channel)
                 .filter(c -> c.source().equals(primary));
@@ -331,7 +331,7 @@ public final class InterruptedTakeover {
                 ? Plan.EMPTY
                 : singleStepPlan(
                         "Make " + primary + " writable again",
-                        new Step.SetReadOnly(primary, false, false, STEP_TIMEOUT));
+                        new Step.SetReadOnly(primary, /* readOnly= */ false, /* superReadOnly= */ false, STEP_TIMEOUT));
     }
 
     /** Restarts the target's replication, and moves back the replicas that the takeover moved below the target. */
@@ -352,7 +352,7 @@ public final class InterruptedTakeover {
         return plan.then(move(primary, movedReplicas)).then(enableEvents(primary));
     }
 
-    /** Runs after {@link #rollForward} or {@link #rollBack}, whose moves leave a stopped replica stopped. */
+    /** Must run after {@link #rollForward} or {@link #rollBack}, because they do not start a stopped replica. */
     public Plan restartPausedReplicas() {
         List<ServerSteps> restarts = pausedReplicas.stream()
                 .filter(key -> reasonToStayStopped(key).isEmpty())
@@ -393,8 +393,9 @@ public final class InterruptedTakeover {
             return Optional.of(key + " stays stopped: an older Quorate version began the takeover, and did not record"
                     + " whether it was running; run start-replica on it if it should replicate");
         }
-        // On MariaDB, starting could delete the only copy of a dead primary's last commits.
-        return new StartReplica(key, false)
+        // Apply the checks of start-replica. On MariaDB, starting replication could delete relay logs that hold the
+        // only copy of a dead primary's last commits.
+        return new StartReplica(key, /* isRestart= */ false)
                 .plan(new PlanContext(freshTopology, policy.operations(), Instant.EPOCH))
                 .fold(ready -> Optional.empty(), refusal -> Optional.of(key + " stays stopped: " + refusal.message()));
     }

@@ -150,6 +150,7 @@ final class SiblingMoves {
         return replicasMovedBeforeSwitch;
     }
 
+    /** The running replicas that are stopped while they move, before or after the switch. */
     List<InstanceKey> pausedReplicas() {
         return pausedReplicas;
     }

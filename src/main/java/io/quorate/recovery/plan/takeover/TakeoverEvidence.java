@@ -5,8 +5,8 @@ import io.quorate.model.Instance;
 import java.util.List;
 
 /**
- * Records the primary's state as the evidence of a takeover. The next leader reads it from the Raft log, so the
- * sentences are part of the stored format.
+ * Records whether the primary was read-only before a takeover, as a sentence in {@link FailureSummary#evidence}. The
+ * next leader reads that sentence from the Raft log, so its wording is part of the stored format.
  */
 public final class TakeoverEvidence {
 

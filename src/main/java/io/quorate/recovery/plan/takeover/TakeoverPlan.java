@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The plan of a takeover. In the "switch", the primary is set read-only and the target is made writable. The "window"
- * is the time between those two steps, in which no server takes writes.
+ * The plan of a takeover. In the "switch", the primary is set read-only and the target is made writable. Between
+ * those two steps, no server takes writes.
  *
  * @param movesBeforeSwitch independent, reversible plans that move other replicas below the target
  * @param replicasMovedBeforeSwitch the replicas that those plans move
@@ -71,7 +71,6 @@ public record TakeoverPlan(
         return !pair.oldPrimary().version().isMariaDb();
     }
 
-    /** The maximum duration of the write outage. */
     public Duration window() {
         return steps.window();
     }

@@ -11,8 +11,8 @@ import java.util.Optional;
  *
  * @param topology with every server freshly probed
  * @param busyClients sessions on the primary that would block setting it read-only
- * @param acceptsReplicationAccount whether the account with which the target replicates from the primary can also be
- *     used to replicate from the target; empty if unknown
+ * @param acceptsReplicationAccount whether the target accepts logins with the replication account that it currently
+ *     uses to connect to the primary; empty if unknown
  * @param runningRecovery describes a running recovery of the cluster
  */
 public record TakeoverProbe(
@@ -24,8 +24,8 @@ public record TakeoverProbe(
         Instant now) {
 
     /**
-     * The replication channel of the future primary, whose settings the old primary will copy when it becomes a
-     * replica.
+     * Describes how well the target's replication channel settings can be copied to the old primary, which needs them
+     * when it becomes a replica.
      *
      * @param problem why the channel's credentials or options cannot be copied
      * @param files paths of the files that the channel uses

@@ -50,8 +50,8 @@ public final class RecoveryRunner {
     private final Map<String, CompletableFuture<?>> completionsByUid = new ConcurrentHashMap<>();
 
     /**
-     * The UIDs of recoveries that this leader abandons instead of resuming, if their task exits while the Raft log
-     * still shows them as running.
+     * The UIDs of recoveries that this leader must not resume. If the task of such a recovery exits while the Raft log
+     * still shows the recovery as running, the leader abandons it.
      */
     private final Set<String> notResumableUids = ConcurrentHashMap.newKeySet();
 
@@ -155,7 +155,7 @@ public final class RecoveryRunner {
         Optional.ofNullable(completionsByUid.remove(uid)).ifPresent(completion -> completion.complete(null));
     }
 
-    /** Runs, in the background, the post-recovery hooks whose completion an earlier leader did not record. */
+    /** Runs the post-recovery hooks that an earlier leader left pending. Does not block. */
     void runPendingHooks(RecoveryRecord recovery) {
         completionsByUid.put(recovery.uid(), new CompletableFuture<>());
         services.hookExecutor().execute(() -> {

@@ -122,8 +122,8 @@ final class Registration {
     }
 
     /**
-     * Evaluates the gates. For a resumed recovery, the predecessor and the server statuses are ignored, because they
-     * would block the recovery.
+     * Runs the checks that decide whether the recovery may start. A resumed recovery ignores the interrupted recovery
+     * (its predecessor) and the server statuses, because both would block it.
      */
     private List<Check> checks(RecoveryKind kind) {
         RecoveryHistory history = services.log().state().recoveries();

@@ -16,7 +16,7 @@ import io.quorate.recovery.run.RecoveryContext;
 import java.util.Optional;
 
 /**
- * Corrects a failover plan without GTIDs once the successor has applied its relay logs. The successor's read position
+ * Corrects the plan of a non-GTID failover once the successor has applied its relay logs. The successor's read position
  * may have been inside a transaction that arrived only in part, so its applied position can be earlier. Replicas that
  * seemed to be behind may then be at exactly that position, and can be repointed after all.
  */

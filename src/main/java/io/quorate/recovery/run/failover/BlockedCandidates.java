@@ -35,8 +35,8 @@ final class BlockedCandidates {
     }
 
     /**
-     * Why the failover should wait until all I/O threads have stopped, which takes about a minute at most, instead of
-     * running this plan now. Empty if waiting would not give a better plan.
+     * Why the failover should not run this plan now, but wait until all I/O threads have stopped. That wait takes
+     * about a minute at most. Empty if waiting would not give a better plan.
      */
     Optional<String> reasonToAwaitIoThreads(PrimaryFailure failure, RecoveryPlan plan, Measurement measurement) {
         if (plan.leavesTransactionsBehind()) {

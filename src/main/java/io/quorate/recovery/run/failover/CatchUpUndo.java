@@ -28,7 +28,7 @@ final class CatchUpUndo {
         this.originalTopology = originalTopology;
     }
 
-    /** Records steps that were run to promote a candidate. */
+    /** Records the steps that were run in an attempt to promote a candidate. */
     void record(PlanReport report) {
         planUndoSteps(report);
         boolean isReversible = report.servers().stream()

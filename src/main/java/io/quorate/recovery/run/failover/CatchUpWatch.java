@@ -72,7 +72,7 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
     }
 
     /**
-     * The replicas' positions from which the failover should choose another candidate; empty while there is no better
+     * The replica positions that the failover should use to choose another candidate; empty while there is no better
      * candidate. Once present, the value does not change.
      */
     Optional<Measurement> alternativeMeasurement() {
@@ -90,8 +90,8 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
             return;
         }
         try {
-            if (isStalled(readAll(stallEvaluator.plan().catchUp().servers(), false))) {
-                seekAlternative(readAll(frozenMeasurement.positions().keySet(), true));
+            if (isStalled(readAll(stallEvaluator.plan().catchUp().servers(), /* withBlockages= */ false))) {
+                seekAlternative(readAll(frozenMeasurement.positions().keySet(), /* withBlockages= */ true));
             }
         } catch (RuntimeException e) {
             LOG.warn("Failed to check the catch-up of {}; retrying", candidate, e);

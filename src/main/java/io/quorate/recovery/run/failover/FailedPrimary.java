@@ -70,8 +70,8 @@ final class FailedPrimary {
     }
 
     /**
-     * Evidence that the primary is back with its data: votes in which the other nodes deny the failure, or a reply
-     * to this node's ping. A wiped or restored server at the same address does not count.
+     * Evidence that the primary is back with its data: either the other nodes voted that it is reachable, or it
+     * replied to this node's ping. A wiped or restored server at the same address does not count.
      */
     Optional<String> evidenceOfReturn() {
         Optional<String> votes = context.services().votesAgainstFailure().apply(request.failure());

@@ -87,7 +87,7 @@ final class FailoverState {
         return stoppedReplicas;
     }
 
-    /** Adopts the positions and blockages that were read while a catch-up was stalled. */
+    /** Replaces the replicas' positions and blockages with those that were read while a catch-up was stalled. */
     void continueFrom(Measurement latestMeasurement) {
         measurement = latestMeasurement;
         blockedReplicas.clear();

@@ -31,8 +31,9 @@ final class FailoverUndo {
     }
 
     /**
-     * Ends a failover that has no new primary: records why, and undoes what the abort names as safe to undo. If this
-     * node may no longer change servers, the failover counts as interrupted, so that the next leader resumes it.
+     * Ends a failover that has no new primary: records why, and undoes the changes that {@code aborted.undo()} selects.
+     * If this node may no longer change servers, the failover counts as interrupted, so that the next leader
+     * resumes it.
      */
     Procedure.ProcedureResult run(Aborted aborted) {
         aborted.reasons().forEach(state::recordError);

@@ -16,8 +16,9 @@ import io.quorate.statemachine.Outcome;
 import java.util.Optional;
 
 /**
- * Stops writes on a primary that is replaced while it may be running, and restores them if no replica is promoted. This
- * applies to a forced failover, to a primary that cannot commit, and to a primary that refuses new connections.
+ * Stops writes on a primary that may still be running during its failover, and re-enables them if no replica is
+ * promoted. This applies to a forced failover, to a primary that cannot commit, and to a primary that refuses new
+ * connections.
  */
 final class LivePrimary {
 

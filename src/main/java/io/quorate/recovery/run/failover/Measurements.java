@@ -21,7 +21,7 @@ final class Measurements {
 
     private Measurements() {}
 
-    /** The positions that a plan read, and why the other replicas could not be read. */
+    /** Collects the replica positions from the report, and the reason for each replica that could not be read. */
     static Measurement of(PlanReport report) {
         Map<InstanceKey, ReplicaPosition> positions = new TreeMap<>();
         report.statuses()
@@ -47,8 +47,8 @@ final class Measurements {
     }
 
     /**
-     * The replica's channels. A channel for which a step saw all relay logs applied is marked as fully executed, even
-     * if its coordinates differ, as they do when the relay log ends in an incomplete transaction.
+     * The replica's channels. If the wait for a channel's relay logs succeeded, the channel is marked as fully
+     * executed. Its read and executed coordinates may still differ, if the relay log ends in an incomplete transaction.
      */
     private static List<ReplicationChannel> channels(InstanceKey key, ReplicationStatus status, PlanReport report) {
         Set<String> appliedChannels = report.servers().stream()

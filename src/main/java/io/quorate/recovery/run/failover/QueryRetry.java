@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Repeats the configured queries that decide a promotion, on the replicas where they failed in the last probe. */
+/** Retries the configured queries that affect the choice of a successor, on each replica where such a query failed. */
 final class QueryRetry {
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);

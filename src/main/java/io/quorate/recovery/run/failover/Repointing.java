@@ -154,8 +154,8 @@ final class Repointing {
     }
 
     /**
-     * Checks in the background that the successor can commit, and returns the problems found. Sends no query if the
-     * successor was not blocked and has no semi-sync.
+     * Checks in the background that the successor can commit, and returns the problems found. Sends no query if
+     * semi-sync is off and no lock blocked the successor before its promotion.
      */
     private CompletionStage<List<String>> startCommitCheck(ReplicaMoves.MoveOutcome moveOutcome) {
         if (!context.policy().promotion().isApplied()) {
@@ -270,9 +270,10 @@ final class Repointing {
     }
 
     /**
-     * Stores the coordinates at which a replica without GTIDs can start when it is repointed later. The position in the
-     * old primary's log is taken from a pending replica that the plan starts at the end of the successor's binary log,
-     * because such a replica has read exactly as far as the successor.
+     * Stores the coordinates at which a replica without GTIDs can start when it is repointed later. The matching
+     * position in the old primary's binary log comes from a replica in {@link #pendingRetries}. That replica must be
+     * planned to start at the end of the successor's binary log, which means that it has read exactly as far as the
+     * successor.
      */
     private void rememberPromotionPoint() {
         Optional<Position> binlogEnd = Optional.of(new Position.EndOfLog(successor));

@@ -55,7 +55,7 @@ final class Resumption {
         this.steps = steps;
     }
 
-    /** Returns the candidate whose replication an interrupted recovery has already reset, if there is one. */
+    /** Returns the interrupted recovery's candidate if replication has already been reset on that candidate. */
     Optional<Candidate> findPromotedCandidate() throws Aborted {
         Optional<RecoveryIntent> inheritedIntent = request.inheritedIntent();
         Optional<InstanceKey> chosenSuccessor = inheritedIntent.flatMap(RecoveryIntent::successor);

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Transactions that a replica had when the first candidate was chosen, and that a later candidate cannot get because
- * that replica has failed or restarted. A later freeze no longer shows them.
+ * Tracks transactions that become unavailable during a failover. A replica had them when the first candidate was
+ * chosen, but has since failed or restarted, so a later candidate cannot get them. They no longer show up when the
+ * replicas' positions are read again.
  */
 final class UnavailableTransactions {
 

@@ -36,7 +36,7 @@ final class MoveHistory {
         }
     }
 
-    /** Adds a replica that an interrupted recovery has moved. */
+    /** Adds a replica that was already moved by the interrupted recovery that is now being resumed. */
     void addInherited(InstanceKey replica, Topology topology) {
         topology.sourceOf(replica).ifPresent(source -> newSourceByReplica.put(replica, source.key()));
     }

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * Swaps the roles of a healthy primary and one of its replicas, the target. {@link #takeOver} lists the steps.
  *
  * <p>Making the target writable is the point of no return. Any failure before it goes through {@link #undo}. A failure
- * after it fails the takeover, but the target stays the primary. An object runs only one takeover.
+ * after it fails the takeover, but the target stays the primary. Each instance of this class runs one takeover.
  */
 final class PlannedTakeover implements Procedure {
 

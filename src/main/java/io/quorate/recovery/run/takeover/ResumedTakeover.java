@@ -57,7 +57,7 @@ public final class ResumedTakeover implements Procedure {
     }
 
     /**
-     * Creates the procedure for a request whose predecessor is a takeover.
+     * Creates the procedure for a recovery request that resumes an interrupted takeover.
      *
      * @param policy the current settings for all clusters; the recovery rules are taken from the cluster's own policy
      */
@@ -96,7 +96,7 @@ public final class ResumedTakeover implements Procedure {
      * epoch. Otherwise returns the outcome unchanged, and the Raft log shows the takeover as running until the next
      * leader resumes it.
      *
-     * @param resumptionFactory creates the procedure for the remaining steps from the takeover's own record
+     * @param resumptionFactory takes the takeover's current record and creates the procedure for the remaining steps
      */
     static ProcedureResult resumeIfStillLeader(
             RecoveryContext context,

@@ -59,7 +59,7 @@ final class TakeoverPreflight {
     private final TakeoverPolicy policy;
     private final ServerConnections connections;
 
-    /** The recovery history from before the first probe. */
+    /** The recovery history as it was before the first probe. */
     private final RecoveryHistory historyAtStart;
 
     /** The caller closes the connections. */
@@ -110,8 +110,8 @@ final class TakeoverPreflight {
     }
 
     /**
-     * A recovery of the primary that has ended since the checks began, which makes the plan outdated. A primary that
-     * hangs during the checks can be replaced before they continue.
+     * Returns a recovery of the primary that has ended since the checks began. Such a recovery makes the plan outdated.
+     * This can happen if the primary hangs during the checks and a failover replaces it meanwhile.
      */
     Optional<RecoveryRecord> interveningRecovery(InstanceKey primary) {
         return services.log().state().recoveries().involving(primary).stream()

@@ -99,7 +99,7 @@ public final class TakeoverService {
                 RecoveryKind.TAKEOVER,
                 currentTopology,
                 Optional.of(plan.target()),
-                false);
+                /* skipsHooks= */ false);
         RecoveryOutcome outcome =
                 runner.run(request, context -> new PlannedTakeover(context, plan, clusterPolicy, preflight));
         new TreeSet<>(plan.preview().servers()).forEach(refresher::probe);

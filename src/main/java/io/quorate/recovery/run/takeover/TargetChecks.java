@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Queries the takeover's target (the future primary) during the write outage, to verify what the result of a step does
- * not prove.
+ * Queries the takeover's target (the future primary) during the write outage. These checks are needed because a
+ * step can report success without having had its full effect.
  */
 final class TargetChecks {
 

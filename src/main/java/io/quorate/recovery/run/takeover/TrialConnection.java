@@ -28,8 +28,9 @@ final class TrialConnection {
     private TrialConnection() {}
 
     /**
-     * Whether to try the connection. The trial is skipped for an older-version primary that the takeover leaves
-     * stopped: that server connects only after its upgrade, and may lack the authentication plugin until then.
+     * Whether to try the connection. The trial is skipped if the old primary runs an older version than the target
+     * and the takeover does not start replication on it. Such a server connects only after its upgrade, and may lack
+     * the authentication plugin until then.
      */
     static boolean isApplicable(TakeoverPlan plan) {
         return plan.request().startsOldPrimary()

@@ -36,8 +36,8 @@ class RecoveryAuditRoutesTest {
 
     @BeforeEach
     void recordTwoRecoveries() {
-        recordRecovery("first", NOW.minusSeconds(7200), true);
-        recordRecovery("second", NOW.minusSeconds(60), false);
+        recordRecovery("first", NOW.minusSeconds(7200), /* successful= */ true);
+        recordRecovery("second", NOW.minusSeconds(60), /* successful= */ false);
     }
 
     @AfterEach
@@ -58,10 +58,10 @@ class RecoveryAuditRoutesTest {
                 false,
                 List.of(),
                 "");
-        node.log.propose(new RecoveryChange.RegisterDetection(failure, true, "node1", startedAt, Duration.ofHours(1)));
+        node.log.propose(new RecoveryChange.RegisterDetection(failure, /* isActionable= */ true, "node1", startedAt, Duration.ofHours(1)));
         long detectionId = node.log.state().recoveries().nextId() - 1;
         node.log.propose(new RecoveryChange.RegisterRecovery(
-                uid, RecoveryKind.PRIMARY, failure, "node1", 1, detectionId, false, startedAt, Duration.ofHours(1)));
+                uid, RecoveryKind.PRIMARY, failure, "node1", 1, detectionId, /* isForced= */ false, startedAt, Duration.ofHours(1)));
         node.log.propose(new RecoveryChange.RecordSteps(
                 uid,
                 List.of(
@@ -155,7 +155,7 @@ class RecoveryAuditRoutesTest {
     }
 
     private void enablePolicySetting(String setting) {
-        node.log.propose(new ClusterChange.SetPolicy("c-1", false, new TreeMap<>(Map.of(setting, "true"))));
+        node.log.propose(new ClusterChange.SetPolicy("c-1", /* replacesAll= */ false, new TreeMap<>(Map.of(setting, "true"))));
     }
 
     @Test

@@ -20,7 +20,7 @@ class CloneRejoinTest {
             db1 gtid=1-907 read-only
             """;
 
-    private final Rejoin cloneRejoin = new Rejoin(key("db1"), key("db2"), true);
+    private final Rejoin cloneRejoin = new Rejoin(key("db1"), key("db2"), /* isCloned= */ true);
 
     @Test
     void clonesAReplicaOfTheSuccessorAndThenRejoins() {
@@ -100,7 +100,7 @@ class CloneRejoinTest {
 
     @Test
     void refusesAServerThatReplicates() {
-        assertThat(refusal(new Rejoin(key("db3"), key("db2"), true), TOPOLOGY))
+        assertThat(refusal(new Rejoin(key("db3"), key("db2"), /* isCloned= */ true), TOPOLOGY))
                 .isEqualTo("wrong-state: db3:3306 replicates from db2:3306");
     }
 

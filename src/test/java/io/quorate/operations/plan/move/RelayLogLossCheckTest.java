@@ -75,10 +75,10 @@ class RelayLogLossCheckTest {
                 Arguments.of(disableSemiSync, MARIADB_TOPOLOGY, "semi-sync-replica sql-stopped", true),
                 Arguments.of(disableSemiSync, MARIADB_TOPOLOGY, "semi-sync-replica", false),
                 Arguments.of(new DisableGtid(replica), MYSQL_TOPOLOGY, "", true),
-                Arguments.of(new StartReplica(replica, true), MARIADB_TOPOLOGY, "", true),
-                Arguments.of(new StartReplica(replica, false), MARIADB_TOPOLOGY, "stopped", true),
-                Arguments.of(new StartReplica(replica, false), MARIADB_TOPOLOGY, "sql-stopped", false),
-                Arguments.of(new StartReplica(replica, true), MYSQL_TOPOLOGY, "", false));
+                Arguments.of(new StartReplica(replica, /* isRestart= */ true), MARIADB_TOPOLOGY, "", true),
+                Arguments.of(new StartReplica(replica, /* isRestart= */ false), MARIADB_TOPOLOGY, "stopped", true),
+                Arguments.of(new StartReplica(replica, /* isRestart= */ false), MARIADB_TOPOLOGY, "sql-stopped", false),
+                Arguments.of(new StartReplica(replica, /* isRestart= */ true), MYSQL_TOPOLOGY, "", false));
     }
 
     @ParameterizedTest

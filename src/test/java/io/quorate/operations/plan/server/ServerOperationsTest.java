@@ -97,13 +97,13 @@ class ServerOperationsTest {
 
     @Test
     void startsAReplicaAndVerifiesReplication() {
-        assertThat(steps(plan("db1\n+ db2 stopped", new StartReplica(key("db2"), false))))
+        assertThat(steps(plan("db1\n+ db2 stopped", new StartReplica(key("db2"), /* isRestart= */ false))))
                 .containsExactly("db2: start replication", "db2: verify replication (at most 10 s)");
     }
 
     @Test
     void restartsAReplica() {
-        PlanningResult planningResult = plan("db1\n+ db2", new StartReplica(key("db2"), true));
+        PlanningResult planningResult = plan("db1\n+ db2", new StartReplica(key("db2"), /* isRestart= */ true));
         assertThat(steps(planningResult))
                 .containsExactly(
                         "db2: stop replication", "db2: start replication", "db2: verify replication (at most 10 s)");
@@ -113,7 +113,7 @@ class ServerOperationsTest {
     @Test
     void startingAReplicaThatHasASemiSyncPriorityEnablesReplicaSideSemiSync() {
         String topology = "db1 semi-sync-source\n+ db2 stopped semi-sync-source priority=5";
-        assertThat(steps(plan(topology, new StartReplica(key("db2"), false))))
+        assertThat(steps(plan(topology, new StartReplica(key("db2"), /* isRestart= */ false))))
                 .containsExactly(
                         "db2: disable semi-sync as source",
                         "db2: enable semi-sync as replica",
@@ -124,7 +124,7 @@ class ServerOperationsTest {
     @Test
     void startingAReplicaThatMustNotBePromotedDisablesItsSemiSync() {
         String topology = "db1 semi-sync-source\n+ db2 stopped semi-sync-replica priority=5 rule=must_not";
-        assertThat(steps(plan(topology, new StartReplica(key("db2"), false))))
+        assertThat(steps(plan(topology, new StartReplica(key("db2"), /* isRestart= */ false))))
                 .contains("db2: disable semi-sync as replica");
     }
 
@@ -134,10 +134,10 @@ class ServerOperationsTest {
                 + "+ db2 semi-sync-replica priority=9\n+ db3 stopped semi-sync-replica priority=5";
         String startedReplicaRanksHigher = "db1 semi-sync-source wait=1\n"
                 + "+ db2 semi-sync-replica priority=3\n+ db3 stopped semi-sync-source priority=5";
-        Operation start = new StartReplica(key("db3"), false);
-        assertThat(steps(plan(otherReplicaRanksHigher, start, policy(SemiSyncRule.EXACT, false))))
+        Operation start = new StartReplica(key("db3"), /* isRestart= */ false);
+        assertThat(steps(plan(otherReplicaRanksHigher, start, policy(SemiSyncRule.EXACT, /* useSuperReadOnly= */ false))))
                 .contains("db3: disable semi-sync as replica");
-        assertThat(steps(plan(startedReplicaRanksHigher, start, policy(SemiSyncRule.EXACT, false))))
+        assertThat(steps(plan(startedReplicaRanksHigher, start, policy(SemiSyncRule.EXACT, /* useSuperReadOnly= */ false))))
                 .contains("db3: enable semi-sync as replica")
                 .noneMatch(step -> step.startsWith("db2"));
     }
@@ -146,7 +146,7 @@ class ServerOperationsTest {
     void startsAReplicaOfAnUnreachableSourceWithAWarning() {
         String topology = "db1 semi-sync-source unreachable\n+ db2 stopped semi-sync-replica priority=5";
         PlanningResult planningResult =
-                plan(topology, new StartReplica(key("db2"), false), policy(SemiSyncRule.EXACT, false));
+                plan(topology, new StartReplica(key("db2"), /* isRestart= */ false), policy(SemiSyncRule.EXACT, /* useSuperReadOnly= */ false));
         assertThat(steps(planningResult)).contains("db2: start replication");
         assertThat(risks(planningResult)).singleElement().asString().startsWith("db1:3306 is unreachable");
     }
@@ -243,17 +243,17 @@ class ServerOperationsTest {
     @Test
     void enablesSemiSyncBeforeAllowingWritesAndDisablesItAfterSettingReadOnly() {
         String topology = "db1 semi-sync-replica priority=3";
-        assertThat(steps(plan(topology, new SwitchReadOnly(key("db1"), false))))
+        assertThat(steps(plan(topology, new SwitchReadOnly(key("db1"), /* readOnly= */ false))))
                 .containsExactly("db1: enable semi-sync as source", "db1: make it writable");
-        assertThat(steps(plan(topology, new SwitchReadOnly(key("db1"), true))))
+        assertThat(steps(plan(topology, new SwitchReadOnly(key("db1"), /* readOnly= */ true))))
                 .containsExactly("db1: make it read-only", "db1: disable semi-sync as source");
-        assertThat(steps(plan("db1", new SwitchReadOnly(key("db1"), true), policy(SemiSyncRule.ALL, true))))
+        assertThat(steps(plan("db1", new SwitchReadOnly(key("db1"), /* readOnly= */ true), policy(SemiSyncRule.ALL, /* useSuperReadOnly= */ true))))
                 .containsExactly("db1: make it super-read-only");
     }
 
     @Test
     void warnsOfASecondWritableServer() {
-        assertThat(risks(plan("db1\n+ db2", new SwitchReadOnly(key("db2"), false))))
+        assertThat(risks(plan("db1\n+ db2", new SwitchReadOnly(key("db2"), /* readOnly= */ false))))
                 .hasSize(2)
                 .anyMatch(risk -> risk.contains("db1:3306 is writable too"));
     }
@@ -262,19 +262,19 @@ class ServerOperationsTest {
     @Test
     void refusesToMakeAGroupSecondaryWritable() {
         String topology = "db1 group=g\n+ db2 group=g group-role=SECONDARY";
-        assertThat(refusalCode(plan(topology, new SwitchReadOnly(key("db2"), false))))
+        assertThat(refusalCode(plan(topology, new SwitchReadOnly(key("db2"), /* readOnly= */ false))))
                 .isEqualTo(RefusalCode.GROUP_MEMBER);
-        assertThat(steps(plan(topology, new SwitchReadOnly(key("db2"), true))))
+        assertThat(steps(plan(topology, new SwitchReadOnly(key("db2"), /* readOnly= */ true))))
                 .containsExactly("db2: make it read-only");
     }
 
     @Test
     void warnsBeforeMakingTheLastWritableServerReadOnly() {
-        assertThat(risks(plan("db1\n+ db2", new SwitchReadOnly(key("db1"), true))))
+        assertThat(risks(plan("db1\n+ db2", new SwitchReadOnly(key("db1"), /* readOnly= */ true))))
                 .containsExactly("no other server of the cluster is writable: writes will be unavailable");
-        assertThat(risks(plan("db1\n+ db2 writable", new SwitchReadOnly(key("db1"), true))))
+        assertThat(risks(plan("db1\n+ db2 writable", new SwitchReadOnly(key("db1"), /* readOnly= */ true))))
                 .isEmpty();
-        assertThat(risks(plan("db1\n+ db2", new SwitchReadOnly(key("db2"), true))))
+        assertThat(risks(plan("db1\n+ db2", new SwitchReadOnly(key("db2"), /* readOnly= */ true))))
                 .isEmpty();
     }
 
@@ -311,7 +311,7 @@ class ServerOperationsTest {
     }
 
     private static PurgeLogs purge(String file) {
-        return new PurgeLogs(key("db1"), Optional.of(file), false);
+        return new PurgeLogs(key("db1"), Optional.of(file), /* isForced= */ false);
     }
 
     @Test
@@ -320,7 +320,7 @@ class ServerOperationsTest {
         assertThat(steps(plan(topology, purge("bin.999999"))))
                 .containsExactly(
                         "db1: delete its binary logs before bin.999999, if no more than 1 connection(s) read them");
-        assertThat(steps(plan(topology, new PurgeLogs(key("db1"), Optional.empty(), false))))
+        assertThat(steps(plan(topology, new PurgeLogs(key("db1"), Optional.empty(), /* isForced= */ false))))
                 .containsExactly(
                         "db1: delete its binary logs before bin.1000000, if no more than 1 connection(s) read them");
     }
@@ -335,7 +335,7 @@ class ServerOperationsTest {
         String unreachableReplicaTopology = "db1 binlog=bin.000007:500\n+ db2 exec=bin.000007:200 unreachable";
         assertThat(steps(plan(unreachableReplicaTopology, purge("bin.000007"))).get(0))
                 .contains("db2:3306 is unreachable");
-        assertThat(steps(plan(laggingReplicaTopology, new PurgeLogs(key("db1"), Optional.of("bin.1000000"), true))))
+        assertThat(steps(plan(laggingReplicaTopology, new PurgeLogs(key("db1"), Optional.of("bin.1000000"), /* isForced= */ true))))
                 .containsExactly("db1: delete its binary logs before bin.1000000, even if they are being read");
     }
 

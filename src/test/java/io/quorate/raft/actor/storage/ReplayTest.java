@@ -123,6 +123,7 @@ class ReplayTest {
         return new JournalEvent(identity, List.of(), Optional.empty());
     }
 
+    /** A write that replaces the log from index {@code from} on, with one entry for each given term. */
     private static Write splice(long from, long... terms) {
         List<Entry> entries = new ArrayList<>();
         for (long term : terms) {

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests link repair with real Artery transports. Also detects changes to the Akka internals that it relies on. */
+/**
+ * Tests link repair (replacing quarantined or stalled connections between nodes) with real Artery transports. Also
+ * detects changes to the Akka internals that link repair relies on.
+ */
 class LinkRepairIT {
 
     private final List<TransportEndpoint> endpoints = new ArrayList<>();
@@ -35,20 +38,20 @@ class LinkRepairIT {
 
     @Test
     void quarantinesAreLiftedAndAkkaClusterDoesNotRememberThem() throws IOException {
-        TransportEndpoint a = start(true);
-        TransportEndpoint b = start(true);
+        TransportEndpoint a = start(/* hasLinkRepair= */ true);
+        TransportEndpoint b = start(/* hasLinkRepair= */ true);
         awaitExchange(a, b);
         a.cluster().join(a.cluster().selfAddress());
         b.cluster().join(a.cluster().selfAddress());
         await("both nodes are Akka Cluster members")
                 .until(() -> a.cluster().state().members().size() == 2);
 
-        a.quarantine(b, false);
+        a.quarantine(b, /* harmless= */ false);
         awaitExchange(a, b);
-        a.quarantine(b, false);
-        b.quarantine(a, false);
+        a.quarantine(b, /* harmless= */ false);
+        b.quarantine(a, /* harmless= */ false);
         awaitExchange(a, b);
-        b.quarantine(a, true);
+        b.quarantine(a, /* harmless= */ true);
         awaitExchange(a, b);
 
         await("Akka Cluster converges")
@@ -59,13 +62,13 @@ class LinkRepairIT {
 
     @Test
     void aNodeQuarantinedByAnOlderReleaseReconnectsWithANewUid() throws IOException {
-        TransportEndpoint node = start(true);
-        TransportEndpoint olderReleaseNode = start(false);
-        TransportEndpoint thirdNode = start(true);
+        TransportEndpoint node = start(/* hasLinkRepair= */ true);
+        TransportEndpoint olderReleaseNode = start(/* hasLinkRepair= */ false);
+        TransportEndpoint thirdNode = start(/* hasLinkRepair= */ true);
         awaitExchange(node, olderReleaseNode);
         awaitExchange(node, thirdNode);
 
-        olderReleaseNode.quarantine(node, false);
+        olderReleaseNode.quarantine(node, /* harmless= */ false);
 
         awaitExchange(node, olderReleaseNode);
         awaitExchange(node, thirdNode);
@@ -78,8 +81,8 @@ class LinkRepairIT {
         Certificates.IssuedCertificate issuedCertificate = certificates.issue("ca", "node", "IP:127.0.0.1");
         RaftNodeSettings.Tls tls = new RaftNodeSettings.Tls(
                 issuedCertificate.certificate(), issuedCertificate.key(), issuedCertificate.authority());
-        TransportEndpoint a = start(true, settings -> RaftNodeSettingsFixtures.withTls(settings, tls));
-        TransportEndpoint b = start(false, settings -> RaftNodeSettingsFixtures.withTls(settings, tls));
+        TransportEndpoint a = start(/* hasLinkRepair= */ true, settings -> RaftNodeSettingsFixtures.withTls(settings, tls));
+        TransportEndpoint b = start(/* hasLinkRepair= */ false, settings -> RaftNodeSettingsFixtures.withTls(settings, tls));
         awaitExchange(a, b);
 
         b.faultyTcpProxy.blackHole(stream -> true);
@@ -92,9 +95,9 @@ class LinkRepairIT {
 
     @Test
     void pingsThatAreNeverDeliveredDoNotCountAsRoundTrips() throws IOException {
-        TransportEndpoint unreachablePeer = start(true);
+        TransportEndpoint unreachablePeer = start(/* hasLinkRepair= */ true);
         unreachablePeer.faultyTcpProxy.blackHoleNewConnections();
-        TransportEndpoint sender = start(true);
+        TransportEndpoint sender = start(/* hasLinkRepair= */ true);
 
         await("the sender reconnects").until(() -> {
             sender.send(unreachablePeer, 0);
@@ -106,8 +109,8 @@ class LinkRepairIT {
     @Test
     @Tag("long")
     void theControlAndMessageConnectionsAreReplacedIndependently() throws IOException {
-        TransportEndpoint a = start(true);
-        TransportEndpoint b = start(true);
+        TransportEndpoint a = start(/* hasLinkRepair= */ true);
+        TransportEndpoint b = start(/* hasLinkRepair= */ true);
         awaitExchange(a, b);
         await("both connections exist").until(() -> b.faultyTcpProxy.connectionCount(CONTROL_STREAM) > 0);
 
@@ -123,9 +126,9 @@ class LinkRepairIT {
     @Test
     @Tag("long")
     void aWorkingConnectionIsKeptDuringASlowTransferWhileAnotherPeerIsDead() throws IOException {
-        TransportEndpoint a = start(true);
-        TransportEndpoint slowPeer = start(true);
-        TransportEndpoint deadPeer = start(true);
+        TransportEndpoint a = start(/* hasLinkRepair= */ true);
+        TransportEndpoint slowPeer = start(/* hasLinkRepair= */ true);
+        TransportEndpoint deadPeer = start(/* hasLinkRepair= */ true);
         awaitExchange(a, slowPeer);
         awaitExchange(a, deadPeer);
         endpoints.remove(deadPeer);

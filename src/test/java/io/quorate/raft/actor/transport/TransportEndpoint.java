@@ -112,8 +112,12 @@ final class TransportEndpoint implements AutoCloseable {
         return receivedSequenceNumbers.stream().anyMatch(receivedNumber -> receivedNumber > sequenceNumber);
     }
 
-    /** Quarantines the peer, as Artery does when its control stream fails. With {@code harmless} set, quarantines it as
-     * Akka Cluster does when a member is removed. */
+    /**
+     * Quarantines the peer.
+     *
+     * @param harmless true to imitate Akka Cluster removing a member; false to imitate a failure of Artery's control
+     * stream
+     */
     void quarantine(TransportEndpoint peer, boolean harmless) {
         Address address = peer.cluster().selfAddress();
         var provider = (RemoteActorRefProvider) ((ExtendedActorSystem) system.classicSystem()).provider();

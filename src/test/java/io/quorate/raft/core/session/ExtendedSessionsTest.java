@@ -6,7 +6,7 @@ import io.quorate.raft.core.log.Bytes;
 import io.quorate.raft.core.log.RequestId;
 import org.junit.jupiter.api.Test;
 
-/** Tests {@code Sessions.extended()}, which raises the limit on the number of remembered requests. */
+/** Tests {@code Sessions.withExtendedLimits()}, which raises the limit on the number of remembered requests. */
 class ExtendedSessionsTest {
 
     private static RequestId id(int number) {

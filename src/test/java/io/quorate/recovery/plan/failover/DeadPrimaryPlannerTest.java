@@ -433,11 +433,11 @@ class DeadPrimaryPlannerTest {
     @Test
     void onlyStopsOrDetachesTheSuccessorWhenPromotionIsDisabled() {
         String topologyText = "db1 primary refused\n+ db2";
-        RecoveryPlan stopOnlyPlan = Plans.plan(topologyText, DEFAULT.with(new RecoveryPolicy.Promotion(false, false)));
+        RecoveryPlan stopOnlyPlan = Plans.plan(topologyText, DEFAULT.with(new RecoveryPolicy.Promotion(/* isApplied= */ false, /* detachesIfNotApplied= */ false)));
         assertThat(stopOnlyPlan.stepsUntilWritable().toString())
                 .isEqualTo("1. Promote db2:3306\n   db2:3306: stop replication\n");
         assertThat(stopOnlyPlan.fencing().isEmpty()).isTrue();
-        RecoveryPlan detachPlan = Plans.plan(topologyText, DEFAULT.with(new RecoveryPolicy.Promotion(false, true)));
+        RecoveryPlan detachPlan = Plans.plan(topologyText, DEFAULT.with(new RecoveryPolicy.Promotion(/* isApplied= */ false, /* detachesIfNotApplied= */ true)));
         assertThat(detachPlan.stepsUntilWritable().toString()).endsWith("db2:3306: detach it from db1:3306\n");
     }
 

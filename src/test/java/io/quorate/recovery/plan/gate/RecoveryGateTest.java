@@ -31,7 +31,7 @@ class RecoveryGateTest {
 
     @Test
     void allowsARecoveryWhenAllGatesPass() {
-        assertThat(evaluate(DEAD_PRIMARY, false).isAllowed()).isTrue();
+        assertThat(evaluate(DEAD_PRIMARY, /* isForced= */ false).isAllowed()).isTrue();
     }
 
     @ParameterizedTest(name = "{0}, forced {1}: allowed {2}")
@@ -57,7 +57,7 @@ class RecoveryGateTest {
                 failure("db1"),
                 rule(ClusterFilter.ALL),
                 Topologies.parse(DEAD_PRIMARY),
-                new RecoveryGate.GateState(false, recoveries, Map.of()),
+                new RecoveryGate.GateState(/* areRecoveriesDisabled= */ false, recoveries, Map.of()),
                 isForced,
                 NOW);
         assertThat(decision.isAllowed()).as("%s", decision.rejectionReason()).isEqualTo(expected);
@@ -68,10 +68,10 @@ class RecoveryGateTest {
     void anOperatorCannotRecoverAFencedServerUntilItIsReleased(ServerStatus.State state, boolean expected) {
         ServerStatus status = ServerStatus.initial(
                 earlierRecovery("acknowledged"), Topologies.key("db1"), Topologies.key("db3"), state, NOW);
-        RecoveryGate.GateState gateState = new RecoveryGate.GateState(false, List.of(), Map.of(status.key(), status));
+        RecoveryGate.GateState gateState = new RecoveryGate.GateState(/* areRecoveriesDisabled= */ false, List.of(), Map.of(status.key(), status));
 
         RecoveryGate.Decision decision = RecoveryGate.evaluate(
-                failure("db1"), rule(ClusterFilter.ALL), Topologies.parse(DEAD_PRIMARY), gateState, true, NOW);
+                failure("db1"), rule(ClusterFilter.ALL), Topologies.parse(DEAD_PRIMARY), gateState, /* isForced= */ true, NOW);
 
         assertThat(decision.isAllowed()).isEqualTo(expected);
     }
@@ -82,8 +82,8 @@ class RecoveryGateTest {
                 failure("db1"),
                 rule(ClusterFilter.ALL),
                 Topologies.parse(DEAD_PRIMARY),
-                new RecoveryGate.GateState(false, List.of(earlierRecovery("promoted the failed server")), Map.of()),
-                false,
+                new RecoveryGate.GateState(/* areRecoveriesDisabled= */ false, List.of(earlierRecovery("promoted the failed server")), Map.of()),
+                /* isForced= */ false,
                 NOW);
         assertThat(decision.rejectionReason())
                 .contains(
@@ -102,8 +102,8 @@ class RecoveryGateTest {
                         failure,
                         rule(ClusterFilter.NONE),
                         Topologies.parse(DEAD_PRIMARY),
-                        new RecoveryGate.GateState(false, List.of(), Map.of()),
-                        false,
+                        new RecoveryGate.GateState(/* areRecoveriesDisabled= */ false, List.of(), Map.of()),
+                        /* isForced= */ false,
                         NOW)
                 .stream()
                 .filter(Check::hasFailed)
@@ -117,10 +117,10 @@ class RecoveryGateTest {
 
     @Test
     void disablingRecoveriesGloballyStopsAutomaticRecoveriesOnly() {
-        RecoveryGate.GateState recoveriesDisabledState = new RecoveryGate.GateState(true, List.of(), Map.of());
-        assertThat(evaluate(recoveriesDisabledState, false).rejectionReason())
+        RecoveryGate.GateState recoveriesDisabledState = new RecoveryGate.GateState(/* areRecoveriesDisabled= */ true, List.of(), Map.of());
+        assertThat(evaluate(recoveriesDisabledState, /* isForced= */ false).rejectionReason())
                 .contains("recoveries are disabled; enable-global-recoveries allows them again");
-        assertThat(evaluate(recoveriesDisabledState, true).isAllowed()).isTrue();
+        assertThat(evaluate(recoveriesDisabledState, /* isForced= */ true).isAllowed()).isTrue();
     }
 
     @Test
@@ -129,8 +129,8 @@ class RecoveryGateTest {
                 failure("db1"),
                 rule(ClusterFilter.NONE),
                 Topologies.parse(DEAD_PRIMARY),
-                new RecoveryGate.GateState(false, List.of(), Map.of()),
-                false,
+                new RecoveryGate.GateState(/* areRecoveriesDisabled= */ false, List.of(), Map.of()),
+                /* isForced= */ false,
                 NOW);
         assertThat(decision.rejectionReason())
                 .contains("no filter for automatic recovery covers the cluster db1:3306, alias 'orders'"
@@ -139,14 +139,14 @@ class RecoveryGateTest {
 
     @Test
     void downtimeAndMaintenanceStopAutomaticRecoveriesOnly() {
-        assertThat(evaluate("db1 primary refused downtime\n+ db2", false).rejectionReason())
+        assertThat(evaluate("db1 primary refused downtime\n+ db2", /* isForced= */ false).rejectionReason())
                 .hasValueSatisfying(
                         reason -> assertThat(reason).startsWith("db1:3306 is downtimed: planned upgrade, until "));
-        assertThat(evaluate("db1 primary refused downtime\n+ db2", true).isAllowed())
+        assertThat(evaluate("db1 primary refused downtime\n+ db2", /* isForced= */ true).isAllowed())
                 .isTrue();
-        assertThat(evaluate("db1 primary refused downtime-over\n+ db2", false).isAllowed())
+        assertThat(evaluate("db1 primary refused downtime-over\n+ db2", /* isForced= */ false).isAllowed())
                 .isTrue();
-        assertThat(evaluate("db1 primary refused maintenance\n+ db2", false).rejectionReason())
+        assertThat(evaluate("db1 primary refused maintenance\n+ db2", /* isForced= */ false).rejectionReason())
                 .contains("db1:3306 is in maintenance");
     }
 
@@ -156,8 +156,8 @@ class RecoveryGateTest {
                 failure("db1"),
                 rule(ClusterFilter.NONE),
                 Topologies.parse("db1 primary refused downtime\n+ db2"),
-                new RecoveryGate.GateState(true, List.of(earlierRecovery("ended a minute ago")), Map.of()),
-                false,
+                new RecoveryGate.GateState(/* areRecoveriesDisabled= */ true, List.of(earlierRecovery("ended a minute ago")), Map.of()),
+                /* isForced= */ false,
                 NOW);
         assertThat(checks.stream().filter(Check::hasFailed).map(Check::gate))
                 .containsExactly(Gate.GLOBAL_SWITCH, Gate.CLUSTER_FILTER, Gate.DOWNTIME, Gate.EARLIER_RECOVERY);
@@ -177,8 +177,8 @@ class RecoveryGateTest {
                         failure("db1"),
                         rule(ClusterFilter.ALL),
                         Topologies.parse(DEAD_PRIMARY),
-                        new RecoveryGate.GateState(false, List.of(vetoedRecovery), Map.of()),
-                        false,
+                        new RecoveryGate.GateState(/* areRecoveriesDisabled= */ false, List.of(vetoedRecovery), Map.of()),
+                        /* isForced= */ false,
                         NOW))
                 .orElseThrow();
         assertThat(failedCheck.gate()).isEqualTo(Gate.EARLIER_RECOVERY);
@@ -191,8 +191,8 @@ class RecoveryGateTest {
                 failure("db1"),
                 rule(ClusterFilter.of(List.of("alias=payments", "alias~=^ord"))),
                 Topologies.parse(DEAD_PRIMARY),
-                new RecoveryGate.GateState(false, List.of(), Map.of()),
-                false,
+                new RecoveryGate.GateState(/* areRecoveriesDisabled= */ false, List.of(), Map.of()),
+                /* isForced= */ false,
                 NOW);
         assertThat(checks).allMatch(check -> check.result() == Check.Result.PASS);
         assertThat(checks)
@@ -214,8 +214,8 @@ class RecoveryGateTest {
                 failure("db1"),
                 writabilityRule,
                 Topologies.parse(DEAD_PRIMARY),
-                new RecoveryGate.GateState(false, List.of(earlierFailover), Map.of()),
-                false,
+                new RecoveryGate.GateState(/* areRecoveriesDisabled= */ false, List.of(earlierFailover), Map.of()),
+                /* isForced= */ false,
                 NOW);
         assertThat(decision.rejectionReason())
                 .contains("db1:3306 was replaced by db2:3306 in recovery 7 of db1:3306 (DeadMaster)");
@@ -226,7 +226,7 @@ class RecoveryGateTest {
                 failure("db1"),
                 rule(ClusterFilter.ALL),
                 Topologies.parse(topologyText),
-                new RecoveryGate.GateState(false, List.of(), Map.of()),
+                new RecoveryGate.GateState(/* areRecoveriesDisabled= */ false, List.of(), Map.of()),
                 isForced,
                 NOW);
     }

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Checks that {@code docs/reference/recovery/gates.md} lists each gate with its actual message. To regenerate the page,
- * run with {@code -Dquorate.write-docs=true}.
+ * Checks that {@code docs/reference/recovery/gates.md} lists each gate (a precondition of a recovery) with its actual
+ * message. To regenerate the page, run with {@code -Dquorate.write-docs=true}.
  */
 class GatesPageTest {
 

@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * If a cluster is reported as ready, a failover promotes a predicted successor and loses no more than predicted. In the
- * tables, {@code LOSSLESS} stands for lossless semi-sync on a source and {@code ACK} for a semi-sync replica.
+ * tables, semicolons separate the servers, and the text before the first semicolon describes the primary {@code a}.
+ * {@code LOSSLESS} stands for lossless semi-sync on a source and {@code ACK} for a semi-sync replica.
  */
 class PredictionTest {
 

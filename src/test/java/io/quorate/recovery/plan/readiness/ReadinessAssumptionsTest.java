@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Readiness changes when the probes contradict an assumption in {@code docs/reference/recovery/readiness.md}. In the
- * tables, {@code SYNC} stands for a semi-sync primary and {@code ACK} for a semi-sync replica.
+ * tables, {@code SYNC} stands for a semi-sync primary and {@code ACK} for a semi-sync replica. Semicolons separate
+ * the servers, and the first server is the primary, {@code a}.
  */
 class ReadinessAssumptionsTest {
 
@@ -97,7 +98,7 @@ class ReadinessAssumptionsTest {
                 .orElseThrow();
 
         assertThat(PersistedConflicts.asReplica(server)).hasSize(conflictsAsReplica);
-        assertThat(PersistedConflicts.asPrimary(server, true)).hasSize(conflictsAsPrimary);
+        assertThat(PersistedConflicts.asPrimary(server, /* usesSemiSync= */ true)).hasSize(conflictsAsPrimary);
     }
 
     @Test

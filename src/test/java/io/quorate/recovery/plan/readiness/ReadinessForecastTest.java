@@ -384,7 +384,7 @@ class ReadinessForecastTest {
         assertThat(readinessForecast.obstacle().map(Check::gate)).contains(Gate.SUCCESSOR);
     }
 
-    /** A running recovery must not be reported as blocking the recovery of the failure that it is handling. */
+    /** While a recovery is handling a failure, that recovery must not count as a failed check for the same failure. */
     @Test
     void readinessIsUndecidedWhileARecoveryRuns() {
         ReadinessForecast readinessForecast = GateAndRecoveryFixtures.evaluatorDuringRecovery()
@@ -421,9 +421,9 @@ class ReadinessForecastTest {
     void aLagLimitExcludesAllCandidatesIfNoLagQueryIsConfigured() {
         RecoveryPolicy withLagLimit = ReadinessFixtures.RECOVER_ALL.with(
                 RecoveryPolicy.Constraints.NONE.withLagLimit(Optional.of(Duration.ofMinutes(60))));
-        assertThat(readinessWithLagLimit(withLagLimit, false).sentence())
+        assertThat(readinessWithLagLimit(withLagLimit, /* hasLagQuery= */ false).sentence())
                 .startsWith("no replica of db1:3306 may be promoted (db2:3306: its lag (unknown) is not below 60 min");
-        assertThat(readinessWithLagLimit(withLagLimit, true).state()).isEqualTo(State.READY);
+        assertThat(readinessWithLagLimit(withLagLimit, /* hasLagQuery= */ true).state()).isEqualTo(State.READY);
     }
 
     private static Readiness readinessWithLagLimit(RecoveryPolicy policy, boolean hasLagQuery) {

@@ -145,7 +145,8 @@ class RecoveryScenarioTest {
     }
 
     /**
-     * If the scenario asks for one, a minute-old recovery of {@code db9} that still runs or has promoted {@code db1}.
+     * Returns a recovery of {@code db9} that began a minute ago, if the scenario's settings ask for it. The recovery is
+     * either still running or has promoted {@code db1}.
      */
     private static List<RecoveryRecord> earlierRecoveries(Scenario scenario) {
         if (scenario.settings().contains("recovery-running")) {

@@ -40,7 +40,7 @@ class UnwritablePrimaryForecastTest {
                         "orders",
                         "",
                         Analyzer.analyze(TOPOLOGY, settings, memory, Topologies.NOW),
-                        new RecoveryGate.GateState(false, List.of(), Map.of()),
+                        new RecoveryGate.GateState(/* areRecoveriesDisabled= */ false, List.of(), Map.of()),
                         Optional.of("node1"),
                         Topologies.NOW,
                         NodesReport.NONE));
@@ -50,14 +50,14 @@ class UnwritablePrimaryForecastTest {
 
     @Test
     void replacesAnUnwritablePrimaryWhenEnabled() {
-        ReadinessForecast readinessForecast = forecast(true, WriteCheckResult.Result.CANNOT_WRITE);
+        ReadinessForecast readinessForecast = forecast(/* isReplacementEnabled= */ true, WriteCheckResult.Result.CANNOT_WRITE);
         assertThat(readinessForecast.obstacle()).isEmpty();
         assertThat(readinessForecast.successorForecast().successor()).contains(Topologies.key("db2"));
     }
 
     @Test
     void keepsAnUnwritablePrimaryWhenReplacementIsDisabled() {
-        assertThat(forecast(false, WriteCheckResult.Result.CANNOT_WRITE)
+        assertThat(forecast(/* isReplacementEnabled= */ false, WriteCheckResult.Result.CANNOT_WRITE)
                         .obstacle()
                         .map(Check::gate))
                 .contains(Gate.KIND);
@@ -66,7 +66,7 @@ class UnwritablePrimaryForecastTest {
     @Test
     void aWriteBlockedByALockIsNotEvidenceOfFailure() {
         Check blockingCheck =
-                forecast(true, WriteCheckResult.Result.FAILED).obstacle().orElseThrow();
+                forecast(/* isReplacementEnabled= */ true, WriteCheckResult.Result.FAILED).obstacle().orElseThrow();
         assertThat(blockingCheck.gate()).isEqualTo(Gate.EVIDENCE);
         assertThat(blockingCheck.remedy())
                 .isEqualTo("to start a recovery anyway, run: quorate-client force-master-failover db1:3306");

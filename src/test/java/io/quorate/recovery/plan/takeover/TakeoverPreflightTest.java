@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 class TakeoverPreflightTest {
 
     private static final TakeoverRequest NAMED_TARGET =
-            new TakeoverRequest(Optional.of(Topologies.key("db2")), false, true);
-    private static final TakeoverRequest AUTOMATIC_TARGET = new TakeoverRequest(Optional.empty(), true, true);
+            new TakeoverRequest(Optional.of(Topologies.key("db2")), /* mayChooseTarget= */ false, /* startsOldPrimary= */ true);
+    private static final TakeoverRequest AUTOMATIC_TARGET = new TakeoverRequest(Optional.empty(), /* mayChooseTarget= */ true, /* startsOldPrimary= */ true);
 
     private final TakeoverPlanner planner = new TakeoverPlanner(TakeoverPolicy.DEFAULT);
 
@@ -57,7 +57,7 @@ class TakeoverPreflightTest {
 
     @Test
     void allowsATargetWithANewerVersionIfReplicationIsNotStartedOnTheOldPrimary() {
-        TakeoverPlan plan = plan(new TakeoverRequest(NAMED_TARGET.designatedTarget(), false, false), """
+        TakeoverPlan plan = plan(new TakeoverRequest(NAMED_TARGET.designatedTarget(), /* mayChooseTarget= */ false, /* startsOldPrimary= */ false), """
                 db1 primary version=5.7.22
                 + db2
                 + db3

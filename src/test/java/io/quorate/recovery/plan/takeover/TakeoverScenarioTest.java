@@ -25,7 +25,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Runs each file in {@code scenarios/takeover}. A file describes a cluster, and its last section holds the expected
- * result: either the obstacles, or the plan (target, steps and resulting topology). To regenerate it, run with
+ * result: either the obstacles, or the plan (target, steps and resulting topology). To regenerate that section, run with
  * {@code -Dquorate.write-docs=true} and review the diff.
  */
 class TakeoverScenarioTest {

@@ -52,7 +52,7 @@ class LastCommitWaitTest {
         try (RecoveryContext context =
                 new RecoveryContext(request, incident.services(), LeaderLease.acquire(incident.log), Optional::empty)) {
             return new LastCommitWait(context, new DeadPrimaryPlanner(context.policy()), Duration.ofMillis(100))
-                    .await(new PrimaryFailure(request.topology(), Topologies.key("db1"), Optional.empty()), false);
+                    .await(new PrimaryFailure(request.topology(), Topologies.key("db1"), Optional.empty()), /* hasAnswered= */ false);
         }
     }
 }

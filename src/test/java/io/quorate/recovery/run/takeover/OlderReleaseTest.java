@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Resumes a takeover that an older Quorate release began. That release recorded no {@code TakeoverEvidence},
- * and the replicas listed in its recovery intent include those that an operator had stopped.
+ * Resumes a takeover that an older Quorate release began. That release recorded no {@code TakeoverEvidence}. Its
+ * recovery intent also listed the replicas that an operator had stopped.
  */
 @Timeout(60)
 class OlderReleaseTest {

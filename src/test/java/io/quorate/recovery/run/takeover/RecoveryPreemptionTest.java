@@ -78,7 +78,7 @@ class RecoveryPreemptionTest {
                         false));
         assertThat(hookEntered).succeedsWithin(TIMEOUT);
 
-        assertThat(result(forceFailover(false)).successor()).contains(key("db2"));
+        assertThat(result(forceFailover(/* isDryRun= */ false)).successor()).contains(key("db2"));
         assertThat(fixture.servers.countWritableReachableServers()).isEqualTo(1);
         assertThat(intermediateRecovery)
                 .succeedsWithin(TIMEOUT)
@@ -88,14 +88,14 @@ class RecoveryPreemptionTest {
     @Test
     void aDryRunCancelsNothing() {
         registerIntermediateRecovery(fixture.log.leadership().epoch());
-        assertThat(forceFailover(true)).isInstanceOf(RecoveryOutcome.Previewed.class);
+        assertThat(forceFailover(/* isDryRun= */ true)).isInstanceOf(RecoveryOutcome.Previewed.class);
         assertThat(fixture.latestRecovery().isRunning()).isTrue();
     }
 
     @Test
     void theFailoverIsRefusedIfTheIntermediateRecoveryDoesNotEnd() {
         Tasks tasks = registerRecoveryOfEarlierLeader(() -> {});
-        assertThat(forceFailover(false))
+        assertThat(forceFailover(/* isDryRun= */ false))
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
                         refusedOutcome -> assertThat(
@@ -117,7 +117,7 @@ class RecoveryPreemptionTest {
             }
             fixture.log.propose(new RecoveryChange.AbandonRecovery("intermediate", "cancelled", Instant.now()));
         });
-        assertThat(forceFailover(false)).isInstanceOf(RecoveryOutcome.Refused.class);
+        assertThat(forceFailover(/* isDryRun= */ false)).isInstanceOf(RecoveryOutcome.Refused.class);
         assertThat(fixture.log.state().recoveries().recoveries())
                 .extracting(RecoveryRecord::kind)
                 .containsExactly(RecoveryKind.INTERMEDIATE_SOURCE);

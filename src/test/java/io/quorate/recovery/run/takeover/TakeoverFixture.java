@@ -92,7 +92,7 @@ final class TakeoverFixture {
     }
 
     RecoveryOutcome switchTo(String target) {
-        return runTakeover(new TakeoverRequest(Optional.of(Topologies.key(target)), false, true), false);
+        return runTakeover(new TakeoverRequest(Optional.of(Topologies.key(target)), /* mayChooseTarget= */ false, /* startsOldPrimary= */ true), /* isDryRun= */ false);
     }
 
     RecoveryOutcome runTakeover(TakeoverRequest request, boolean isDryRun) {

@@ -164,7 +164,7 @@ class TakeoverTest {
 
     @Test
     void aDryRunShowsEachStatementAndChangesNothing() {
-        RecoveryOutcome outcome = fixture.runTakeover(new TakeoverRequest(Optional.empty(), true, true), true);
+        RecoveryOutcome outcome = fixture.runTakeover(new TakeoverRequest(Optional.empty(), /* mayChooseTarget= */ true, /* startsOldPrimary= */ true), /* isDryRun= */ true);
         assertThat(outcome).isInstanceOfSatisfying(RecoveryOutcome.Previewed.class, previewed -> {
             assertThat(previewed.preview().operation())
                     .startsWith("db2:3306 takes over from db1:3306 (db2:3306 is the best replica by ");
@@ -391,7 +391,7 @@ class TakeoverTest {
     void aForcedFailoverIsInterruptedIfALostLeasePreventsSettingThePrimaryReadOnly() {
         fixture.actionsBeforeHook.put(HookPoint.PRE_FAILOVER, () -> fixture.log.announceUnconfirmedLeadership(7));
         fixture.servers.server("db1").beforeCall("readBinlogEnd", fixture.log::confirmLeadership);
-        assertThat(fixture.forceFailover("force-master-failover", Optional.empty(), false))
+        assertThat(fixture.forceFailover("force-master-failover", Optional.empty(), /* isDryRun= */ false))
                 .isInstanceOf(RecoveryOutcome.Interrupted.class);
         assertThat(fixture.servers.server("db2").isWritable()).isFalse();
         assertThat(fixture.latestRecovery().isRunning()).isTrue();
@@ -461,7 +461,7 @@ class TakeoverTest {
         TakeoverFixture cluster = twoServers(
                 "runs-event=job semi-sync-active clients=2 semi-sync-timeout=3600s",
                 "has-event=job semi-sync-replica\n+ db3 gtid=1-9 semi-sync-replica");
-        cluster.forceFailover("force-master-takeover", Optional.of("db2"), false);
+        cluster.forceFailover("force-master-takeover", Optional.of("db2"), /* isDryRun= */ false);
         assertThat(cluster.servers.server("db2").calls())
                 .contains(
                         "enableEvents [app.job]",
@@ -577,7 +577,7 @@ class TakeoverTest {
     @Test
     void aForcedTakeoverSetsAReachablePrimaryReadOnly() {
         RecoveryRecord.Result result =
-                result(fixture.forceFailover("force-master-takeover", Optional.of("db4"), false));
+                result(fixture.forceFailover("force-master-takeover", Optional.of("db4"), /* isDryRun= */ false));
         assertThat(result.successor()).contains(key("db4"));
         assertThat(fixture.servers.countWritableReachableServers()).isEqualTo(1);
         assertThat(fixture.servers.server("db4").isWritable()).isTrue();
@@ -592,7 +592,7 @@ class TakeoverTest {
     @Test
     void aForcedFailoverIsRefusedIfThePrimaryIsInALiveReplicationGroup() {
         TakeoverFixture replicationGroup = new TakeoverFixture(EXECUTOR, "db1 group=g\n+ db2 group=g\n+ db3\n");
-        assertThat(replicationGroup.forceFailover("force-master-failover", Optional.empty(), false))
+        assertThat(replicationGroup.forceFailover("force-master-failover", Optional.empty(), /* isDryRun= */ false))
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
                         refused -> assertThat(refused.obstacles().get(0).reason())
@@ -607,7 +607,7 @@ class TakeoverTest {
         for (String replica : List.of("db2", "db3", "db4")) {
             fixture.servers.server(replica).failOn("stop", ProbeFailure.Kind.SERVER_ERROR);
         }
-        RecoveryRecord.Result result = result(fixture.forceFailover("force-master-failover", Optional.empty(), false));
+        RecoveryRecord.Result result = result(fixture.forceFailover("force-master-failover", Optional.empty(), /* isDryRun= */ false));
         assertThat(result.successor()).isEmpty();
         assertThat(fixture.servers.server("db1").isWritable()).isFalse();
         assertThat(result.errors()).last().asString().contains("db1:3306 was set read-only and stays read-only");
@@ -615,14 +615,14 @@ class TakeoverTest {
 
     @Test
     void aForcedFailoverChoosesASuccessorIfNoneIsDesignated() {
-        RecoveryRecord.Result result = result(fixture.forceFailover("force-master-failover", Optional.empty(), false));
+        RecoveryRecord.Result result = result(fixture.forceFailover("force-master-failover", Optional.empty(), /* isDryRun= */ false));
         assertThat(result.successor()).isPresent();
         assertThat(fixture.servers.countWritableReachableServers()).isEqualTo(1);
     }
 
     @Test
     void theDesignatedServerMustBeADirectReplica() {
-        assertThat(fixture.forceFailover("force-master-takeover", Optional.of("db9"), false))
+        assertThat(fixture.forceFailover("force-master-takeover", Optional.of("db9"), /* isDryRun= */ false))
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
                         refused -> assertThat(refused.obstacles().get(0).reason())
@@ -631,23 +631,23 @@ class TakeoverTest {
 
     @Test
     void aRequestWithAPlanIdIsRefusedIfThePlanHasChanged() {
-        RecoveryOutcome previewed = fixture.forceFailover("force-master-takeover", Optional.of("db4"), true);
+        RecoveryOutcome previewed = fixture.forceFailover("force-master-takeover", Optional.of("db4"), /* isDryRun= */ true);
         String planId = ((RecoveryOutcome.Previewed) previewed).preview().planId();
-        assertThat(fixture.forceFailover("force-master-takeover", Optional.of("db3"), false, Optional.of(planId)))
+        assertThat(fixture.forceFailover("force-master-takeover", Optional.of("db3"), /* isDryRun= */ false, Optional.of(planId)))
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
                         refused ->
                                 assertThat(refused.obstacles().get(0).code()).isEqualTo(RefusalCode.TOPOLOGY_CHANGED));
         assertThat(fixture.log.changeTypes()).isEmpty();
         assertThat(result(fixture.forceFailover(
-                                "force-master-takeover", Optional.of("db4"), false, Optional.of(planId)))
+                                "force-master-takeover", Optional.of("db4"), /* isDryRun= */ false, Optional.of(planId)))
                         .successor())
                 .contains(key("db4"));
     }
 
     @Test
     void theFailoverOfAHealthyClusterCanBePreviewed() {
-        assertThat(fixture.forceFailover("recover", Optional.empty(), true))
+        assertThat(fixture.forceFailover("recover", Optional.empty(), /* isDryRun= */ true))
                 .isInstanceOfSatisfying(RecoveryOutcome.Previewed.class, previewed -> {
                     assertThat(previewed.preview().operation())
                             .startsWith("recover of db1:3306 would promote db")
