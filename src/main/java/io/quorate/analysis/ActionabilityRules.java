@@ -28,7 +28,7 @@ import java.util.Optional;
  */
 final class ActionabilityRules {
 
-    private static final Duration REVIEW_DELAY = Duration.ofMillis(200);
+    private static final Duration REEVALUATION_DELAY = Duration.ofMillis(200);
     private static final int MIN_FAILED_ATTEMPTS = 2;
 
     private ActionabilityRules() {}
@@ -68,7 +68,7 @@ final class ActionabilityRules {
         }
         if (hasUndecidedReplica(facts)) {
             return Actionability.notYet(
-                    "Waiting for evidence from some replicas: " + summarizeEvidence(facts), nextReview(facts));
+                    "Waiting for evidence from some replicas: " + summarizeEvidence(facts), nextEvaluationTime(facts));
         }
         SourceFailure timing = facts.failureTiming().orElseThrow();
         if (timing.mayBeTemporaryStall()) {
@@ -76,7 +76,7 @@ final class ActionabilityRules {
                     "The primary may be stalled rather than dead; it is replaced after "
                             + Confirmation.formatSeconds(timing.stallDelay())
                             + " without a response (PrimaryStallSeconds)",
-                    later(timing.lastAlive().plus(timing.stallDelay()), nextReview(facts)));
+                    later(timing.lastAlive().plus(timing.stallDelay()), nextEvaluationTime(facts)));
         }
         int requiredReplicas = confirmation(facts).requiredReplicas(facts.reachableReplicaCount());
         if (facts.confirmingReplicaCount() < requiredReplicas) {
@@ -151,7 +151,7 @@ final class ActionabilityRules {
                     facts.failedAttempts() == 1 && attempts == 2
                             ? "A single unanswered probe does not confirm a failure"
                             : facts.failedAttempts() + " attempts have failed; " + attempts + " are required",
-                    nextReview(facts)));
+                    nextEvaluationTime(facts)));
         }
         Duration requiredDuration = requiredDuration(facts);
         if (facts.failureDuration().compareTo(requiredDuration) < 0) {
@@ -186,7 +186,7 @@ final class ActionabilityRules {
                         || facts.failure().isEmpty());
         return isConfirmed
                 ? Actionability.detectionOnly(reason)
-                : Actionability.notYet(reason, later(failingSince(facts).plus(duration), nextReview(facts)));
+                : Actionability.notYet(reason, later(failingSince(facts).plus(duration), nextEvaluationTime(facts)));
     }
 
     // ---- reachable servers
@@ -209,7 +209,7 @@ final class ActionabilityRules {
                 ? Actionability.notYet(
                         message + "; a failover requires " + attempts + " failed writes over "
                                 + Confirmation.formatSeconds(window),
-                        later(failures.since().plus(window), nextReview(facts)))
+                        later(failures.since().plus(window), nextEvaluationTime(facts)))
                 : Actionability.actionable(RecoveryKind.PRIMARY, message);
     }
 
@@ -224,13 +224,14 @@ final class ActionabilityRules {
         return facts.clientRefusalDuration().compareTo(requiredDuration) < 0
                 ? Actionability.notYet(
                         message + "; " + Confirmation.formatSeconds(requiredDuration) + " are required",
-                        nextReview(facts))
+                        nextEvaluationTime(facts))
                 : Actionability.actionable(RecoveryKind.PRIMARY, message);
     }
 
     private static Actionability detectUnlessReplicasAreConnecting(DiagnosisCode code, Facts facts) {
         return facts.countReplicasWith(ReplicaEvidence.CONNECTING) > 0
-                ? Actionability.notYet("Some replicas are connecting: " + summarizeEvidence(facts), nextReview(facts))
+                ? Actionability.notYet(
+                        "Some replicas are connecting: " + summarizeEvidence(facts), nextEvaluationTime(facts))
                 : Actionability.detectionOnly("No recovery exists for a server that is " + code.meaning());
     }
 
@@ -257,7 +258,7 @@ final class ActionabilityRules {
                 Instant disconnectedAt = since.orElse(facts.now());
                 return Actionability.notYet(
                         replicaReport.key() + " may reconnect automatically",
-                        later(disconnectedAt.plus(duration), nextReview(facts)));
+                        later(disconnectedAt.plus(duration), nextEvaluationTime(facts)));
             }
         }
         return facts.confirmingReplicaCount() == 0
@@ -284,8 +285,8 @@ final class ActionabilityRules {
         return facts.failingSince().orElse(facts.now());
     }
 
-    private static Instant nextReview(Facts facts) {
-        return facts.now().plus(REVIEW_DELAY);
+    private static Instant nextEvaluationTime(Facts facts) {
+        return facts.now().plus(REEVALUATION_DELAY);
     }
 
     private static Instant later(Instant a, Instant b) {

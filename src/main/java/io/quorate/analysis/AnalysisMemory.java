@@ -24,7 +24,7 @@ public final class AnalysisMemory {
 
     private final Instant startedAt;
     private final Map<InstanceKey, IoThreadHistory> ioThreadHistories;
-    private final FrozenCoordinates frozenCoordinates;
+    private final BlockedCommitTracker blockedCommits;
     private final Map<InstanceKey, WriteFailures> writeFailuresByServer;
     private final ReplicaStalls stalls;
     private final ClientRefusals clientRefusals;
@@ -33,14 +33,14 @@ public final class AnalysisMemory {
     private AnalysisMemory(
             Instant startedAt,
             Map<InstanceKey, IoThreadHistory> ioThreadHistories,
-            FrozenCoordinates frozenCoordinates,
+            BlockedCommitTracker blockedCommits,
             Map<InstanceKey, WriteFailures> writeFailuresByServer,
             ReplicaStalls stalls,
             ClientRefusals clientRefusals,
             SourceHistory sourceHistory) {
         this.startedAt = startedAt;
         this.ioThreadHistories = ioThreadHistories;
-        this.frozenCoordinates = frozenCoordinates;
+        this.blockedCommits = blockedCommits;
         this.writeFailuresByServer = writeFailuresByServer;
         this.stalls = stalls;
         this.clientRefusals = clientRefusals;
@@ -56,7 +56,7 @@ public final class AnalysisMemory {
         return new AnalysisMemory(
                 processStart,
                 Map.of(),
-                FrozenCoordinates.NONE,
+                BlockedCommitTracker.NONE,
                 Map.of(),
                 ReplicaStalls.NONE,
                 ClientRefusals.NONE,
@@ -83,7 +83,7 @@ public final class AnalysisMemory {
         }
         Map<InstanceKey, IoThreadHistory> newHistories =
                 changedHistories == null ? ioThreadHistories : changedHistories;
-        FrozenCoordinates newFrozenCoordinates = frozenCoordinates.updatedWith(topology);
+        BlockedCommitTracker newBlockedCommits = blockedCommits.updatedWith(topology);
         Map<InstanceKey, WriteFailures> newWriteFailures = writeFailuresIn(topology);
         ReplicaStalls newStalls = stalls.updatedWith(topology);
         ClientRefusals newClientRefusals = clientRefusals.updatedWith(topology);
@@ -91,7 +91,7 @@ public final class AnalysisMemory {
         if (historyCount != newHistories.size()) {
             newHistories = withoutFormerReplicas(newHistories, topology);
         } else if (changedHistories == null
-                && newFrozenCoordinates.equals(frozenCoordinates)
+                && newBlockedCommits.equals(blockedCommits)
                 && newWriteFailures == writeFailuresByServer
                 && newStalls == stalls
                 && newClientRefusals == clientRefusals
@@ -101,7 +101,7 @@ public final class AnalysisMemory {
         return new AnalysisMemory(
                 startedAt,
                 newHistories,
-                newFrozenCoordinates,
+                newBlockedCommits,
                 newWriteFailures,
                 newStalls,
                 newClientRefusals,
@@ -122,13 +122,7 @@ public final class AnalysisMemory {
             next.remove(writeCheck.key());
         }
         return new AnalysisMemory(
-                startedAt,
-                ioThreadHistories,
-                frozenCoordinates,
-                Map.copyOf(next),
-                stalls,
-                clientRefusals,
-                sourceHistory);
+                startedAt, ioThreadHistories, blockedCommits, Map.copyOf(next), stalls, clientRefusals, sourceHistory);
     }
 
     /** Records the start or the end of a forced reconnect. */
@@ -136,7 +130,7 @@ public final class AnalysisMemory {
         return new AnalysisMemory(
                 startedAt,
                 ioThreadHistories,
-                frozenCoordinates,
+                blockedCommits,
                 writeFailuresByServer,
                 stalls,
                 clientRefusals,
@@ -189,8 +183,8 @@ public final class AnalysisMemory {
     }
 
     /** The binary logs that do not advance while commits wait for semi-sync acknowledgements. */
-    public FrozenCoordinates frozenCoordinates() {
-        return frozenCoordinates;
+    public BlockedCommitTracker blockedCommits() {
+        return blockedCommits;
     }
 
     /** Evidence that the replica has made no progress for the given duration; empty otherwise. */

@@ -6,9 +6,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A replica's failed connection attempt, with the times of the probes just before and after it. The error stays in the replica's
- * status until the next retry, by default a minute later, so it may be old. The probe times are used because MariaDB
- * reports no timestamp for the error, and MySQL's timestamp comes from the replica's own clock.
+ * A replica's failed connection attempt, with the times of the probes just before and after it. The error stays in the
+ * replica's status until the next retry, by default a minute later, so it may be old. The probe times are used because
+ * MariaDB reports no timestamp for the error, and MySQL's timestamp comes from the replica's own clock.
  *
  * @param lastProbeWithoutError the start of the last probe without the error; empty if the first probe already showed
  *     it

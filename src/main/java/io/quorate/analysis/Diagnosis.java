@@ -55,7 +55,7 @@ public record Diagnosis(
     }
 
     /** Whether the failure should be recorded as detected, with or without a recovery. */
-    public boolean isDetected() {
+    public boolean shouldRecordDetection() {
         return actionability.kind() != Actionability.Kind.NONE && !isSuppressedByDowntime() && !isIgnored;
     }
 

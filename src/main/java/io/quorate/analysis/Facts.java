@@ -57,7 +57,7 @@ public final class Facts {
         this.replicaCounts =
                 ReplicaCounts.of(member.key(), replicaMembers, this::isReplicaReachable, settings.reasonableLag(), now);
         this.isPrimary = hasNoSource() && (groupName().isEmpty() || isGroupPrimary());
-        this.isBinlogFrozen = memory.frozenCoordinates().isFrozenFor(member, settings.semiSyncLockThreshold());
+        this.isBinlogFrozen = memory.blockedCommits().isBlockedLongerThan(member, settings.semiSyncLockThreshold());
         this.failureTiming = failingSince()
                 .map(since -> new SourceFailure(
                         member.observation(), since, replicaMembers, stallPolicy(topology), settings, memory));
@@ -260,7 +260,7 @@ public final class Facts {
     }
 
     boolean isOneOfSeveralWritablePrimaries() {
-        return isReachable() && memory.sourceHistory().writablePrimaries().isOneOfSeveral(key());
+        return isReachable() && memory.sourceHistory().writablePrimaries().isOneOfSeveralWritablePrimaries(key());
     }
 
     /**
@@ -309,7 +309,7 @@ public final class Facts {
 
     /** Whether two consecutive probes showed waiting commits at the same binlog coordinates. */
     public boolean areCommitsBlocked() {
-        return memory.frozenCoordinates().isFrozenFor(member, Duration.ZERO);
+        return memory.blockedCommits().isBlockedLongerThan(member, Duration.ZERO);
     }
 
     /** Whether commits have waited at the same binlog coordinates for longer than the configured threshold. */

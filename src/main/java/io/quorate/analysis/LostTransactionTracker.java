@@ -132,11 +132,11 @@ record LostTransactionTracker(
                 .filter(member -> member.depth() == 0 || member.isCoPrimary())
                 .flatMap(Member::instance)
                 .orElse(null);
-        boolean replicaHasLostGtids = replica.instance()
+        boolean replicaStillHoldsTheGtids = replica.instance()
                 .flatMap(LostTransactions::receivedGtids)
                 .filter(receivedGtids -> receivedGtids.contains(affected.lostGtids()))
                 .isPresent();
-        if (primary == null || !replicaHasLostGtids) {
+        if (primary == null || !replicaStillHoldsTheGtids) {
             return Optional.empty();
         }
         Optional<GtidSet> reusedGtids =

@@ -24,7 +24,7 @@ record Outages(
     static Optional<Outages> update(Optional<Outages> knownOutages, Observation observation) {
         if (observation.failure().isEmpty()) {
             return knownOutages.map(outages ->
-                    observation.lastSeen().map(outages::withRecoveryAt).orElse(outages));
+                    observation.lastSeen().map(outages::withSuccessfulProbeAt).orElse(outages));
         }
         Outages previous =
                 knownOutages.orElseGet(() -> new Outages(observation, Instant.MIN, Instant.MIN, Instant.MIN));
@@ -34,7 +34,7 @@ record Outages(
         return Optional.of(new Outages(observation, errorResponseAt, previous.recoveredAt, previous.disconnectedUntil));
     }
 
-    private Outages withRecoveryAt(Instant at) {
+    private Outages withSuccessfulProbeAt(Instant at) {
         if (recoveredAt.isAfter(latestOutageStart())) {
             return this;
         }

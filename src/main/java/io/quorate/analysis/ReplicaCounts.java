@@ -38,7 +38,7 @@ public final class ReplicaCounts {
     private final Set<Integer> releaseSeries = new HashSet<>(4);
     private String minGtidMode = "";
     private String maxGtidMode = "";
-    private String maxErrantGtidSet = "";
+    private String sampleErrantGtidSet = "";
 
     private ReplicaCounts() {}
 
@@ -88,7 +88,8 @@ public final class ReplicaCounts {
         } else if (instance.gtid().hasErrant()) {
             String errantGtidSet =
                     instance.gtid().errant().map(set -> set.toLine()).orElse("");
-            maxErrantGtidSet = errantGtidSet.compareTo(maxErrantGtidSet) > 0 ? errantGtidSet : maxErrantGtidSet;
+            sampleErrantGtidSet =
+                    errantGtidSet.compareTo(sampleErrantGtidSet) > 0 ? errantGtidSet : sampleErrantGtidSet;
         }
         count++;
     }
@@ -213,8 +214,8 @@ public final class ReplicaCounts {
     }
 
     /** The alphabetically last errant GTID set among replicas that are not downtimed; empty if there is none. */
-    public String maxErrantGtidSet() {
-        return maxErrantGtidSet;
+    public String sampleErrantGtidSet() {
+        return sampleErrantGtidSet;
     }
 
     /** Whether all replicas are downtimed; false if there are none. */

@@ -46,10 +46,10 @@ final class SourceFailure {
                         outages().map(Outages::lastErrorResponseAt).stream(),
                         replicas.stream().flatMap(this::timesSourceWasAlive))
                 .reduce(since, SourceFailure::later);
-        boolean areSettingsCurrent = wasSeenByThisProcess()
+        boolean isLastProbeRecent = wasSeenByThisProcess()
                 && source.lastSeen().filter(this::isRecent).isPresent();
         boolean mayAcknowledgeCommits = stallPolicy
-                .filter(policy -> !policy.skipsStallWait() || !areSettingsCurrent)
+                .filter(policy -> !policy.skipsStallWait() || !isLastProbeRecent)
                 .isPresent();
         this.stallDelay = mayAcknowledgeCommits && StallPolicy.hasTimedOut(source)
                 ? settings.confirmation().stallTimeout()
@@ -145,8 +145,8 @@ final class SourceFailure {
 
     /**
      * Whether a replica's connection error belongs to this failure although it may be slightly older: replicas notice a
-     * killed source before this node does. The error counts if a recent probe of the replica did not yet show it, and if
-     * it cannot stem from an earlier outage of the source.
+     * killed source before this node does. The error counts if a recent probe of the replica did not yet show it, and
+     * if it cannot stem from an earlier outage of the source.
      */
     private boolean coincidesWithFailure(ConnectionError error) {
         Instant previousOutageEnd = outages().map(Outages::disconnectedUntil).orElse(Instant.MIN);

@@ -35,7 +35,7 @@ final class StructureRules {
                 facts.isPrimary() && replicas.withMixedFormat() > 0 && replicas.withRowFormat() > 0;
             case MULTIPLE_MAJOR_VERSIONS_LOGGING_REPLICAS -> facts.isPrimary() && replicas.releaseSeriesCount() > 1;
             case DIFFERENT_GTID_MODES -> facts.wasEverSeen() && replicas.count() > 0 && gtidModesDiffer(facts);
-            case ERRANT_GTID -> !replicas.maxErrantGtidSet().isEmpty();
+            case ERRANT_GTID -> !replicas.sampleErrantGtidSet().isEmpty();
             case NO_WRITABLE_PRIMARY -> facts.isPrimary() && facts.isReadOnly();
             case NOT_ENOUGH_VALID_SEMI_SYNC_REPLICAS -> facts.isPrimary() && hasFallenBackToAsync(facts.semiSync());
         };

@@ -61,7 +61,7 @@ record WritablePrimaries(Map<InstanceKey, Instant> seenAt, Instant since) {
      * to avoid a false alarm during a takeover: the old primary's probe from before the takeover and the new primary's
      * probe from after it both show a writable server.
      */
-    boolean isOneOfSeveral(InstanceKey key) {
+    boolean isOneOfSeveralWritablePrimaries(InstanceKey key) {
         return seenAt.size() > 1
                 && seenAt.containsKey(key)
                 && seenAt.values().stream().allMatch(since::isBefore);

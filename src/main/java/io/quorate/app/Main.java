@@ -59,7 +59,7 @@ public final class Main implements Runnable {
 
     /** Exits with 0 on success, 1 after a reported failure, and 2 for an invalid command line. */
     public static void main(String[] arguments) {
-        DnsCache.shorten();
+        DnsCache.lowerTtls();
         List<String> args = List.of(arguments);
         useForkToStartProcesses();
         if (startsNode(args)) {

@@ -39,13 +39,13 @@ final class AddressChecks {
             requireValidUriHost(key, NodeAddress.parse(config.get(key), 0), config, checks);
         }
         for (String node : config.get(RaftKeys.RAFT_NODES)) {
-            if (NodeAddress.ofEntry(node, 0).isEmpty()) {
+            if (NodeAddress.parseWithOptionalNodeId(node, 0).isEmpty()) {
                 checks.error(
                         RaftKeys.RAFT_NODES,
                         "RaftNodes has \"" + node
                                 + "\"; expected host or host:port, prefixed with id@ if NodeId is set");
             }
-            requireValidUriHost(RaftKeys.RAFT_NODES, NodeAddress.ofEntry(node, 0), config, checks);
+            requireValidUriHost(RaftKeys.RAFT_NODES, NodeAddress.parseWithOptionalNodeId(node, 0), config, checks);
         }
         String bindAddress = config.get(TopologyKeys.MYSQL_TOPOLOGY_BIND_ADDRESS);
         if (!bindAddress.isEmpty() && !HostPattern.isAddress(bindAddress)) {

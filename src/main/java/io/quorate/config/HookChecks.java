@@ -30,7 +30,7 @@ final class HookChecks {
             .flatMap(placeholder -> placeholder.names().stream())
             .toList();
     private static final Pattern WORD_IN_BRACES = Pattern.compile("(?<!\\$)\\{([A-Za-z_]+)}");
-    private static final String LIST_WITHOUT_PLACEHOLDERS = "PostTakeMasterProcesses";
+    private static final String HOOK_KEY_WITHOUT_PLACEHOLDER_SUPPORT = "PostTakeMasterProcesses";
     private static final int MAX_EDIT_DISTANCE = 2;
 
     private HookChecks() {}
@@ -121,7 +121,7 @@ final class HookChecks {
         for (MatchResult match : WORD_IN_BRACES.matcher(command).results().toList()) {
             String word = match.group(1);
             boolean isKnownPlaceholder = PLACEHOLDERS.contains(word);
-            if (isKnownPlaceholder && key.equals(LIST_WITHOUT_PLACEHOLDERS)) {
+            if (isKnownPlaceholder && key.equals(HOOK_KEY_WITHOUT_PLACEHOLDER_SUPPORT)) {
                 reporter.warn(key + " does not support placeholders, so {" + word
                         + "} is not expanded; use $1 (the promoted server) and $2 (the demoted server)");
             }

@@ -37,7 +37,7 @@ public record NodeAddress(String host, int port) {
     }
 
     /** Like {@link #parse}, with an optional node ID: {@code [id@]host[:port]}. */
-    public static Optional<NodeAddress> ofEntry(String entry, int defaultPort) {
+    public static Optional<NodeAddress> parseWithOptionalNodeId(String entry, int defaultPort) {
         int atSignIndex = entry.indexOf('@');
         return atSignIndex == 0 ? Optional.empty() : parse(entry.substring(atSignIndex + 1), defaultPort);
     }

@@ -25,7 +25,8 @@ final class NodeChecks {
         checkHeartbeat(config, checks);
         Optional<NodeAddress> ownAddress = address(config.get(RaftKeys.RAFT_ADVERTISE), config);
         List<NodeAddress> nodes = config.get(RaftKeys.RAFT_NODES).stream()
-                .flatMap(node -> NodeAddress.ofEntry(node, config.get(RaftKeys.DEFAULT_RAFT_PORT)).stream())
+                .flatMap(node ->
+                        NodeAddress.parseWithOptionalNodeId(node, config.get(RaftKeys.DEFAULT_RAFT_PORT)).stream())
                 .toList();
         ownAddress.ifPresent(advertisedAddress -> {
             checkAdvertisedAddress(advertisedAddress, nodes, config, checks);
@@ -69,7 +70,7 @@ final class NodeChecks {
         String id = config.get(RaftKeys.NODE_ID);
         String expected = id.equals(ownAddress.toString()) ? ownAddress.toString() : id + "@" + ownAddress;
         List<String> entries = config.get(RaftKeys.RAFT_NODES).stream()
-                .filter(entry -> NodeAddress.ofEntry(entry, config.get(RaftKeys.DEFAULT_RAFT_PORT))
+                .filter(entry -> NodeAddress.parseWithOptionalNodeId(entry, config.get(RaftKeys.DEFAULT_RAFT_PORT))
                         .filter(ownAddress::equals)
                         .isPresent())
                 .toList();

@@ -32,7 +32,7 @@ public final class NodeNames {
     private static final long LOOKUP_SECONDS = 5;
 
     /** @param prefix {@code id@}, or empty */
-    private record Entry(String prefix, NodeAddress address) {
+    private record RaftNodesEntry(String prefix, NodeAddress address) {
         @Override
         public String toString() {
             return prefix + address;
@@ -42,11 +42,11 @@ public final class NodeNames {
     private final Configuration config;
     private final ConfigEnvironment environment;
     private final NodeAddress ownAddress;
-    private final List<Entry> entries;
+    private final List<RaftNodesEntry> entries;
     private final Map<String, CompletableFuture<List<InetAddress>>> lookups = new HashMap<>();
 
     private NodeNames(
-            Configuration config, ConfigEnvironment environment, NodeAddress ownAddress, List<Entry> entries) {
+            Configuration config, ConfigEnvironment environment, NodeAddress ownAddress, List<RaftNodesEntry> entries) {
         this.config = config;
         this.environment = environment;
         this.ownAddress = ownAddress;
@@ -57,9 +57,9 @@ public final class NodeNames {
     private static Optional<NodeNames> of(Configuration config, ConfigEnvironment environment) {
         int port = config.get(RaftKeys.DEFAULT_RAFT_PORT);
         List<String> configuredNodes = config.get(RaftKeys.RAFT_NODES);
-        List<Entry> entries = configuredNodes.stream()
-                .flatMap(text -> NodeAddress.ofEntry(text, port).stream()
-                        .map(address -> new Entry(text.substring(0, text.indexOf('@') + 1), address)))
+        List<RaftNodesEntry> entries = configuredNodes.stream()
+                .flatMap(text -> NodeAddress.parseWithOptionalNodeId(text, port).stream()
+                        .map(address -> new RaftNodesEntry(text.substring(0, text.indexOf('@') + 1), address)))
                 .toList();
         return NodeAddress.parse(config.get(RaftKeys.RAFT_ADVERTISE), port)
                 .filter(ownAddress -> config.get(RaftKeys.RAFT_ENABLED)
@@ -88,14 +88,19 @@ public final class NodeNames {
             return Optional.empty();
         }
         lookUpAll();
-        List<Entry> resolved = new ArrayList<>();
-        for (Entry entry : entries) {
-            singleIpv4Address(entry.address()).ifPresent(address -> resolved.add(new Entry(entry.prefix(), address)));
+        List<RaftNodesEntry> resolved = new ArrayList<>();
+        for (RaftNodesEntry entry : entries) {
+            singleIpv4Address(entry.address())
+                    .ifPresent(address -> resolved.add(new RaftNodesEntry(entry.prefix(), address)));
         }
         String id = config.get(RaftKeys.NODE_ID);
-        boolean isUsable = resolved.stream().map(Entry::address).distinct().count() == entries.size()
-                && resolved.contains(new Entry(id.equals(ownAddress.toString()) ? "" : id + "@", ownAddress));
-        return isUsable ? Optional.of(resolved.stream().map(Entry::toString).toList()) : Optional.empty();
+        boolean isUsable =
+                resolved.stream().map(RaftNodesEntry::address).distinct().count() == entries.size()
+                        && resolved.contains(
+                                new RaftNodesEntry(id.equals(ownAddress.toString()) ? "" : id + "@", ownAddress));
+        return isUsable
+                ? Optional.of(resolved.stream().map(RaftNodesEntry::toString).toList())
+                : Optional.empty();
     }
 
     /**
@@ -124,7 +129,7 @@ public final class NodeNames {
 
     private Optional<Finding> checkListedUnderOtherName() {
         lookUpAll();
-        List<Entry> ownEntries = entries.stream()
+        List<RaftNodesEntry> ownEntries = entries.stream()
                 .filter(entry -> entry.address().port() == ownAddress.port()
                         && !Collections.disjoint(addresses(entry.address()), addresses(ownAddress)))
                 .toList();
@@ -134,7 +139,7 @@ public final class NodeNames {
                     "RaftNodes lists this node more than once: " + ownEntries + "; keep one entry");
         }
         if (ownEntries.size() == 1) {
-            List<Entry> unresolved = entries.stream()
+            List<RaftNodesEntry> unresolved = entries.stream()
                     .filter(entry -> canResolveNodeList()
                             && singleIpv4Address(entry.address()).isEmpty())
                     .toList();
@@ -217,7 +222,7 @@ public final class NodeNames {
     /** Starts all lookups at once, so that an unresponsive DNS server costs only one timeout. */
     private void lookUpAll() {
         var unused = lookUp(ownAddress);
-        for (Entry entry : entries) {
+        for (RaftNodesEntry entry : entries) {
             unused = lookUp(entry.address());
         }
     }

@@ -126,7 +126,7 @@ public final class UsabilityChecks {
         boolean hasRemotePeers = config.get(RaftKeys.RAFT_ENABLED)
                 && config.get(RaftKeys.RAFT_NODES).size() > 1
                 && config.get(RaftKeys.RAFT_NODES).stream()
-                        .flatMap(entry -> NodeAddress.ofEntry(entry, 0).stream())
+                        .flatMap(entry -> NodeAddress.parseWithOptionalNodeId(entry, 0).stream())
                         .anyMatch(node -> !node.isLoopback());
         if (!hasRemotePeers || !config.get(RaftKeys.HTTP_ADVERTISE).isEmpty()) {
             return;

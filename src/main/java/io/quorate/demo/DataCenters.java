@@ -47,7 +47,7 @@ public final class DataCenters implements AutoCloseable {
          * The time between the old primary's last write and the new primary's first. Negative if both accepted writes
          * at the same time.
          */
-        public Duration gap() {
+        public Duration writeGap() {
             return firstWriteOnNewPrimary.minus(lastWriteOnOldPrimary);
         }
     }

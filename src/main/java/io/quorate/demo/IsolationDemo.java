@@ -77,11 +77,11 @@ final class IsolationDemo {
         console.printTimed(
                 isolation.firstWriteOnNewPrimary().toMillis(),
                 "first write accepted in dc" + (isolation.successorDataCenter() + 1));
-        if (isolation.gap().isNegative()) {
+        if (isolation.writeGap().isNegative()) {
             throw new DemoFailed("the old and new primaries accepted writes at the same time\n" + dataCenters.logs());
         }
         console.println("The node in dc1 set the primary read-only "
-                + isolation.gap().toMillis() + " ms before the new primary accepted a write.");
+                + isolation.writeGap().toMillis() + " ms before the new primary accepted a write.");
         dataCenters.healAfterFailover(0);
         console.println("The network is reconnected, and " + oldPrimary.key() + " stays fenced.");
         console.println(

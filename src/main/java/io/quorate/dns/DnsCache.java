@@ -11,7 +11,7 @@ public final class DnsCache {
      * Shortens the cache times, so that address changes of nodes, backends and key-value stores take effect quickly.
      * Call before the first lookup, because the JVM reads these properties only once.
      */
-    public static void shorten() {
+    public static void lowerTtls() {
         Security.setProperty("networkaddress.cache.ttl", "2");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }

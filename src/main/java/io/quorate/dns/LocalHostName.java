@@ -20,19 +20,20 @@ public final class LocalHostName {
     private static final long LOOKUP_TIMEOUT_SECONDS = 2;
     private static final Path KERNEL_HOSTNAME_FILE = Path.of("/proc/sys/kernel/hostname");
 
-    private static final class PlainNameHolder {
+    private static final class OperatingSystemNameHolder {
         static final Optional<String> NAME = lookUp(InetAddress::getHostName, LocalHostName::readFromKernel);
     }
 
     private static final class CanonicalNameHolder {
-        static final Optional<String> NAME = lookUp(InetAddress::getCanonicalHostName, LocalHostName::plain);
+        static final Optional<String> NAME =
+                lookUp(InetAddress::getCanonicalHostName, LocalHostName::fromOperatingSystem);
     }
 
     private LocalHostName() {}
 
     /** The host name as the operating system reports it; empty if the name does not resolve. */
-    public static Optional<String> plain() {
-        return PlainNameHolder.NAME;
+    public static Optional<String> fromOperatingSystem() {
+        return OperatingSystemNameHolder.NAME;
     }
 
     /** The fully qualified name; the operating system's host name if DNS does not answer in time. */

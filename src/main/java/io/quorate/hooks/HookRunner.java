@@ -13,8 +13,8 @@ import java.util.function.Consumer;
  * Runs the hooks of a {@link HookPoint} in order. Calls block, so make them on a blocking dispatcher. Secrets are
  * redacted from events and results. Thread-safe.
  *
- * <p>A hook that ends in {@code &} or is configured as asynchronous runs in the background. Its failure does not fail the hook list,
- * and its default timeout is one day.
+ * <p>A hook that ends in {@code &} or is configured as asynchronous runs in the background. Its failure does not fail
+ * the hook list, and its default timeout is one day.
  */
 public final class HookRunner {
 

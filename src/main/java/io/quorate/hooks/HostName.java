@@ -20,7 +20,7 @@ final class HostName {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
         } catch (IOException notLinux) {
-            return LocalHostName.plain().orElse("localhost");
+            return LocalHostName.fromOperatingSystem().orElse("localhost");
         }
     }
 }

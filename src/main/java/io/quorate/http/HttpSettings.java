@@ -57,16 +57,16 @@ public record HttpSettings(
     /**
      * Which clusters are recovered automatically, and which servers are omitted from lists.
      *
-     * @param hidesProblem excludes a server from the list of problems ({@code ProblemIgnoreHostnameFilters})
-     * @param hidesControlReplica excludes a server from the replicas whose lag an online schema change tool watches
-     *     ({@code OSCIgnoreHostnameFilters})
+     * @param isExcludedFromProblems excludes a server from the list of problems ({@code ProblemIgnoreHostnameFilters})
+     * @param isExcludedFromControlReplicas excludes a server from the replicas whose lag an online schema change tool
+     *     watches ({@code OSCIgnoreHostnameFilters})
      */
     public record Filters(
             ClusterFilter recoverPrimary,
             ClusterFilter recoverIntermediate,
             List<String> recoveryIgnoreHosts,
-            Predicate<InstanceKey> hidesProblem,
-            Predicate<InstanceKey> hidesControlReplica) {
+            Predicate<InstanceKey> isExcludedFromProblems,
+            Predicate<InstanceKey> isExcludedFromControlReplicas) {
 
         public static final Filters NONE = new Filters(
                 ClusterFilter.of(List.of()), ClusterFilter.of(List.of()), List.of(), key -> false, key -> false);

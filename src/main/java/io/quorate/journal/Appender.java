@@ -91,15 +91,16 @@ final class Appender {
         for (AtomicEvents requestedWrite : request.writes()) {
             AtomicEvents write = rejectIfTooLarge(requestedWrite);
             StreamState stateBefore = currentState(session, write.persistenceId(), updatedStates);
-            stateBefore.refusalReason(write.firstNr()).ifPresent(reason -> {
-                throw new SequenceRefusedException(store.name(), write.persistenceId(), write.firstNr(), reason);
+            stateBefore.refusalReason(write.firstSequenceNr()).ifPresent(reason -> {
+                throw new SequenceRefusedException(
+                        store.name(), write.persistenceId(), write.firstSequenceNr(), reason);
             });
             checkedWrites.add(new CheckedWrite(write, stateBefore));
             updatedStates.put(
                     write.persistenceId(),
                     write.rejection().isPresent()
-                            ? stateBefore.afterRejecting(write.lastNr())
-                            : stateBefore.afterWriting(write.lastNr()));
+                            ? stateBefore.afterRejecting(write.lastSequenceNr())
+                            : stateBefore.afterWriting(write.lastSequenceNr()));
         }
         for (CheckedWrite item : checkedWrites) {
             addEvents(session, item);

@@ -25,13 +25,13 @@ import scala.concurrent.Future;
  */
 public final class JdbcJournal extends AsyncWriteJournal {
 
-    private final AsyncStore store;
+    private final AsyncStore asyncStore;
     private final PayloadCodec codec;
 
     /** Called by Akka with the plugin's section. */
     public JdbcJournal(Config config) {
         ExtendedActorSystem system = (ExtendedActorSystem) context().system();
-        this.store = OpenStores.of(system).get(StoreSettings.from(config.getConfig("store")));
+        this.asyncStore = OpenStores.of(system).get(StoreSettings.from(config.getConfig("store")));
         this.codec = new PayloadCodec(system);
     }
 
@@ -42,7 +42,7 @@ public final class JdbcJournal extends AsyncWriteJournal {
             checkIdLength(message.persistenceId());
             writes.add(codec.encode(message));
         }
-        return ScalaFutures.of(store.append(writes).thenApply(results -> results));
+        return ScalaFutures.of(asyncStore.append(writes).thenApply(results -> results));
     }
 
     private static void checkIdLength(String persistenceId) {
@@ -55,19 +55,19 @@ public final class JdbcJournal extends AsyncWriteJournal {
 
     @Override
     public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long toSequenceNr) {
-        return ScalaFutures.of(store.deleteTo(persistenceId, toSequenceNr));
+        return ScalaFutures.of(asyncStore.deleteTo(persistenceId, toSequenceNr));
     }
 
     @Override
     public Future<Void> doAsyncReplayMessages(
             String persistenceId, long fromSequenceNr, long toSequenceNr, long max, Consumer<PersistentRepr> sink) {
-        String name = store.store().name();
-        return ScalaFutures.of(store.replay(
+        String name = asyncStore.store().name();
+        return ScalaFutures.of(asyncStore.replay(
                 persistenceId, fromSequenceNr, toSequenceNr, max, row -> sink.accept(codec.decode(name, row))));
     }
 
     @Override
     public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
-        return ScalaFutures.of(store.highestNr(persistenceId));
+        return ScalaFutures.of(asyncStore.highestNr(persistenceId));
     }
 }

@@ -23,15 +23,15 @@ import scala.jdk.javaapi.OptionConverters;
  */
 public final class JdbcSnapshotStore extends SnapshotStore {
 
-    private final AsyncStore store;
+    private final AsyncStore asyncStore;
     private final AsyncSnapshotStore snapshots;
     private final PayloadCodec codec;
 
     /** Called by Akka with the plugin's section. */
     public JdbcSnapshotStore(Config config) {
         ExtendedActorSystem system = (ExtendedActorSystem) context().system();
-        this.store = OpenStores.of(system).get(StoreSettings.from(config.getConfig("store")));
-        this.snapshots = new AsyncSnapshotStore(store);
+        this.asyncStore = OpenStores.of(system).get(StoreSettings.from(config.getConfig("store")));
+        this.snapshots = new AsyncSnapshotStore(asyncStore);
         this.codec = new PayloadCodec(system);
     }
 
@@ -52,7 +52,7 @@ public final class JdbcSnapshotStore extends SnapshotStore {
     }
 
     private Object decode(SnapshotRow row, Encoded bytes) {
-        return codec.decode(store.store().name(), row.persistenceId(), row.sequenceNr(), bytes);
+        return codec.decode(asyncStore.store().name(), row.persistenceId(), row.sequenceNr(), bytes);
     }
 
     @Override

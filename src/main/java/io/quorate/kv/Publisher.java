@@ -50,7 +50,7 @@ public final class Publisher implements AutoCloseable {
         return new Publisher(queues, fanOuts);
     }
 
-    private List<StoreQueue> discoveredQueues() {
+    private List<StoreQueue> fanOutQueues() {
         return fanOuts.stream().flatMap(fanOut -> fanOut.queues().stream()).toList();
     }
 
@@ -68,7 +68,7 @@ public final class Publisher implements AutoCloseable {
     /** Discards the pending publications, because another node is now responsible for them. */
     public void discardPending() {
         queues.forEach(StoreQueue::discardPending);
-        discoveredQueues().forEach(StoreQueue::discardPending);
+        fanOutQueues().forEach(StoreQueue::discardPending);
     }
 
     /** Waits until all publications are written. Returns false if any are still pending after the timeout. */
@@ -88,7 +88,7 @@ public final class Publisher implements AutoCloseable {
             isWritten &= queue.awaitEmpty(deadline, includeFailing);
         }
         // List these queues only now, because the queues above create and fill them.
-        for (StoreQueue queue : discoveredQueues()) {
+        for (StoreQueue queue : fanOutQueues()) {
             isWritten &= queue.awaitEmpty(deadline, includeFailing);
         }
         return isWritten;
@@ -96,7 +96,7 @@ public final class Publisher implements AutoCloseable {
 
     /** The health of each store. */
     public List<StoreHealth> health() {
-        return Stream.concat(queues.stream(), discoveredQueues().stream())
+        return Stream.concat(queues.stream(), fanOutQueues().stream())
                 .map(StoreQueue::health)
                 .toList();
     }

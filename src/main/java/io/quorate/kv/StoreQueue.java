@@ -87,11 +87,11 @@ final class StoreQueue implements AutoCloseable {
     /**
      * Waits until all publications are written or dropped, or until the deadline.
      *
-     * @param includeFailing whether to wait even if the store is failing or an earlier wait for it timed out
+     * @param waitsEvenIfFailing whether to wait even if the store is failing or an earlier wait for it timed out
      */
-    synchronized boolean awaitEmpty(long deadlineNanos, boolean includeFailing) throws InterruptedException {
+    synchronized boolean awaitEmpty(long deadlineNanos, boolean waitsEvenIfFailing) throws InterruptedException {
         while (!pending.isEmpty() || inFlight != null) {
-            if (!includeFailing && (failingSince.isPresent() || hasWaitTimedOut)) {
+            if (!waitsEvenIfFailing && (failingSince.isPresent() || hasWaitTimedOut)) {
                 return false;
             }
             long remainingMillis = (deadlineNanos - System.nanoTime()) / 1_000_000;

@@ -23,7 +23,7 @@ public record JournalState(ReplicatedState state, Sessions sessions) implements 
     public static final JournalState EMPTY = new JournalState(ReplicatedState.EMPTY, Sessions.EMPTY);
 
     public JournalState {
-        sessions = sessions.extended();
+        sessions = sessions.withExtendedLimits();
     }
 
     Optional<Bytes> resultOf(RequestId requestId) {

@@ -44,7 +44,7 @@ public final class StateSerializer extends SerializerWithStringManifest {
             return new BinaryOut(256)
                     .putText(requestedChange.requestId().text())
                     .putLong(requestedChange.acceptedAtMillis())
-                    .putRaw(StateCodec.encode(requestedChange.change()))
+                    .putByteArray(StateCodec.encode(requestedChange.change()))
                     .toArray();
         }
         if (value instanceof JournalState journalState) {
@@ -62,7 +62,7 @@ public final class StateSerializer extends SerializerWithStringManifest {
             case REQUESTED_CHANGE -> {
                 RequestId requestId = new RequestId(in.getText());
                 long acceptedAtMillis = in.getLong();
-                yield new RequestedChange(requestId, StateCodec.decodeChange(in.getRaw()), acceptedAtMillis);
+                yield new RequestedChange(requestId, StateCodec.decodeChange(in.getByteArray()), acceptedAtMillis);
             }
             case JOURNAL_STATE -> {
                 Sessions sessions = Sessions.decode(in.getBytes());

@@ -37,7 +37,7 @@ public final class GraphiteExport {
     /** Starts an export without blocking. Does nothing if the previous export is still waiting for Graphite. */
     public synchronized void export() {
         if (currentExport.isDone()) {
-            currentExport = metrics.legacyValues()
+            currentExport = metrics.orchestratorMetrics()
                     .thenAcceptAsync(this::send, blockingExecutor)
                     .toCompletableFuture();
         }

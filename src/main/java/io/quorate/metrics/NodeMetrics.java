@@ -104,8 +104,8 @@ public final class NodeMetrics implements Telemetry {
     }
 
     @Override
-    public CompletionStage<Map<String, Long>> legacyValues() {
-        return CompletableFuture.supplyAsync(() -> drainSamples().legacyValues(), registryThread);
+    public CompletionStage<Map<String, Long>> orchestratorMetrics() {
+        return CompletableFuture.supplyAsync(() -> drainSamples().orchestratorMetricValues(), registryThread);
     }
 
     private void onBatchFull() {

@@ -53,13 +53,13 @@ final class Registry {
 
     private byte[] render(FleetView view, Map<String, ReadinessSummary> summaries, Instant now) {
         nodeGauges.update();
-        voteMeters.update(ports.recovery().readinessQueries().nodes());
+        voteMeters.update(ports.recovery().readinessQueries().nodesReport());
         clusterGauges.update(view, summaries, now);
         gauges.removeUnset();
         return meters.scrape().getBytes(StandardCharsets.UTF_8);
     }
 
-    Map<String, Long> legacyValues() {
+    Map<String, Long> orchestratorMetricValues() {
         return orchestratorMetrics.read();
     }
 }

@@ -25,7 +25,7 @@ public final class Samples {
 
     private final Queue<Sample> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger size = new AtomicInteger();
-    private volatile Runnable batchListener = () -> {};
+    private volatile Runnable batchFullListener = () -> {};
 
     /** Records a completed probe or a failed ping. */
     public void recordProbe(Observation observation) {
@@ -57,13 +57,13 @@ public final class Samples {
             int queueSize = size.incrementAndGet();
             queue.add(new Sample(meter, nanos, List.of(labels)));
             if (queueSize % BATCH_SIZE == 0) {
-                batchListener.run();
+                batchFullListener.run();
             }
         }
     }
 
     void setBatchFullListener(Runnable listener) {
-        batchListener = listener;
+        batchFullListener = listener;
     }
 
     void drain(Consumer<Sample> target) {

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * @param clusterDowntime the cluster's latest downtime, which may have ended
  * @param maintenance the latest maintenance, which may have ended
  * @param registeredRule a registered promotion rule that has not expired
- * @param unresolvedHost the host name that replicas should use for this server; empty to use the host of the server's
+ * @param advertisedHost the host name that replicas should use for this server; empty to use the host of the server's
  *     key
  */
 public record Annotations(
@@ -24,7 +24,7 @@ public record Annotations(
         Optional<Maintenance> maintenance,
         Optional<PromotionRule> registeredRule,
         SortedMap<String, String> tags,
-        String unresolvedHost) {
+        String advertisedHost) {
 
     public static final Annotations NONE = new Annotations(
             Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), new TreeMap<>(), "");

@@ -45,7 +45,8 @@ final class BacktrackingRegex implements UserPattern.Engine {
                     });
         }
         this.pattern = Pattern.compile(instrumentedExpression.toString());
-        this.checkpointSteps = 1 + tokens.stream().mapToLong(Token::min).sum() / SIZE_PER_STEP;
+        this.checkpointSteps =
+                1 + tokens.stream().mapToLong(Token::minRepetitions).sum() / SIZE_PER_STEP;
     }
 
     @Override

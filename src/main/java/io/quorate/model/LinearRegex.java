@@ -56,7 +56,9 @@ final class LinearRegex implements UserPattern.Engine {
                 case OPEN -> groupStarts.push(size++);
                 case CLOSE -> operandStart = groupStarts.isEmpty() ? 0 : groupStarts.pop();
                 case QUANTIFIER ->
-                    size += 1 + (size - operandStart) * Math.min(Math.max(token.max() - 1, 0), MAX_EXPANDED_SIZE);
+                    size += 1
+                            + (size - operandStart)
+                                    * Math.min(Math.max(token.maxRepetitions() - 1, 0), MAX_EXPANDED_SIZE);
                 case FLAGS -> {}
                 case OR, CLASS, ATOM -> {
                     // A quantifier after an empty \Q\E sequence applies to the operand before that sequence.

@@ -23,8 +23,8 @@ public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvent
     private static final Pattern TAG_VALUE_PATTERN = Pattern.compile("semi-sync:([^;]+);events:(on|off)");
 
     /**
-     * Returns the role according to the server's last known state; empty if the server was not a primary, or used neither semi-sync
-     * nor scheduled events.
+     * Returns the role according to the server's last known state; empty if the server was not a primary, or used
+     * neither semi-sync nor scheduled events.
      */
     public static Optional<PrimaryRole> recordedIn(LastKnownServer lastKnown) {
         LastKnownServer.Profile profile = lastKnown.profile();
@@ -131,7 +131,7 @@ public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvent
 
     /** The events that the server should execute. */
     public List<ScheduledEvents.Name> eventsToRunOn(Instance server) {
-        return runsEvents ? server.events().withStatus(ScheduledEvents.Status.ENABLED) : List.of();
+        return runsEvents ? server.events().namesWithStatus(ScheduledEvents.Status.ENABLED) : List.of();
     }
 
     /** Describes each setting of the role that the server lacks, for use in a message. */

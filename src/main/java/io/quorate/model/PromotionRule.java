@@ -26,7 +26,7 @@ public enum PromotionRule {
         return Optional.empty();
     }
 
-    public boolean isCandidate() {
+    public boolean isMustOrPrefer() {
         return this == MUST || this == PREFER;
     }
 }

@@ -28,7 +28,7 @@ final class RegexTokens {
     }
 
     /** {@code min} and {@code max} are the numbers in a counted quantifier, and 1 for any other token. */
-    record Token(Kind kind, String text, long min, long max) {
+    record Token(Kind kind, String text, long minRepetitions, long maxRepetitions) {
 
         boolean setsFlag(char flag) {
             return (kind == Kind.OPEN || kind == Kind.FLAGS) && text.indexOf(flag) >= 0;

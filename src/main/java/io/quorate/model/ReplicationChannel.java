@@ -125,7 +125,7 @@ public record ReplicationChannel(
      * Returns a copy whose read coordinates equal its executed coordinates. Use it when the rest of the relay log is an
      * incomplete transaction.
      */
-    public ReplicationChannel withAllExecuted() {
+    public ReplicationChannel withRelayLogFullyApplied() {
         return new ReplicationChannel(
                 name,
                 source,

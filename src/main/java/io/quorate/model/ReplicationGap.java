@@ -73,7 +73,7 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
             return !lastMissing.isEmpty()
                     && ReplicationGaps.binlogState(server)
                             .filter(state ->
-                                    state.missingByServerId(lastMissing).isEmpty())
+                                    state.notProvablyContained(lastMissing).isEmpty())
                             .isPresent();
         }
         return !missing.isEmpty()

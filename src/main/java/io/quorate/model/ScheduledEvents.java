@@ -64,7 +64,7 @@ public record ScheduledEvents(Scheduler scheduler, Access access, List<Event> ev
                 names.stream().map(name -> new Event(name, Status.ENABLED)).toList());
     }
 
-    public List<Name> withStatus(Status status) {
+    public List<Name> namesWithStatus(Status status) {
         return events.stream()
                 .filter(event -> event.status() == status)
                 .map(Event::name)
@@ -73,6 +73,6 @@ public record ScheduledEvents(Scheduler scheduler, Access access, List<Event> ev
 
     /** The events that the server executes. */
     public List<Name> running() {
-        return scheduler == Scheduler.ON ? withStatus(Status.ENABLED) : List.of();
+        return scheduler == Scheduler.ON ? namesWithStatus(Status.ENABLED) : List.of();
     }
 }

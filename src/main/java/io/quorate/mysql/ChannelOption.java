@@ -105,6 +105,6 @@ public enum ChannelOption {
     private String assignment(String prefix, String value) {
         String name = this == GET_PUBLIC_KEY ? "GET_" + prefix + "PUBLIC_KEY" : prefix + name();
         boolean isNumeric = (type == Type.FLAG || type == Type.NUMBER) && value.matches("[0-9.]+");
-        return name + " = " + (isNumeric ? value : SqlText.escaped(value));
+        return name + " = " + (isNumeric ? value : SqlText.quoteWithEscapes(value));
     }
 }

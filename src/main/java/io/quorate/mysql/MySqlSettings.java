@@ -23,13 +23,13 @@ public record MySqlSettings(
         TimeLimits limits,
         Tls tls,
         Probing probing,
-        NameResolution names,
+        NameResolution nameResolution,
         Optional<InetAddress> bindAddress,
         Options options) {
 
     public MySqlSettings(
-            String user, Secret password, TimeLimits limits, Tls tls, Probing probing, NameResolution names) {
-        this(user, password, limits, tls, probing, names, Optional.empty(), Options.DEFAULT);
+            String user, Secret password, TimeLimits limits, Tls tls, Probing probing, NameResolution nameResolution) {
+        this(user, password, limits, tls, probing, nameResolution, Optional.empty(), Options.DEFAULT);
     }
 
     /** @param address an IP address; empty to let the system choose */
@@ -37,14 +37,14 @@ public record MySqlSettings(
         try {
             Optional<InetAddress> localAddress =
                     address.isEmpty() ? Optional.empty() : Optional.of(InetAddress.getByName(address));
-            return new MySqlSettings(user, password, limits, tls, probing, names, localAddress, options);
+            return new MySqlSettings(user, password, limits, tls, probing, nameResolution, localAddress, options);
         } catch (UnknownHostException e) {
             throw new IllegalArgumentException("MySQLTopologyBindAddress: " + address + " is not an IP address", e);
         }
     }
 
     public MySqlSettings with(Options newOptions) {
-        return new MySqlSettings(user, password, limits, tls, probing, names, bindAddress, newOptions);
+        return new MySqlSettings(user, password, limits, tls, probing, nameResolution, bindAddress, newOptions);
     }
 
     /**

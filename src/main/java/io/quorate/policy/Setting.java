@@ -36,12 +36,12 @@ public record Setting(
 
     public static final Setting NEVER_PROMOTE =
             hostPatternSetting("neverPromote", RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS);
-    static final Setting HOOK_SET = namedSetSetting(
+    static final Setting HOOK_SET = mapEntrySelectorSetting(
             "hookSet",
             "The set of hooks for this cluster. If empty, the hooks at the top level of the" + " configuration apply.",
             HookKeys.HOOK_SETS,
             ClusterPolicy::hookSet);
-    static final Setting CREDENTIAL_SET = namedSetSetting(
+    static final Setting CREDENTIAL_SET = mapEntrySelectorSetting(
             "credentialSet",
             "The account for this cluster's servers. If a server rejects this account," + " MySQLTopologyUser is used.",
             TopologyKeys.CREDENTIAL_SETS,
@@ -203,7 +203,7 @@ public record Setting(
      * A setting whose value names an entry of a map-valued key, such as a hook set. The setting does not override the
      * key's own value.
      */
-    private static Setting namedSetSetting(
+    private static Setting mapEntrySelectorSetting(
             String label, String description, Key<?> key, Function<ClusterPolicy, String> getter) {
         return new Setting(
                 label,

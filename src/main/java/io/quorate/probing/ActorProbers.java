@@ -38,6 +38,6 @@ public record ActorProbers(ActorRef<ProberManager.Command> manager, Scheduler sc
 
     @Override
     public void setAwaitedServers(Set<InstanceKey> servers) {
-        manager.tell(new ProberManager.AwaitReturn(servers));
+        manager.tell(new ProberManager.SetAwaitedServers(servers));
     }
 }

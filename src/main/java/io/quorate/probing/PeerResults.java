@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Decides, for one prober, when another node's probe result may replace a local probe. With shared probing, one node (the
- * owner) probes a server regularly and the other nodes use its results. Evidence for a recovery must come from local
- * probes, so other nodes' results are ignored for a failing source, a fenced server and a server that was just probed
- * on demand.
+ * Decides, for one prober, when another node's probe result may replace a local probe. With shared probing, one node
+ * (the owner) probes a server regularly and the other nodes use its results. Evidence for a recovery must come from
+ * local probes, so other nodes' results are ignored for a failing source, a fenced server and a server that was just
+ * probed on demand.
  */
 final class PeerResults {
 
@@ -73,7 +73,7 @@ final class PeerResults {
     }
 
     ResultHandling decide(Observation result, ProberState state, Instant now) {
-        if (state.isAwaited() || (state.isSource() && state.isFailing()) || wasProbeRecentlyRequested(now)) {
+        if (state.isReturnAwaited() || (state.isSource() && state.isFailing()) || wasProbeRecentlyRequested(now)) {
             return ResultHandling.IGNORE;
         }
         if (!result.isLastCheckValid()) {
@@ -124,7 +124,7 @@ final class PeerResults {
                 && !isAwaitingPeerConfirmation
                 && previousState.observation().isLastCheckValid()
                 && !previousState.isSource()
-                && !previousState.isAwaited()
+                && !previousState.isReturnAwaited()
                 && previousState.waitingRequesters().isEmpty()
                 && !wasProbeRecentlyRequested(result.lastAttempted().orElseThrow())
                 && role(previousState) != ProbeSharing.Role.INDEPENDENT;
@@ -135,8 +135,9 @@ final class PeerResults {
         if (isAwaitingPeerConfirmation) {
             return PEER_CONFIRMATION_TIMEOUT;
         }
-        boolean usesPeerResults = role(state) == ProbeSharing.Role.STANDBY && !state.isFailing() && !state.isAwaited();
-        if (state.isFailing() && !state.isSource() && !state.isAwaited()) {
+        boolean usesPeerResults =
+                role(state) == ProbeSharing.Role.STANDBY && !state.isFailing() && !state.isReturnAwaited();
+        if (state.isFailing() && !state.isSource() && !state.isReturnAwaited()) {
             return settings.get().backoff(state.consecutiveFailures());
         }
         Duration pollPeriod = settings.get().pollPeriod();

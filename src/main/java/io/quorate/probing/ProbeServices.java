@@ -13,12 +13,12 @@ import java.util.function.Supplier;
  *
  * @param sink receives every observation; is called on the probers' threads and must be quick
  * @param settings supplies the current settings; send {@link ProberManager.SettingsChanged} after a change
- * @param clusterIds gives the ID of the cluster in which a server is recorded
+ * @param clusterIdLookup gives the ID of the cluster in which a server is recorded
  */
 public record ProbeServices(
         Consumer<Observation> sink,
         Supplier<ProbeSettings> settings,
         ProbeQueue queue,
         ProbeSharing sharing,
-        Function<InstanceKey, Optional<String>> clusterIds,
+        Function<InstanceKey, Optional<String>> clusterIdLookup,
         InstantSource clock) {}

@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
  * <p>A <em>source</em> (a server with replicas) is pinged between full probes. A failed ping is reported immediately.
  * The server is then retried at the ping interval until a full probe succeeds. After {@link ProbeSettings#fastRetries}
  * failures, it is retried only at the poll interval. An overdue full probe of a source is interrupted, because no ping
- * can detect a hang while the probe occupies the connection. For any other server, an overdue probe is reported as still running.
+ * can detect a hang while the probe occupies the connection. For any other server, an overdue probe is reported as
+ * still running.
  *
  * <p>A server is <em>awaited</em> if its return after a failure must be noticed at once, as for a fenced former
  * primary. An awaited server is pinged both while it is healthy and for as long as it fails, so that it is probed
@@ -58,10 +59,10 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     public record ProbeNow(Optional<ActorRef<Observation>> replyTo) implements Command {}
 
     /** Sets whether the server has replicas. */
-    public record SetSource(boolean isSource) implements Command {}
+    public record SetHasReplicas(boolean hasReplicas) implements Command {}
 
     /** Sets whether the server's return after a failure must be noticed immediately. */
-    public record SetAwaited(boolean isAwaited) implements Command {}
+    public record SetWatchForReturn(boolean isAwaited) implements Command {}
 
     /** Another node has probed the server. */
     record PeerResult(Observation result) implements Command {}
@@ -180,8 +181,8 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
                 .onMessage(PeerResult.class, this::onPeerResult)
                 .onMessage(ProbeOverdue.class, m -> onProbeOverdue())
                 .onMessage(Disconnected.class, m -> onDisconnected())
-                .onMessage(SetSource.class, m -> onRoleChanged(state.withSource(m.isSource())))
-                .onMessage(SetAwaited.class, m -> onRoleChanged(state.withAwaited(m.isAwaited())))
+                .onMessage(SetHasReplicas.class, m -> onRoleChanged(state.withSource(m.hasReplicas())))
+                .onMessage(SetWatchForReturn.class, m -> onRoleChanged(state.withAwaited(m.isAwaited())))
                 .onMessage(Reschedule.class, m -> phase == Phase.PROBING ? this : scheduleProbe())
                 .onMessage(Stop.class, m -> Behaviors.stopped())
                 .onSignal(PreRestart.class, s -> onStop())
@@ -386,7 +387,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     }
 
     private Priority priority() {
-        if (state.isAwaited() || !state.waitingRequesters().isEmpty()) {
+        if (state.isReturnAwaited() || !state.waitingRequesters().isEmpty()) {
             return Priority.IMMEDIATE;
         }
         boolean isRequested = isDisconnected
@@ -418,13 +419,13 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
 
     private boolean shouldPingFrequently() {
         return (state.isSource() && state.consecutiveFailures() <= settings().fastRetries())
-                || (state.isAwaited() && !state.isFailing());
+                || (state.isReturnAwaited() && !state.isFailing());
     }
 
     private Behavior<Command> schedulePing() {
         if (shouldPingFrequently()) {
             ProbeSettings settings = settings();
-            boolean isRateLimited = !state.isAwaited()
+            boolean isRateLimited = !state.isReturnAwaited()
                     && !isDisconnected
                     && (!state.isFailing() || state.consecutiveFailures() >= MAX_HIGH_PRIORITY_CALLS);
             Duration period = isRateLimited
@@ -434,7 +435,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
             if (!period.equals(settings.minPingPeriod())) {
                 calls.onDisconnect(() -> self.tell(Disconnected.INSTANCE));
             }
-        } else if (state.isAwaited() && state.isFailing()) {
+        } else if (state.isReturnAwaited() && state.isFailing()) {
             timers.startSingleTimer(PingDue.INSTANCE, AWAITED_PING_INTERVAL);
         } else {
             timers.cancel(PingDue.INSTANCE);

@@ -60,8 +60,8 @@ public final class ProberManager extends AbstractBehavior<ProberManager.Command>
     public record SetSource(InstanceKey key, boolean isSource) implements Command {}
 
     /** Replaces the set of awaited servers, which must be probed as soon as they become reachable again. */
-    public record AwaitReturn(Set<InstanceKey> keys) implements Command {
-        public AwaitReturn {
+    public record SetAwaitedServers(Set<InstanceKey> keys) implements Command {
+        public SetAwaitedServers {
             keys = Set.copyOf(keys);
         }
     }
@@ -121,7 +121,7 @@ public final class ProberManager extends AbstractBehavior<ProberManager.Command>
                 .onMessage(ProbeIfWatched.class, this::onProbeIfWatched)
                 .onMessage(PeerResult.class, m -> tell(m.result().key(), new Prober.PeerResult(m.result())))
                 .onMessage(SetSource.class, this::onSetSource)
-                .onMessage(AwaitReturn.class, this::onAwaitReturn)
+                .onMessage(SetAwaitedServers.class, this::onSetAwaitedServers)
                 .onMessage(SettingsChanged.class, m -> onSettingsChanged())
                 .onMessage(ProberStopped.class, this::onProberStopped)
                 .build();
@@ -147,7 +147,7 @@ public final class ProberManager extends AbstractBehavior<ProberManager.Command>
     private Duration firstProbeDelay(InstanceKey key, int addedCount) {
         long spreadMillis =
                 Math.min(appliedSettings.pollPeriod().toMillis(), SPREAD_PER_SERVER.toMillis() * addedCount);
-        return services.clusterIds()
+        return services.clusterIdLookup()
                 .apply(key)
                 .filter(id -> addedCount > SPREAD_THRESHOLD)
                 .map(id -> Duration.ofMillis(new SplittableRandom(id.hashCode()).nextLong(spreadMillis)))
@@ -186,7 +186,7 @@ public final class ProberManager extends AbstractBehavior<ProberManager.Command>
 
     private Behavior<Command> onSetSource(SetSource message) {
         sources.setSource(message.key(), message.isSource());
-        return tell(message.key(), new Prober.SetSource(message.isSource()));
+        return tell(message.key(), new Prober.SetHasReplicas(message.isSource()));
     }
 
     private Behavior<Command> onProbeIfWatched(ProbeIfWatched probeIfWatched) {
@@ -202,23 +202,23 @@ public final class ProberManager extends AbstractBehavior<ProberManager.Command>
         return this;
     }
 
-    private Behavior<Command> onAwaitReturn(AwaitReturn request) {
+    private Behavior<Command> onSetAwaitedServers(SetAwaitedServers request) {
         Set<InstanceKey> previouslyAwaited = awaitedServers;
         awaitedServers = request.keys();
         previouslyAwaited.stream()
                 .filter(key -> !awaitedServers.contains(key))
-                .forEach(key -> tell(key, new Prober.SetAwaited(false)));
+                .forEach(key -> tell(key, new Prober.SetWatchForReturn(false)));
         awaitedServers.stream()
                 .filter(key -> !previouslyAwaited.contains(key))
-                .forEach(key -> tell(key, new Prober.SetAwaited(true)));
+                .forEach(key -> tell(key, new Prober.SetWatchForReturn(true)));
         return this;
     }
 
     private ActorRef<Prober.Command> startProber(InstanceKey key, Duration delay) {
         // A restart creates a new gateway, so that a broken gateway is not reused.
         Behavior<Prober.Command> behavior = Behaviors.supervise(Behaviors.<Prober.Command>setup(context -> {
-                    context.getSelf().tell(new Prober.SetSource(sources.contains(key)));
-                    context.getSelf().tell(new Prober.SetAwaited(awaitedServers.contains(key)));
+                    context.getSelf().tell(new Prober.SetHasReplicas(sources.contains(key)));
+                    context.getSelf().tell(new Prober.SetWatchForReturn(awaitedServers.contains(key)));
                     return Prober.create(gateways.forProbing(key), services, sources, delay);
                 }))
                 .onFailure(SupervisorStrategy.restartWithBackoff(

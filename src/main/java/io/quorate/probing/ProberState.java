@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /**
  * The state that a prober keeps between messages.
  *
- * @param isAwaited whether the server must be probed as soon as it becomes reachable again after a failure
+ * @param isReturnAwaited whether the server must be probed as soon as it becomes reachable again after a failure
  * @param isProbeRequested whether a full probe must start when the running call ends
  * @param consecutiveFailures consecutive failed attempts
  * @param waitingRequesters the requesters that wait for the result of a probe
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 record ProberState(
         Observation observation,
         boolean isSource,
-        boolean isAwaited,
+        boolean isReturnAwaited,
         boolean isProbeRequested,
         int consecutiveFailures,
         List<ActorRef<Observation>> waitingRequesters) {
@@ -33,7 +33,7 @@ record ProberState(
         return new ProberState(
                 observation.withProbeStarted(startedAt),
                 isSource,
-                isAwaited,
+                isReturnAwaited,
                 false,
                 consecutiveFailures,
                 waitingRequesters);
@@ -42,13 +42,13 @@ record ProberState(
     ProberState withObservation(Observation newObservation) {
         int newFailureCount = newObservation.failure().isPresent() ? consecutiveFailures + 1 : 0;
         return new ProberState(
-                newObservation, isSource, isAwaited, isProbeRequested, newFailureCount, waitingRequesters);
+                newObservation, isSource, isReturnAwaited, isProbeRequested, newFailureCount, waitingRequesters);
     }
 
     ProberState withRequest(Optional<ActorRef<Observation>> replyTo) {
         List<ActorRef<Observation>> requesters =
                 replyTo.map(r -> append(waitingRequesters, r)).orElse(waitingRequesters);
-        return new ProberState(observation, isSource, isAwaited, true, consecutiveFailures, requesters);
+        return new ProberState(observation, isSource, isReturnAwaited, true, consecutiveFailures, requesters);
     }
 
     /** A copy without the {@code count} oldest requests, which have been answered. */
@@ -56,19 +56,19 @@ record ProberState(
         return new ProberState(
                 observation,
                 isSource,
-                isAwaited,
+                isReturnAwaited,
                 isProbeRequested,
                 consecutiveFailures,
                 List.copyOf(waitingRequesters.subList(count, waitingRequesters.size())));
     }
 
     ProberState withoutRequests() {
-        return new ProberState(observation, isSource, isAwaited, false, consecutiveFailures, List.of());
+        return new ProberState(observation, isSource, isReturnAwaited, false, consecutiveFailures, List.of());
     }
 
     ProberState withSource(boolean source) {
         return new ProberState(
-                observation, source, isAwaited, isProbeRequested, consecutiveFailures, waitingRequesters);
+                observation, source, isReturnAwaited, isProbeRequested, consecutiveFailures, waitingRequesters);
     }
 
     ProberState withAwaited(boolean awaited) {
@@ -77,7 +77,7 @@ record ProberState(
     }
 
     boolean isPinged() {
-        return isSource || isAwaited;
+        return isSource || isReturnAwaited;
     }
 
     boolean isFailing() {

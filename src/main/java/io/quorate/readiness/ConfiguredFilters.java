@@ -41,16 +41,18 @@ public record ConfiguredFilters(
                 RecoveryKeys.RECOVER_INTERMEDIATE_MASTER_CLUSTER_FILTERS)) {
             clusters.put(key.name(), configuration.clusterFilter(key));
         }
-        Map<String, Map<String, UserPattern>> servers = new LinkedHashMap<>();
+        Map<String, Map<String, UserPattern>> hostPortPatterns = new LinkedHashMap<>();
         for (Key<List<String>> key : List.of(
                 RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS,
                 ProcessKeys.PROBLEM_IGNORE_HOSTNAME_FILTERS,
                 ClassificationKeys.OSC_IGNORE_HOSTNAME_FILTERS)) {
-            servers.put(key.name(), patterns(key, configuration));
+            hostPortPatterns.put(key.name(), patterns(key, configuration));
         }
         Key<List<String>> recoveryIgnoreKey = RecoveryKeys.RECOVERY_IGNORE_HOSTNAME_FILTERS;
         return new ConfiguredFilters(
-                clusters, Map.of(recoveryIgnoreKey.name(), patterns(recoveryIgnoreKey, configuration)), servers);
+                clusters,
+                Map.of(recoveryIgnoreKey.name(), patterns(recoveryIgnoreKey, configuration)),
+                hostPortPatterns);
     }
 
     /** Keyed by each pattern's text in the configuration. */

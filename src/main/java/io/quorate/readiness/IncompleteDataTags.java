@@ -29,13 +29,13 @@ public final class IncompleteDataTags {
      */
     public static void start(Scheduler scheduler, ReadModel readModel, ReplicatedLog log) {
         GapTags gapTags = new GapTags();
-        NewProbes probes = new NewProbes();
+        NewlyProbedSelector selector = new NewlyProbedSelector();
         scheduler.repeat(CHECK_INTERVAL, "Tagging of incomplete replicas failed", () -> {
             if (readModel.leadership().isLeader()) {
                 List<Topology> clusters = readModel.view().clusters().stream()
                         .map(cluster -> cluster.topology())
                         .toList();
-                Set<Member> newlyProbedMembers = probes.selectNewlyProbed(clusters);
+                Set<Member> newlyProbedMembers = selector.selectNewlyProbed(clusters);
                 clusters.forEach(cluster ->
                         tagsToAdd(cluster, newlyProbedMembers::contains).forEach(log::propose));
                 gapTags.tagChanges(clusters, newlyProbedMembers::contains).forEach(log::propose);

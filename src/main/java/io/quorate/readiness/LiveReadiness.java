@@ -85,7 +85,7 @@ public final class LiveReadiness implements ReadinessQueries {
     }
 
     @Override
-    public NodesReport nodes() {
+    public NodesReport nodesReport() {
         return nodes.get();
     }
 
@@ -93,7 +93,7 @@ public final class LiveReadiness implements ReadinessQueries {
     public Optional<ReadinessDocument> readiness(ClusterView cluster) {
         ServiceHealth health = health();
         Readiness readiness = LeaderHealth.applyTo(
-                LeaderHealth.defect(health), Readiness.of(evaluator(cluster, nodes(), clock.instant())));
+                LeaderHealth.defect(health), Readiness.of(evaluator(cluster, nodesReport(), clock.instant())));
         return Optional.of(
                 ReadinessDocument.of(readiness, readinessForecast -> plannedSteps(readinessForecast, cluster))
                         .withNodes(health));
@@ -101,7 +101,7 @@ public final class LiveReadiness implements ReadinessQueries {
 
     /** The forecast for each current failure. */
     List<ReadinessForecast> failureForecasts(ClusterView cluster) {
-        return evaluator(cluster, nodes(), clock.instant()).currentFailures();
+        return evaluator(cluster, nodesReport(), clock.instant()).currentFailures();
     }
 
     static List<Preview.Line> plannedSteps(ReadinessForecast readinessForecast, ClusterView cluster) {
@@ -115,7 +115,7 @@ public final class LiveReadiness implements ReadinessQueries {
     @Override
     public Optional<RecoveryExplanationDocument> explainRecovery(ClusterView cluster) {
         Instant now = clock.instant();
-        NodesReport report = nodes();
+        NodesReport report = nodesReport();
         ReadinessEvaluator readinessEvaluator = evaluator(cluster, report, now);
         List<ReadinessForecast> failureForecasts = readinessEvaluator.currentFailures();
         return Optional.of(RecoveryExplanationDocument.of(
@@ -153,7 +153,7 @@ public final class LiveReadiness implements ReadinessQueries {
     }
 
     private FleetReadiness compute(FleetView fleet, Optional<Defect> leaderDefect, Instant now) {
-        NodesReport report = nodes();
+        NodesReport report = nodesReport();
         List<Readiness> clusters = fleet.clusters().stream()
                 .map(cluster -> LeaderHealth.applyTo(leaderDefect, Readiness.of(evaluator(cluster, report, now))))
                 .toList();

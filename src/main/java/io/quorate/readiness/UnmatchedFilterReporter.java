@@ -31,7 +31,7 @@ public final class UnmatchedFilterReporter {
         if (readModel.leadership().isLeader()) {
             tracker.update(filters.get().unmatchedEntries(readModel.view()))
                     .forEach(entry ->
-                            system.log().warn("{}; the entry may be mistyped or out of date", entry.sentence()));
+                            system.log().warn("{}; the entry may be mistyped or out of date", entry.describe()));
         }
     }
 }

@@ -67,14 +67,14 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
                 .filter(member -> member.instance()
                         .map(instance -> !instance.clusterAlias().isEmpty())
                         .orElse(false))
-                .filter(member -> !isLostInRecovery(member, now) && canNameCluster(member))
+                .filter(member -> !isLostInRecovery(member, now) && isReportedAliasUsable(member))
                 .findFirst();
         return reportingMember.map(member -> new Claim(
                 topology.name(),
                 reportedAlias(member),
                 rank(member, topology)
                         + (reportedAlias(member).equals(currentAlias)
-                                ? CURRENT_HOLDER_RANK + continuityRank(topology, registry)
+                                ? CURRENT_HOLDER_RANK + rankAfterSplit(topology, registry)
                                 : 0)));
     }
 
@@ -83,7 +83,7 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
      * alias resolves to the primary that is published in the key-value stores. If no part has that primary, the part
      * with the most servers gets the alias.
      */
-    private static int continuityRank(Topology topology, ClusterRegistry registry) {
+    private static int rankAfterSplit(Topology topology, ClusterRegistry registry) {
         if (registry.findByName(registry.recordedName(topology)).isPresent()) {
             return MAX_SERVERS_RANK + RECORDED_PRIMARY_RANK;
         }
@@ -99,7 +99,7 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
      * Whether the server's answer to the alias query can be used. A multi-source replica's answer is ignored, because
      * it may be the alias of any of the replica's clusters.
      */
-    private static boolean canNameCluster(Member member) {
+    private static boolean isReportedAliasUsable(Member member) {
         return member.observation().multiSource().isEmpty() || member.depth() == 0;
     }
 

@@ -99,7 +99,7 @@ public final class LiveReadModel implements ReadModel, ViewPublisher {
     }
 
     @Override
-    public void withdraw(String clusterName) {
+    public void removeCluster(String clusterName) {
         enqueue(clusterName, Optional.empty());
         emit(new FleetEvent.ClusterRemoved(clusterName));
     }

@@ -13,7 +13,7 @@ public final class ProbeConcurrency {
      *
      * @param activeProbes the number of probes running at its start
      */
-    public record Second(Instant startTime, int activeProbes) {}
+    public record ConcurrencySample(Instant startTime, int activeProbes) {}
 
     private ProbeConcurrency() {}
 
@@ -23,7 +23,7 @@ public final class ProbeConcurrency {
      * @param samples all probes that ended in the period
      * @param secondCount the number of seconds, ending now
      */
-    public static List<Second> of(List<ProbeSample> samples, int secondCount, Instant now) {
+    public static List<ConcurrencySample> of(List<ProbeSample> samples, int secondCount, Instant now) {
         Instant firstSecond = now.truncatedTo(ChronoUnit.SECONDS).minusSeconds(secondCount - 1L);
         int[] activeProbes = new int[secondCount];
         for (ProbeSample sample : samples) {
@@ -33,9 +33,9 @@ public final class ProbeConcurrency {
                 activeProbes[(int) second]++;
             }
         }
-        List<Second> seconds = new ArrayList<>();
+        List<ConcurrencySample> seconds = new ArrayList<>();
         for (int i = 0; i < secondCount; i++) {
-            seconds.add(new Second(firstSecond.plusSeconds(i), activeProbes[i]));
+            seconds.add(new ConcurrencySample(firstSecond.plusSeconds(i), activeProbes[i]));
         }
         return seconds;
     }

@@ -68,7 +68,8 @@ final class ViewBuilder {
             cluster(name).ifPresent(view -> put(view.withAnnotations(state.annotationsIn(name))));
         }
         BiConsumer<String, Optional<LiveReadModel.Update>> applyAndTrack = (name, update) -> {
-            if (applyUpdate(name, update, state) || !claim(name, state, now).equals(aliases.claimOf(name))) {
+            if (applyUpdate(name, update, state)
+                    || !aliasClaim(name, state, now).equals(aliases.claimOf(name))) {
                 changedClusters.add(name);
             }
         };
@@ -93,7 +94,7 @@ final class ViewBuilder {
         }
         Set<String> possiblyRenamedClusters = new HashSet<>();
         changedClusters.forEach(
-                name -> possiblyRenamedClusters.addAll(aliases.replaceClaim(name, claim(name, state, now))));
+                name -> possiblyRenamedClusters.addAll(aliases.replaceClaim(name, aliasClaim(name, state, now))));
         for (String name : possiblyRenamedClusters) {
             cluster(name).ifPresent(view -> put(view.withIdentity(identityOf(name, state.clusters()))));
             aliases.setDisplayedAlias(
@@ -220,7 +221,7 @@ final class ViewBuilder {
                 .orElse(Instant.MIN);
     }
 
-    private Optional<ClusterNaming.Claim> claim(String name, ReplicatedState state, Instant now) {
+    private Optional<ClusterNaming.Claim> aliasClaim(String name, ReplicatedState state, Instant now) {
         return cluster(name)
                 .flatMap(view -> naming.claim(view.topology(), state.metadata().aliasOverrides(), state.clusters(), now)
                         .filter(claim -> !hasFencedRoot(view)));

@@ -27,7 +27,7 @@ public interface ViewPublisher {
     }
 
     /** Removes a cluster that no longer exists or was renamed. */
-    void withdraw(String clusterName);
+    void removeCluster(String clusterName);
 
     /** Records that an automatic recovery was refused. */
     void recoveryBlocked(BlockedRecovery blockedRecovery);

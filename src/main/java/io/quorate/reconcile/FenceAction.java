@@ -91,7 +91,7 @@ final class FenceAction {
         if (repair instanceof ServerRepair.EnforceFence enforce) {
             enforce(enforce.server(), enforce.wasChangedBySql());
         } else if (repair instanceof ServerRepair.ChangeStatus change) {
-            commit(change.event(), change.messageSuffix());
+            commitStatusChange(change.event(), change.messageSuffix());
         } else if (repair instanceof ServerRepair.ResolveUnfinishedFailover resolution) {
             resolveUnfinishedFailover(resolution.candidateHasReplicas());
         } else if (repair instanceof ServerRepair.RecordRejoin rejoin) {
@@ -121,10 +121,14 @@ final class FenceAction {
                 return;
             }
             ForcedReadOnly.set(
-                    gateway, services.gateways().forOperations(key), /* superReadOnly= */ true, READ_ONLY_TIMEOUT, services.tasks());
+                    gateway,
+                    services.gateways().forOperations(key),
+                    /* superReadOnly= */ true,
+                    READ_ONLY_TIMEOUT,
+                    services.tasks());
             disableEvents(gateway, server);
         }
-        commit(
+        commitStatusChange(
                 Event.FENCED,
                 (status.state() == State.FENCED ? " became writable again" : " came back writable")
                         + " and was set read-only; it stays fenced until you run rejoin or release-fence");
@@ -150,7 +154,7 @@ final class FenceAction {
         boolean isPromoted = evidence.isCandidatePromoted()
                 || (candidateHasReplicas
                         && evidence.serverLookup().apply(status.primary()).isEmpty());
-        commit(isPromoted ? Event.FENCE : Event.REJOINED, "");
+        commitStatusChange(isPromoted ? Event.FENCE : Event.REJOINED, "");
     }
 
     private void recordRejoin(InstanceKey source) throws ServerException {
@@ -159,10 +163,10 @@ final class FenceAction {
                 gateway.clients().setOfflineMode(false);
             }
         }
-        commit(Event.REJOINED, " rejoined: it replicates from " + source);
+        commitStatusChange(Event.REJOINED, " rejoined: it replicates from " + source);
     }
 
-    private void commit(Event event, String messageSuffix) {
+    private void commitStatusChange(Event event, String messageSuffix) {
         if (!isRepairStillValid()) {
             return;
         }
@@ -193,7 +197,7 @@ final class FenceAction {
     }
 
     private boolean isPrimaryAgain() {
-        return evidence.isPrimaryAgain(policy().promotion().isApplied());
+        return evidence.isPrimaryAgain(policy().promotion().appliesMySqlPromotion());
     }
 
     private RecoveryPolicy policy() {

@@ -122,11 +122,11 @@ public final class Reconciler {
             Optional.ofNullable(schedules.get(observation.key())).ifPresent(RepairSchedule::resetAsFollower);
             return;
         }
-        statuses.migrate();
+        statuses.proposeMigrationIfNeeded();
         enqueue(observation.key(), Trigger.PROBE);
         statuses.of(log.state())
                 .findByPrimary(observation.key())
-                .filter(FenceRules::isTracked)
+                .filter(FenceRules::appliesTo)
                 .forEach(status -> enqueue(status.key(), Trigger.PRIMARY_PROBE));
     }
 

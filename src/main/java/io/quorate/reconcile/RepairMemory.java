@@ -54,7 +54,7 @@ final class RepairMemory {
             ServerStatuses statuses,
             Optional<Observation> observation,
             Instant now) {
-        if (statuses.of(key).filter(FenceRules::isTracked).isEmpty()) {
+        if (statuses.of(key).filter(FenceRules::appliesTo).isEmpty()) {
             startTimeWhenLastReadOnly = Optional.empty();
         } else {
             observation

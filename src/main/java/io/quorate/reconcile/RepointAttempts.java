@@ -169,11 +169,11 @@ final class RepointAttempts {
                         && channel.ioThread() != ThreadState.STOPPED);
         // Remember that the replica should run: an attempt that fails half-way leaves it stopped, which would look like
         // an operator's decision.
-        shouldReplicate |= planner.shouldStartReplication(replica) || isStoppedByReconnect(replica);
+        shouldReplicate |= planner.shouldStartReplication(replica) || isStoppedByForcedReconnect(replica);
         return planner.decide(replica, blockage, target, shouldReplicate);
     }
 
-    private boolean isStoppedByReconnect(Instance replica) {
+    private boolean isStoppedByForcedReconnect(Instance replica) {
         return ReconnectIntent.of(services.log().state(), key).isPresent()
                 && replica.channel()
                         .filter(channel -> channel.sqlThread().isRunning())

@@ -33,8 +33,8 @@ final class TrackedStatuses {
     }
 
     /**
-     * The statuses in the given state. The result is cached because, until {@link #migrate} has stored the statuses,
-     * they must be derived from the whole recovery history.
+     * The statuses in the given state. The result is cached because, until {@link #proposeMigrationIfNeeded} has stored
+     * the statuses, they must be derived from the whole recovery history.
      */
     ServerStatuses of(ReplicatedState state) {
         return refresh(state.recoveries());
@@ -51,7 +51,7 @@ final class TrackedStatuses {
      * Proposes to store the server statuses explicitly (format 2) once every Raft member supports that. In format 1
      * they are derived from the recovery history.
      */
-    synchronized void migrate() {
+    synchronized void proposeMigrationIfNeeded() {
         if (log.state().recoveries().statuses().isEmpty() && migration.isDone() && log.supports(Formats.V2)) {
             migration = log.propose(new RecoveryChange.MigrateServerStatuses(tasks.instant()))
                     .toCompletableFuture();

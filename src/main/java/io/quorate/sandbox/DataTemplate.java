@@ -26,12 +26,12 @@ final class DataTemplate {
 
     private final Path cacheFolder;
     private final Path workFolder;
-    private final Consumer<String> messages;
+    private final Consumer<String> progressListener;
 
-    DataTemplate(Path cacheFolder, Path workFolder, Consumer<String> messages) {
+    DataTemplate(Path cacheFolder, Path workFolder, Consumer<String> progressListener) {
         this.cacheFolder = cacheFolder;
         this.workFolder = workFolder;
-        this.messages = messages;
+        this.progressListener = progressListener;
     }
 
     /** Copies the template to a directory that does not exist yet. */
@@ -54,7 +54,8 @@ final class DataTemplate {
         FolderLock.withLock(template, () -> {
             if (!Files.exists(template)) {
                 createTemplate(template, installation);
-                messages.accept("Prepared a data directory of " + installation.distribution() + " in " + template);
+                progressListener.accept(
+                        "Prepared a data directory of " + installation.distribution() + " in " + template);
             }
         });
         return template;

@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param version as in MySQL's version comments: 80031 for 8.0.31, 101119 for 10.11.19
  * @param baseFolder the value of {@code --basedir}
- * @param server the server's executable
+ * @param executable the server's executable
  * @param loader arguments to put before the executable, such as its own dynamic loader; often empty
  * @param libraries folder for {@code LD_LIBRARY_PATH}, if the system lacks some libraries
  * @param shareFolder folder with the error messages and, for MariaDB, the scripts of the system tables
@@ -19,7 +19,7 @@ record Installation(
         ServerDistribution distribution,
         int version,
         Path baseFolder,
-        Path server,
+        Path executable,
         List<String> loader,
         Optional<Path> libraries,
         Path shareFolder) {
@@ -39,11 +39,12 @@ record Installation(
     /** The start of the command line: the loader, if any, and the executable. */
     List<String> program() {
         List<String> program = new ArrayList<>(loader);
-        program.add(server.toString());
+        program.add(executable.toString());
         return program;
     }
 
     Installation withLibraries(Path folder) {
-        return new Installation(distribution, version, baseFolder, server, loader, Optional.of(folder), shareFolder);
+        return new Installation(
+                distribution, version, baseFolder, executable, loader, Optional.of(folder), shareFolder);
     }
 }

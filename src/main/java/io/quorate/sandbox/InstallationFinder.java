@@ -98,7 +98,7 @@ final class InstallationFinder {
         Matcher matcher = VERSION.matcher(result.output());
         if (!result.isSuccess() || !matcher.find()) {
             throw new DistributionUnavailable(
-                    installation.distribution(), installation.server() + " failed to start: " + result.lastLine());
+                    installation.distribution(), installation.executable() + " failed to start: " + result.lastLine());
         }
         int version = 10_000 * Integer.parseInt(matcher.group(1))
                 + 100 * Integer.parseInt(matcher.group(2))
@@ -107,7 +107,7 @@ final class InstallationFinder {
                 installation.distribution(),
                 version,
                 installation.baseFolder(),
-                installation.server(),
+                installation.executable(),
                 installation.loader(),
                 installation.libraries(),
                 installation.shareFolder());

@@ -36,7 +36,7 @@ public record ReplicaSpec(
     }
 
     /** Makes clients reach the replica through a {@link StallableLink}. */
-    public ReplicaSpec behindLink() {
+    public ReplicaSpec behindStallableLink() {
         return with(ServerSpec::behindLink);
     }
 

@@ -57,7 +57,7 @@ final class SharedLibraries {
         Shell.Result ldd = Shell.run(
                 Duration.ofMinutes(2),
                 installation.baseFolder(),
-                List.of("ldd", installation.server().toString()));
+                List.of("ldd", installation.executable().toString()));
         return NOT_FOUND.matcher(ldd.output()).results().map(m -> m.group(1)).toList();
     }
 

@@ -59,7 +59,7 @@ public final class StallableLink implements AutoCloseable {
     }
 
     /** Stalls all connections except those of one account. A new connection still receives the server's greeting. */
-    public void stallAllBut(String account) {
+    public void stallAllExceptAccount(String account) {
         setStallFilter(user -> user.isPresent() && !user.get().equals(account));
     }
 

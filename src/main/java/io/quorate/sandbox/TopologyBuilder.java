@@ -34,7 +34,7 @@ public final class TopologyBuilder {
     }
 
     /** Puts each server behind its own {@link StallableLink}. */
-    public TopologyBuilder behindLinks() {
+    public TopologyBuilder behindStallableLinks() {
         commonSpec = commonSpec.behindLink();
         return this;
     }

@@ -28,7 +28,7 @@ public record Recoveries(FleetLookup fleet, Changes changes, Ports ports) {
     }
 
     /** Recovers the failed server. This method has no dry run; use {@link #preview} for that. */
-    public CompletionStage<RecoveryCommands.Recovered> recover(
+    public CompletionStage<RecoveryCommands.ManualRecoveryResult> recover(
             Requester requester, InstanceKey failedServer, Optional<InstanceKey> candidate, boolean skipHooks) {
         return commands(requester, "recover " + failedServer).recover(failedServer, candidate, skipHooks);
     }

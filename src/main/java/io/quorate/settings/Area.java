@@ -53,7 +53,7 @@ public final class Area {
         return text(name, "");
     }
 
-    KeyBuilder<String> word(String name, String defaultValue, String... allowedWords) {
+    KeyBuilder<String> choice(String name, String defaultValue, String... allowedWords) {
         return new KeyBuilder<>(keys::add, name, KeyType.WORD, defaultValue).oneOf(allowedWords);
     }
 

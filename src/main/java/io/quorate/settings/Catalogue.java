@@ -87,7 +87,7 @@ public final class Catalogue {
     private static void validate(Key<?> key) {
         key.aliasTarget().ifPresent(name -> {
             Key<?> target = get(name);
-            if (target.type() != key.type() || !target.isCurrent()) {
+            if (target.type() != key.type() || !target.isNeitherAliasNorObsolete()) {
                 throw new IllegalStateException(key.name() + " cannot be an alias of " + name
                         + ", which has another type, is obsolete or is itself an alias");
             }

@@ -83,16 +83,16 @@ public final class DiscoveryKeys {
                     "DeadInstanceDiscoveryLogsEnabled", false)
             .from(Origin.PERCONA)
             .doc("Log when a server becomes unreachable, is retried or returns.");
-    public static final Key<String> HOSTNAME_RESOLVE_METHOD = AREA.word(
+    public static final Key<String> HOSTNAME_RESOLVE_METHOD = AREA.choice(
                     "HostnameResolveMethod", "default", "", "none", "default", "cname", "ip", "addr")
             .requiresRestart()
-            .fallbackWord("default")
+            .fallbackForInvalidValue("default")
             .doc("How host names are normalized. `none` and `default` leave the name unchanged. `ip`"
                     + " replaces the name with its IP address. `cname` resolves the name to an IP address, and"
                     + " then looks up that address in reverse DNS or the hosts file; if the lookup finds no name,"
                     + " the original name is kept. `addr` works like `cname`, and also looks up the name of a"
                     + " server that was specified by IP address.");
-    public static final Key<String> MYSQL_HOSTNAME_RESOLVE_METHOD = AREA.word(
+    public static final Key<String> MYSQL_HOSTNAME_RESOLVE_METHOD = AREA.choice(
                     "MySQLHostnameResolveMethod",
                     "@@hostname",
                     "",
@@ -103,7 +103,7 @@ public final class DiscoveryKeys {
                     "report_host",
                     "@@report_host")
             .requiresRestart()
-            .fallbackWord("none")
+            .fallbackForInvalidValue("none")
             .doc("MySQL variable from which Quorate reads a server's name: `hostname` or `report_host`. With"
                     + " `none`, Quorate keeps the name that it used to connect.");
     public static final Key<Boolean> SKIP_BINLOG_SERVER_UNRESOLVE_CHECK = AREA.flag(

@@ -19,7 +19,7 @@ public final class HttpSecurityKeys {
             .from(Origin.QUORATE)
             .doc("Other origins from which a browser may send requests that make changes, as"
                     + " `scheme://host[:port]`; `*` = any site.");
-    public static final Key<String> AUTHENTICATION_METHOD = AREA.word(
+    public static final Key<String> AUTHENTICATION_METHOD = AREA.choice(
                     "AuthenticationMethod", "", "", "none", "basic", "multi", "proxy", "token", "oauth")
             .requiresRestart()
             .doc("HTTP [authentication](security.md#authentication): `basic` (one account), `multi` (that"

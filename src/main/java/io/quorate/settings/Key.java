@@ -55,7 +55,7 @@ public record Key<T>(
      * Whether the key has the status {@code Implemented} or {@code Unsupported}. False for an alias, and for an
      * obsolete key that will never have an effect.
      */
-    public boolean isCurrent() {
+    public boolean isNeitherAliasNorObsolete() {
         return status instanceof Status.Implemented || status instanceof Status.Unsupported;
     }
 

@@ -29,7 +29,7 @@ final class KeyBuilder<T> {
     private int min;
     private int max = Integer.MAX_VALUE;
     private List<String> allowedWords = List.of();
-    private Optional<String> fallbackWord = Optional.empty();
+    private Optional<String> fallbackForInvalidValue = Optional.empty();
 
     KeyBuilder(Consumer<Key<?>> addToArea, String name, KeyType type, T defaultValue) {
         this.name = name;
@@ -78,8 +78,8 @@ final class KeyBuilder<T> {
     }
 
     /** Sets the word that replaces any value that is not allowed, as in orchestrator. A warning is reported. */
-    KeyBuilder<T> fallbackWord(String word) {
-        fallbackWord = Optional.of(word);
+    KeyBuilder<T> fallbackForInvalidValue(String word) {
+        fallbackForInvalidValue = Optional.of(word);
         return this;
     }
 
@@ -121,7 +121,7 @@ final class KeyBuilder<T> {
                 min,
                 max,
                 allowedWords,
-                fallbackWord,
+                fallbackForInvalidValue,
                 description);
         addToArea.accept(key);
         return key;

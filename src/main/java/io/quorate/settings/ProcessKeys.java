@@ -23,7 +23,7 @@ public final class ProcessKeys {
     public static final Key<String> URL_PREFIX = AREA.text("URLPrefix")
             .requiresRestart()
             .doc("Path prefix of the web UI and API behind a shared proxy, such as `/orchestrator`.");
-    public static final Key<String> API_DIALECT = AREA.word("APIDialect", "orchestrator", "orchestrator", "ham4db")
+    public static final Key<String> API_DIALECT = AREA.choice("APIDialect", "orchestrator", "orchestrator", "ham4db")
             .from(Origin.QUORATE)
             .doc("Selects the [format of responses](api-v1.md#ham4db) under `/api/`. The default changes to"
                     + " `ham4db` if a configuration file contains a ham4db key, or if the file's name begins with"
@@ -67,9 +67,9 @@ public final class ProcessKeys {
     public static final Key<Integer> GRAPHITE_POLL_SECONDS = AREA.integer("GraphitePollSeconds", 60)
             .requiresRestart()
             .doc("Interval of the Graphite export; 0 or less = off. orchestrator always uses 60 seconds.");
-    public static final Key<String> PREPEND_MESSAGES_WITH_ORC_IDENTITY = AREA.word(
+    public static final Key<String> PREPEND_MESSAGES_WITH_ORC_IDENTITY = AREA.choice(
                     "PrependMessagesWithOrcIdentity", "", "", "none", "FQDN", "hostname", "custom")
-            .fallbackWord("none")
+            .fallbackForInvalidValue("none")
             .from(Origin.PERCONA)
             .requiresRestart()
             .doc("Prefix each API message with the node's name. The value selects which form of the name is"

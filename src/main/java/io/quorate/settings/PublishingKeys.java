@@ -14,7 +14,7 @@ public final class PublishingKeys {
             .requiresRestart()
             .doc("`host:port` of a Consul agent for [service"
                     + " discovery](../recovery/service-discovery.md); empty = off.");
-    public static final Key<String> CONSUL_SCHEME = AREA.word("ConsulScheme", "http", "http", "https")
+    public static final Key<String> CONSUL_SCHEME = AREA.choice("ConsulScheme", "http", "http", "https")
             .requiresRestart()
             .doc("Protocol of the Consul agent. With `https` its certificate is verified.");
     public static final Key<Secret> CONSUL_ACL_TOKEN =
@@ -31,9 +31,9 @@ public final class PublishingKeys {
                     "ConsulCrossDataCenterDistribution", false)
             .requiresRestart()
             .doc("Publish the address of each primary in all data centers that Consul knows.");
-    public static final Key<String> CONSUL_KV_STORE_PROVIDER = AREA.word(
+    public static final Key<String> CONSUL_KV_STORE_PROVIDER = AREA.choice(
                     "ConsulKVStoreProvider", "consul", "consul", "consul-txn", "consul_txn")
-            .fallbackWord("consul")
+            .fallbackForInvalidValue("consul")
             .requiresRestart()
             .doc("All values have the same effect: Quorate writes a cluster's keys in one transaction, so"
                     + " that Consul can reject a write from a node with outdated information.");
@@ -91,7 +91,7 @@ public final class PublishingKeys {
             .from(Origin.PROXYSQL)
             .unsupported(Status.Unsupported.PROXYSQL)
             .doc("Host group of the replicas; 0 = none.");
-    public static final Key<String> PROXYSQL_PRE_FAILOVER_ACTION = AREA.word(
+    public static final Key<String> PROXYSQL_PRE_FAILOVER_ACTION = AREA.choice(
                     "ProxySQLPreFailoverAction", "offline_soft", "offline_soft", "weight_zero", "none")
             .from(Origin.PROXYSQL)
             .unsupported(Status.Unsupported.PROXYSQL)

@@ -10,7 +10,7 @@ public final class RaftKeys {
 
     public static final Key<Boolean> RAFT_ENABLED =
             AREA.flag("RaftEnabled", false).requiresRestart().doc("Run as a member of a Raft cluster.");
-    public static final Key<String> LOG_MODE = AREA.word("LogMode", "auto", "auto", "raft", "shared", "single")
+    public static final Key<String> LOG_MODE = AREA.choice("LogMode", "auto", "auto", "raft", "shared", "single")
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("Where Quorate logs changes to its own state. `raft` replicates the log between the nodes."
@@ -119,7 +119,7 @@ public final class RaftKeys {
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("CA certificates that verify other nodes (PEM); empty = `SSLCAFile`.");
-    public static final Key<String> PROBE_ASSIGNMENT = AREA.word("ProbeAssignment", "all", "all", "shared")
+    public static final Key<String> PROBE_ASSIGNMENT = AREA.choice("ProbeAssignment", "all", "all", "shared")
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("With `all`, each node probes every server. With `shared`, the nodes divide the servers"

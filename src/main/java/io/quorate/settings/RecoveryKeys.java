@@ -163,7 +163,8 @@ public final class RecoveryKeys {
                     + " failover. Fencing (keeping the old primary read-only) continues beyond this time. The"
                     + " value 0 is special: Quorate then sets the old primary read-only just once, and only if that"
                     + " server returns within a minute of the failover.");
-    public static final Key<String> AUTOMATIC_REJOIN = AREA.word("AutomaticRejoin", "never", "never", "attach", "clone")
+    public static final Key<String> AUTOMATIC_REJOIN = AREA.choice(
+                    "AutomaticRejoin", "never", "never", "attach", "clone")
             .from(Origin.QUORATE)
             .perCluster("onReturn")
             .doc("What to do when a replaced primary or a lost replica returns. With `\"never\"`, Quorate"
@@ -213,7 +214,7 @@ public final class RecoveryKeys {
             .from(Origin.PROXYSQL)
             .doc("Mark a recovery as failed if a post-failover hook fails; nothing is rolled back."
                     + " Hooks that end in `&` are exempt.");
-    public static final Key<String> FAILURE_AGREEMENT = AREA.word("FailureAgreement", "leader", "leader", "quorum")
+    public static final Key<String> FAILURE_AGREEMENT = AREA.choice("FailureAgreement", "leader", "leader", "quorum")
             .from(Origin.QUORATE)
             .doc("Which nodes must see the primary as dead: only the `leader`, as in orchestrator, or"
                     + " a `quorum`.");

@@ -108,7 +108,7 @@ public final class TopologyKeys {
             .from(Origin.QUORATE)
             .doc("Table for the test write, as `schema.table`; created if missing. `MySQLTopologyUser` needs"
                     + " SELECT, INSERT and UPDATE on the table, and also CREATE if the table does not exist yet.");
-    public static final Key<String> PROVIDER_TYPE = AREA.word("ProviderType", "mysql", "mysql", "postgresql")
+    public static final Key<String> PROVIDER_TYPE = AREA.choice("ProviderType", "mysql", "mysql", "postgresql")
             .from(Origin.PROXYSQL)
             .unsupported(Status.Unsupported.POSTGRESQL)
             .doc("Type of the monitored servers.");
@@ -120,7 +120,7 @@ public final class TopologyKeys {
             .from(Origin.PROXYSQL)
             .unsupported(Status.Unsupported.POSTGRESQL)
             .doc("Password of `PostgreSQLTopologyUser`.");
-    public static final Key<String> POSTGRESQL_SSL_MODE = AREA.word(
+    public static final Key<String> POSTGRESQL_SSL_MODE = AREA.choice(
                     "PostgreSQLSSLMode", "require", "disable", "require", "verify-ca", "verify-full")
             .from(Origin.PROXYSQL)
             .unsupported(Status.Unsupported.POSTGRESQL)

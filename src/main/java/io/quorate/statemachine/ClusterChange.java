@@ -70,7 +70,7 @@ public sealed interface ClusterChange extends Change {
             String override = overrides.getOrDefault(from, alias);
             SortedMap<String, String> remainingOverrides = ServerMetadata.minus(overrides, from);
             return Transition.done(state.with(state.clusters().renamed(from, to))
-                    .with(state.recoveries().withStatuses(this::movePrimary))
+                    .with(state.recoveries().withStatuses(this::withNewPrimary))
                     .with(state.metadata()
                             .withAliasOverrides(
                                     override.isEmpty()
@@ -78,7 +78,7 @@ public sealed interface ClusterChange extends Change {
                                             : ServerMetadata.plus(remainingOverrides, to, override))));
         }
 
-        private ServerStatuses movePrimary(ServerStatuses statuses) {
+        private ServerStatuses withNewPrimary(ServerStatuses statuses) {
             return InstanceKey.parse(from)
                     .flatMap(oldPrimary -> InstanceKey.parse(to)
                             .map(newPrimary -> statuses.withPrimaryChanged(oldPrimary, newPrimary)))

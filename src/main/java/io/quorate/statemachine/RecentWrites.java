@@ -43,8 +43,8 @@ final class RecentWrites {
     /** All writes after this revision are retained. */
     private final long completeAfter;
 
-    private RecentWrites(Chain newerChain, Chain olderChain, long completeAfter) {
-        this.younger = newerChain;
+    private RecentWrites(Chain youngerChain, Chain olderChain, long completeAfter) {
+        this.younger = youngerChain;
         this.older = olderChain;
         this.completeAfter = completeAfter;
     }

@@ -61,18 +61,18 @@ public record RecoveryHistory(
                 : List.of(recovery.uid(), recovery.isRunning(), failedServer, successor);
     }
 
-    private List<RecoveryRecord> findRecoveries(Object key) {
-        return IndexedList.of(recoveries, RecoveryHistory::recoveryKeys).find(key);
+    private List<RecoveryRecord> findByIndexKey(Object indexKey) {
+        return IndexedList.of(recoveries, RecoveryHistory::recoveryKeys).find(indexKey);
     }
 
     /** The recoveries that have not ended, oldest first. */
     public List<RecoveryRecord> running() {
-        return findRecoveries(/* isRunning */ true);
+        return findByIndexKey(/* isRunning */ true);
     }
 
     /** The recoveries in which the server failed or was the successor, oldest first. */
     public List<RecoveryRecord> involving(InstanceKey server) {
-        return findRecoveries(server);
+        return findByIndexKey(server);
     }
 
     /**
@@ -103,7 +103,7 @@ public record RecoveryHistory(
     }
 
     public Optional<RecoveryRecord> recovery(String uid) {
-        return findRecoveries(uid).stream().findFirst();
+        return findByIndexKey(uid).stream().findFirst();
     }
 
     /**

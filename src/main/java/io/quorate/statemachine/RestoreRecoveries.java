@@ -107,7 +107,7 @@ public record RestoreRecoveries(
         allDetections.forEach(d -> d.recoveryUid().ifPresent(uid -> detectionIds.put(uid, d.id())));
         ServerStatuses statuses = history.serverStatuses();
         for (ServerStatus fence : fences) {
-            statuses = statuses.plus(fence);
+            statuses = statuses.withStatus(fence);
         }
         return new RecoveryHistory(
                 allDetections,

@@ -64,8 +64,8 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
             return this;
         }
         return fencesOldPrimary(recovery) && !isFenced(recovery.failure().key())
-                ? minus(candidate).plus(statusOfFailedPrimary(recovery, candidate, State.REPLACING))
-                : minus(candidate);
+                ? withoutStatus(candidate).withStatus(statusOfFailedPrimary(recovery, candidate, State.REPLACING))
+                : withoutStatus(candidate);
     }
 
     /** Updates the statuses when a recovery has published its candidate as the primary. */
@@ -89,7 +89,7 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
         for (InstanceKey lostReplica : recovery.result().orElseThrow().lostReplicas()) {
             if (!updatedStatuses.isFenced(lostReplica)
                     && updatedStatuses.statusSetBy(recovery.uid(), lostReplica).isEmpty()) {
-                updatedStatuses = updatedStatuses.plus(
+                updatedStatuses = updatedStatuses.withStatus(
                         ServerStatus.initial(recovery, lostReplica, successor.get(), State.LOST, timeOf(recovery)));
             }
         }
@@ -102,8 +102,8 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
                 .filter(status -> status.state() != State.REPLACING)
                 .isPresent();
         State state = fencesOldPrimary(recovery) ? State.FENCE_PENDING : State.LOST;
-        return (isReplacementRecorded ? this : plus(statusOfFailedPrimary(recovery, successor, state)))
-                .minus(successor)
+        return (isReplacementRecorded ? this : withStatus(statusOfFailedPrimary(recovery, successor, state)))
+                .withoutStatus(successor)
                 .withPrimaryChanged(failedServer, successor);
     }
 
@@ -128,7 +128,7 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
             if (status.primary().equals(from) && !isFenced(to)) {
                 boolean wasReplaced =
                         isBeingReplacedByCandidate(status) && !status.key().equals(to);
-                updatedStatuses = updatedStatuses.plus(status.withPrimary(to)
+                updatedStatuses = updatedStatuses.withStatus(status.withPrimary(to)
                         .with(wasReplaced ? State.FENCE_PENDING : status.state(), status.since()));
             }
         }
@@ -147,7 +147,7 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
                 .or(() -> recovery.flatMap(existingRecovery -> initialStatus(existingRecovery, key, event, at)))
                 .filter(ServerStatus::isUnresolved)
                 .filter(status -> !status.isFenced() || (event != Event.LOST && event != Event.REPOINT_PENDING))
-                .map(status -> plus(applyEvent(status, event, at).with(Flag.MIGRATED, false)));
+                .map(status -> withStatus(applyEvent(status, event, at).with(Flag.MIGRATED, false)));
     }
 
     private Optional<ServerStatus> initialStatus(RecoveryRecord recovery, InstanceKey key, Event event, Instant at) {
@@ -200,7 +200,7 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
         for (ServerStatus status : all()) {
             if (status.since().isBefore(cutoff)
                     && !(status.isUnresolved() && monitoredServers.contains(status.key()))) {
-                updatedStatuses = updatedStatuses.minus(status.key());
+                updatedStatuses = updatedStatuses.withoutStatus(status.key());
             }
         }
         return updatedStatuses;
@@ -217,11 +217,11 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
         return of(key).filter(status -> status.recoveryUid().equals(uid));
     }
 
-    ServerStatuses plus(ServerStatus status) {
+    ServerStatuses withStatus(ServerStatus status) {
         return new ServerStatuses(indexed(byKey).plus(status.key(), status));
     }
 
-    ServerStatuses minus(InstanceKey key) {
+    ServerStatuses withoutStatus(InstanceKey key) {
         return new ServerStatuses(indexed(byKey).minus(key));
     }
 

@@ -138,7 +138,7 @@ public final class StatusMigration {
                 .filter(status -> status.state() != State.LOST)
                 .isEmpty();
         if (isTracked && isNew && !key.equals(primary)) {
-            statuses = statuses.plus(ServerStatus.initial(recovery, key, primary, State.FENCE_PENDING, at)
+            statuses = statuses.withStatus(ServerStatus.initial(recovery, key, primary, State.FENCE_PENDING, at)
                     .with(Flag.MIGRATED, isLegacyMessage));
         }
     }
@@ -151,7 +151,7 @@ public final class StatusMigration {
     private void update(RecoveryRecord recovery, InstanceKey key, UnaryOperator<ServerStatus> change) {
         statuses = statuses.statusSetBy(recovery.uid(), key)
                 .map(change)
-                .map(statuses::plus)
+                .map(statuses::withStatus)
                 .orElse(statuses);
     }
 }

@@ -21,14 +21,14 @@ final class ChangedServers {
     /** The servers to probe because of the changes between two states of the same replicated log. */
     static Set<InstanceKey> between(ReplicatedState before, ReplicatedState after) {
         Set<InstanceKey> keys = new TreeSet<>();
-        addUnlockedServers(
+        addServersWhoseMaintenanceEnded(
                 keys, before.metadata().maintenances(), after.metadata().maintenances());
         addServersOfEndedRecoveries(keys, before.recoveries().recoveries(), after);
         addNewPrimaries(keys, before.clusters(), after.clusters());
         return keys;
     }
 
-    private static void addUnlockedServers(
+    private static void addServersWhoseMaintenanceEnded(
             Set<InstanceKey> keys,
             SortedMap<InstanceKey, Maintenance> before,
             SortedMap<InstanceKey, Maintenance> after) {

@@ -43,13 +43,13 @@ public final class ClusterMatcher {
      * How long a topology's servers must stay the same before it counts as stable. Operators move replicas one at a
      * time, with pauses, so one cluster can look like several for minutes.
      */
-    static final Duration STABLE_AFTER = Duration.ofMinutes(10);
+    static final Duration MEMBERS_STABLE_AFTER = Duration.ofMinutes(10);
 
     /**
      * How long a cluster must appear to have a new primary before that is recorded. The probes that show the change
      * arrive at different times.
      */
-    static final Duration CONFIRMED_AFTER = Duration.ofSeconds(3);
+    static final Duration NEW_PRIMARY_CONFIRMED_AFTER = Duration.ofSeconds(3);
 
     public enum PrimaryState {
         /** A failover has replaced the primary, so no recorded cluster moves to this topology. */
@@ -176,7 +176,7 @@ public final class ClusterMatcher {
         });
         bestMatches.values().stream()
                 .flatMap(match -> match.hasSameName()
-                        ? updateChange(match, recordedMembers, fencedMembers, now).stream()
+                        ? membersAndAliasUpdate(match, recordedMembers, fencedMembers, now).stream()
                         : Stream.of(renameChange(match)))
                 .forEach(changes::add);
         topologiesByName.values().stream()
@@ -202,7 +202,7 @@ public final class ClusterMatcher {
 
     private boolean isStable(ObservedTopology topology, Instant now) {
         TimedValue<Set<InstanceKey>> membership = memberships.get(topology.name());
-        return membership != null && membership.hasLasted(STABLE_AFTER, now);
+        return membership != null && membership.hasLasted(MEMBERS_STABLE_AFTER, now);
     }
 
     // ---- locating the recorded clusters
@@ -253,7 +253,7 @@ public final class ClusterMatcher {
                         now);
                 updatedRenames.put(entry.id(), pendingRename);
                 betterMatch
-                        .filter(match -> pendingRename.hasLasted(CONFIRMED_AFTER, now))
+                        .filter(match -> pendingRename.hasLasted(NEW_PRIMARY_CONFIRMED_AFTER, now))
                         .filter(match -> entry.members().stream().noneMatch(primariesInRecovery::contains))
                         .ifPresent(matches::add);
             } else {
@@ -321,7 +321,7 @@ public final class ClusterMatcher {
      * The update of the cluster's recorded members and alias, if any. New members are recorded at once. Members are
      * removed only once the topology is stable, because a disconnected server often returns.
      */
-    private Optional<ClusterChange> updateChange(
+    private Optional<ClusterChange> membersAndAliasUpdate(
             Match match, RecordedMembers recordedMembers, Set<InstanceKey> fencedMembers, Instant now) {
         Entry entry = match.entry();
         ObservedTopology topology = match.topology();

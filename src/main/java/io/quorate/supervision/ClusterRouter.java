@@ -22,7 +22,7 @@ final class ClusterRouter {
 
     private final Function<String, SupervisedCluster> supervisorFactory;
     private final Probers probers;
-    private final MultiSourceViews views;
+    private final MultiSourceViews multiSourceViews;
     private final ClusterMap clusters = new ClusterMap();
     private final Map<InstanceKey, Observation> observations = new HashMap<>();
     private final Map<String, SupervisedCluster> supervisors = new HashMap<>();
@@ -44,10 +44,11 @@ final class ClusterRouter {
     private final Set<InstanceKey> pingedSources = new HashSet<>();
 
     /** @param supervisorFactory starts the supervisor of the named cluster */
-    ClusterRouter(Function<String, SupervisedCluster> supervisorFactory, Probers probers, MultiSourceViews views) {
+    ClusterRouter(
+            Function<String, SupervisedCluster> supervisorFactory, Probers probers, MultiSourceViews multiSourceViews) {
         this.supervisorFactory = supervisorFactory;
         this.probers = probers;
-        this.views = views;
+        this.multiSourceViews = multiSourceViews;
     }
 
     /** A live view of the latest observation of each server. */
@@ -63,8 +64,9 @@ final class ClusterRouter {
         return clusters.clusterOf(other)
                 .filter(name -> multiSourceReplicas.contains(key))
                 .flatMap(name -> Optional.ofNullable(observations.get(key))
-                        .map(latest ->
-                                views.views(latest, clusters, observations).get(name)));
+                        .map(latest -> multiSourceViews
+                                .viewsByCluster(latest, clusters, observations)
+                                .get(name)));
     }
 
     /** Whether this node has probed the server, successfully or not. */
@@ -101,7 +103,7 @@ final class ClusterRouter {
         observations.put(key, observation);
         Optional<InstanceKey> formerSource = clusters.sourceOf(key);
         Set<InstanceKey> formerOtherSources = clusters.otherSourcesOf(key);
-        MultiSourceViews.Sources sources = views.sourcesOf(observation);
+        MultiSourceViews.Sources sources = multiSourceViews.sourcesOf(observation);
         if (sources.hasViewPerCluster()) {
             multiSourceReplicas.add(key);
         } else {
@@ -138,7 +140,7 @@ final class ClusterRouter {
      * @param onIdle called on any thread for each empty cluster that has no work left; must arrange for
      *     {@link #stopSupervisorIfIdle} to be called
      */
-    void findIdle(Consumer<String> onIdle) {
+    void forEachIdleCluster(Consumer<String> onIdle) {
         Set<String> nonEmptyClusters = new HashSet<>();
         clustersByServer.values().forEach(nonEmptyClusters::addAll);
         supervisors.forEach((name, supervisor) -> {
@@ -176,7 +178,7 @@ final class ClusterRouter {
         String homeCluster = clusters.clusterOf(key).orElseThrow();
         Observation latest = observations.getOrDefault(key, Observation.unprobed(key));
         Map<String, Observation> byCluster = multiSourceReplicas.contains(key)
-                ? views.views(latest, clusters, observations)
+                ? multiSourceViews.viewsByCluster(latest, clusters, observations)
                 : Map.of(homeCluster, latest);
         removeFromClustersExcept(key, byCluster.keySet());
         byCluster.forEach((cluster, view) ->

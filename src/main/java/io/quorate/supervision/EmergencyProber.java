@@ -42,8 +42,8 @@ final class EmergencyProber {
     private final RecoveryServices services;
     private final ForcedReconnects reconnects;
     private final ReadModel readModel;
-    private final Consumer<Set<InstanceKey>> probeNow;
-    private final Consumer<ForcedReconnect> onEnded;
+    private final Consumer<Set<InstanceKey>> probeRequester;
+    private final Consumer<ForcedReconnect> reconnectResultListener;
 
     /** The replicas with a forced reconnect whose result has not reached the supervisor yet. */
     private final Set<InstanceKey> pendingReconnects = new HashSet<>();
@@ -51,20 +51,20 @@ final class EmergencyProber {
     private EmergencyThrottle throttle = EmergencyThrottle.NONE;
 
     /**
-     * @param onEnded receives the result of a reconnect on another thread; must arrange for {@link #onReconnectEnded}
-     *     to be called on the supervisor's thread
+     * @param reconnectResultListener receives the result of a reconnect on another thread; must arrange for
+     *     {@link #onReconnectEnded} to be called on the supervisor's thread
      */
     EmergencyProber(
             RecoveryServices services,
             ForcedReconnects reconnects,
             ReadModel readModel,
-            Consumer<Set<InstanceKey>> probeNow,
-            Consumer<ForcedReconnect> onEnded) {
+            Consumer<Set<InstanceKey>> probeRequester,
+            Consumer<ForcedReconnect> reconnectResultListener) {
         this.services = services;
         this.reconnects = reconnects;
         this.readModel = readModel;
-        this.probeNow = probeNow;
-        this.onEnded = onEnded;
+        this.probeRequester = probeRequester;
+        this.reconnectResultListener = reconnectResultListener;
     }
 
     /**
@@ -92,14 +92,14 @@ final class EmergencyProber {
             }
         }
         if (!serversToProbe.isEmpty()) {
-            probeNow.accept(serversToProbe);
+            probeRequester.accept(serversToProbe);
         }
         return startedReconnects;
     }
 
     void onReconnectEnded(ForcedReconnect reconnect) {
         pendingReconnects.remove(reconnect.replica());
-        probeNow.accept(Set.of(reconnect.replica()));
+        probeRequester.accept(Set.of(reconnect.replica()));
     }
 
     boolean isIdle() {
@@ -157,10 +157,12 @@ final class EmergencyProber {
             throttle = decision.updatedThrottle();
             if (decision.isAllowed()) {
                 LOG.info("Making {} reconnect to its source: {}", key, action.reason());
-                reconnects.start(key, channel.get(), now, onEnded).ifPresent(reconnect -> {
-                    pendingReconnects.add(key);
-                    startedReconnects.add(reconnect);
-                });
+                reconnects
+                        .start(key, channel.get(), now, reconnectResultListener)
+                        .ifPresent(reconnect -> {
+                            pendingReconnects.add(key);
+                            startedReconnects.add(reconnect);
+                        });
             }
         }
         return startedReconnects;

@@ -68,7 +68,7 @@ public final class LastKnownTopology {
      * Stores a successful probe if the server has changed. For a failed probe of a server that this process has never
      * reached, returns the observation with the stored last known state added.
      */
-    public Observation observe(Observation observation) {
+    public Observation recordOrFillIn(Observation observation) {
         LastKnownServer storedRecord = log.state().fleet().lastKnown().get(observation.key());
         if (observation.instance().isEmpty()) {
             return storedRecord != null && observation.failure().isPresent()

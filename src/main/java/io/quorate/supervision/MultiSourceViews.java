@@ -85,7 +85,7 @@ final class MultiSourceViews {
      *
      * @param latestObservations the latest probe of each server
      */
-    Map<String, Observation> views(
+    Map<String, Observation> viewsByCluster(
             Observation observation, ClusterMap clusters, Map<InstanceKey, Observation> latestObservations) {
         Instance fullInstance = observation.instance().orElseThrow();
         String homeCluster = clusters.clusterOf(observation.key()).orElseThrow();
@@ -93,7 +93,12 @@ final class MultiSourceViews {
         if (clusters.sourceOf(observation.key()).isPresent()) {
             views.put(
                     homeCluster,
-                    view(observation, fullInstance.channel().orElseThrow(), /* isHome= */ true, clusters, latestObservations));
+                    view(
+                            observation,
+                            fullInstance.channel().orElseThrow(),
+                            /* isHome= */ true,
+                            clusters,
+                            latestObservations));
         } else if (isPromotedMultiSourceReplica(fullInstance)) {
             views.put(
                     homeCluster,

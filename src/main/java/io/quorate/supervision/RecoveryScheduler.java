@@ -50,7 +50,7 @@ final class RecoveryScheduler {
     private final RecoveryRunner runner;
     private final ClusterVotes votes;
     private final Consumer<String> onEnded;
-    private final RecentRearrangement rearrangement = new RecentRearrangement();
+    private final RecentRearrangement recentRearrangement = new RecentRearrangement();
 
     /**
      * The failed server of each recovery that this scheduler started, by uid, until {@link #onRecoveryEnded} is called.
@@ -93,7 +93,7 @@ final class RecoveryScheduler {
      * that are over. Must be given all diagnoses of the cluster.
      */
     void scheduleRecoveries(List<Diagnosis> diagnoses, Topology topology, Instant now) {
-        rearrangement.update(topology, now);
+        recentRearrangement.update(topology, now);
         Set<InstanceKey> recoverableServers = diagnoses.stream()
                 .filter(d -> d.actionability().recovery().isPresent())
                 .map(Diagnosis::key)
@@ -108,7 +108,7 @@ final class RecoveryScheduler {
         InstanceKey key = diagnosis.key();
         Optional<RecoveryKind> requestedKind = diagnosis.actionability().recovery();
         boolean mayStart = isLeader()
-                && diagnosis.isDetected()
+                && diagnosis.shouldRecordDetection()
                 && !isShownBelowOldPrimary(key, topology)
                 && !runner.isBusy(key, requestedKind)
                 && !hasRecoveryJustEnded(key, now);
@@ -131,7 +131,7 @@ final class RecoveryScheduler {
                 .orElse(false);
         // If the recovery is switched off, the failure is only announced, as if no recovery existed for it.
         Optional<RecoveryKind> kind = requestedKind
-                .map(k -> rule(k, failure, topology, now))
+                .map(k -> startRule(k, failure, topology, now))
                 .filter(rule -> rule.rejectionReason().isEmpty() && !rule.isObserveOnly())
                 .map(RecoveryKindRule::kind);
         boolean isAnnounced =
@@ -167,7 +167,7 @@ final class RecoveryScheduler {
 
     /** Requests probes of servers whose source may be outdated. Returns whether the recovery must wait for them. */
     private boolean requestProbesIfStale(InstanceKey failedServer, Topology topology, Instant now) {
-        Set<InstanceKey> staleServers = rearrangement.serversToProbe(
+        Set<InstanceKey> staleServers = recentRearrangement.serversToProbe(
                 failedServer,
                 topology,
                 services.readModel().view(),
@@ -184,7 +184,7 @@ final class RecoveryScheduler {
      * without a recovery, so that the detection hooks alert an operator.
      */
     private boolean isConfirmedByVote(FailureSummary failure, RecoveryKind kind, Topology topology, Instant now) {
-        Tally tally = votes.of(failure.key()).orElse(null);
+        Tally tally = votes.tallyOf(failure.key()).orElse(null);
         if (tally == null) {
             return false;
         }
@@ -192,7 +192,9 @@ final class RecoveryScheduler {
             reportBlockReason(failure, kind, tally.describe(), now);
         }
         if (tally.isOverdue()
-                && history().activeDetection(failure.key(), /* actionable= */ false, now).isEmpty()) {
+                && history()
+                        .activeDetection(failure.key(), /* actionable= */ false, now)
+                        .isEmpty()) {
             start(RecoveryRequest.automatic(runner.newUid(), failure, Optional.empty(), topology));
         }
         return tally.verdict() == Tally.Verdict.CONFIRMED;
@@ -206,9 +208,10 @@ final class RecoveryScheduler {
     private boolean shouldWaitForFreshProbes(
             FailureSummary failure, RecoveryKind kind, Topology topology, Instant now) {
         ClusterPolicy policy = services.policy(topology.name());
-        boolean hasNoSettingToChange =
-                RecoveryKindRule.of(kind, policy.recovery()).rejectionReason().isEmpty()
-                        && rule(kind, failure, topology, now).rejectionReason().isPresent();
+        boolean hasNoSettingToChange = RecoveryKindRule.of(kind, policy.recovery())
+                        .rejectionReason()
+                        .isEmpty()
+                && startRule(kind, failure, topology, now).rejectionReason().isPresent();
         if (!hasNoSettingToChange) {
             noSettingToChangeSince.remove(failure.key());
             return false;
@@ -232,7 +235,7 @@ final class RecoveryScheduler {
                 && evaluateGate(failure, kind, topology, gateState.relevantTo(kind), now)
                         .isAllowed()) {
             // Cancel recoveries that only move replicas, so that they cannot delay the failover.
-            runner.cancelMinorRecoveries(failure.key(), failure.clusterName(), kind);
+            runner.cancelNonPrimaryRecoveries(failure.key(), failure.clusterName(), kind);
         }
         return decision.isAllowed();
     }
@@ -243,10 +246,11 @@ final class RecoveryScheduler {
             Topology topology,
             RecoveryGate.GateState gateState,
             Instant now) {
-        return RecoveryGate.evaluate(failure, rule(kind, failure, topology, now), topology, gateState, /* isForced= */ false, now);
+        return RecoveryGate.evaluate(
+                failure, startRule(kind, failure, topology, now), topology, gateState, /* isForced= */ false, now);
     }
 
-    private RecoveryKindRule rule(RecoveryKind kind, FailureSummary failure, Topology topology, Instant now) {
+    private RecoveryKindRule startRule(RecoveryKind kind, FailureSummary failure, Topology topology, Instant now) {
         return Adjustment.startRule(
                 kind, failure, topology, services.policy(topology.name()).recovery(), now);
     }

@@ -63,7 +63,7 @@ final class Supervisor implements SupervisedCluster {
     private final String name;
     private final SupervisionServices services;
     private final Mailbox mailbox;
-    private final Runnable onInterrupted;
+    private final Runnable onRecoveryInterrupted;
     private final EmergencyProber emergencyProber;
     private final RecoveryScheduler scheduler;
     private final ClusterVotes votes;
@@ -78,11 +78,11 @@ final class Supervisor implements SupervisedCluster {
 
     private Instant commandsPendingUntil = Instant.MIN;
 
-    private Supervisor(String name, SupervisionServices services, Mailbox mailbox, Runnable onInterrupted) {
+    private Supervisor(String name, SupervisionServices services, Mailbox mailbox, Runnable onRecoveryInterrupted) {
         this.name = name;
         this.services = services;
         this.mailbox = mailbox;
-        this.onInterrupted = onInterrupted;
+        this.onRecoveryInterrupted = onRecoveryInterrupted;
         this.memory = AnalysisMemory.startingAt(services.startedAt());
         this.topology = Topology.of(name, List.of(), key -> Annotations.NONE);
         this.emergencyProber = new EmergencyProber(
@@ -98,10 +98,11 @@ final class Supervisor implements SupervisedCluster {
     /**
      * Starts the supervisor of an empty cluster.
      *
-     * @param onInterrupted called when a recovery has exited without recording a result
+     * @param onRecoveryInterrupted called when a recovery has exited without recording a result
      */
-    static Supervisor start(String name, SupervisionServices services, Mailbox mailbox, Runnable onInterrupted) {
-        Supervisor supervisor = new Supervisor(name, services, mailbox, onInterrupted);
+    static Supervisor start(
+            String name, SupervisionServices services, Mailbox mailbox, Runnable onRecoveryInterrupted) {
+        Supervisor supervisor = new Supervisor(name, services, mailbox, onRecoveryInterrupted);
         mailbox.repeat(TICK_INTERVAL, supervisor::tick);
         mailbox.repeat(CHANGELOG_EXPIRY_INTERVAL, supervisor::expireChangelog);
         return supervisor;
@@ -224,7 +225,7 @@ final class Supervisor implements SupervisedCluster {
                         : observations.values(),
                 state.annotationsIn(name));
         if (observations.isEmpty()) {
-            services.views().withdraw(name);
+            services.views().removeCluster(name);
             votes.update(topology, List.of());
             memory = AnalysisMemory.startingAt(services.startedAt());
             return;
@@ -336,7 +337,7 @@ final class Supervisor implements SupervisedCluster {
         scheduler.onRecoveryEnded(uid, now());
         ReplicatedState state = services.recovery().log().state();
         if (state.recoveries().recovery(uid).filter(RecoveryRecord::isRunning).isPresent()) {
-            onInterrupted.run();
+            onRecoveryInterrupted.run();
         }
         // Probe all servers, so that the recovery's changes are visible at once, whichever cluster the servers belong
         // to now.

@@ -140,7 +140,7 @@ public final class Supervisors {
     }
 
     /** Runs the action after the observations that are queued now. Used to measure the backlog. */
-    public void runAfterBacklog(Runnable action) {
+    public void runAfterQueuedObservations(Runnable action) {
         mailbox.execute(action);
     }
 
@@ -320,7 +320,7 @@ public final class Supervisors {
     }
 
     private void runHousekeeping() {
-        router.findIdle(cluster -> mailbox.execute(() -> router.stopSupervisorIfIdle(cluster)));
+        router.forEachIdleCluster(cluster -> mailbox.execute(() -> router.stopSupervisorIfIdle(cluster)));
         if (!log.leadership().isLeader()) {
             return;
         }

@@ -44,7 +44,7 @@ class StallPolicyTest {
     }
 
     @Test
-    void delaysPromotionAfterATimeoutUnlessAllReplicasWereStopped() {
+    void delaysPromotionAfterAProbeTimeoutUnlessAllReplicasWereStopped() {
         assertThat(earliestPromotionTime("timeout", "db2")).contains(Topologies.NOW.plusSeconds(6));
         assertThat(earliestPromotionTime("timeout", "db2", "db3")).isEmpty();
         assertThat(earliestPromotionTime("refused", "db2")).isEmpty();

@@ -150,7 +150,7 @@ class BlockedServersIT {
     void reconnectsAReplicaThatReceivesNothingIfConfigured() throws Exception {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
-                builder -> builder.replicas(1).behindLinks(),
+                builder -> builder.replicas(1).behindStallableLinks(),
                 Map.of("InstancePollSeconds", 1, "StuckReplicaSeconds", 2, "ReconnectStuckReplicas", true))) {
             SandboxServer replica = fixture.servers().replicas().get(0);
             StallableLink link = fixture.primary().link().orElseThrow();

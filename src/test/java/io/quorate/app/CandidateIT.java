@@ -154,7 +154,7 @@ class CandidateIT {
     @Tag("long") // Also covered in the simulation by sim.cases.CandidateTest
     void givesUpOnTheMostAdvancedReplicaWhenItsNetworkStalls(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(
-                distribution, builder -> builder.behindLinks().replicas(3))) {
+                distribution, builder -> builder.behindStallableLinks().replicas(3))) {
             SandboxServer mostAdvancedReplica = fixture.server("replica1");
             List<SandboxServer> otherReplicas = List.of(fixture.server("replica2"), fixture.server("replica3"));
             otherReplicas.forEach(replica -> FailoverFixture.stopIoThread(replica));

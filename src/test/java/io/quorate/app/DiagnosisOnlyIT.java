@@ -51,10 +51,10 @@ class DiagnosisOnlyIT {
 
     @Test
     @Tag("long") // Also covered in the simulation by sim.cases.DiagnosisOnlyTest
-    void anIntermediateSourceKeepsItsReplicasUnlessOneConfirmsTheFailure() {
+    void anIntermediateSourceIsNotRecoveredUnlessAReplicaConfirmsTheFailure() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
-                builder -> builder.replica(ReplicaSpec.named("middle").behindLink())
+                builder -> builder.replica(ReplicaSpec.named("middle").behindStallableLink())
                         .replica(ReplicaSpec.named("low1").below("middle"))
                         .replica(ReplicaSpec.named("low2").below("middle")),
                 SETTINGS)) {
@@ -69,7 +69,7 @@ class DiagnosisOnlyIT {
             leafReplicas.forEach(server -> server.replication().start());
             fixture.awaitHealthy(intermediateSource, leafReplicas.size());
 
-            intermediateSource.link().orElseThrow().stallAllBut("repl");
+            intermediateSource.link().orElseThrow().stallAllExceptAccount("repl");
             fixture.awaitDiagnosis(intermediateSource, "UnreachableIntermediateMaster", "");
             fixture.awaitDiagnosis(fixture.primary(), "MasterSingleReplicaDead", "");
 
@@ -87,7 +87,7 @@ class DiagnosisOnlyIT {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
                 builder -> builder.primary(ServerSpec::behindLink)
-                        .replica(ReplicaSpec.named("middle").behindLink())
+                        .replica(ReplicaSpec.named("middle").behindStallableLink())
                         .replica(ReplicaSpec.named("low").below("middle")),
                 ONE_SECOND_LAG_SETTINGS)) {
             SandboxServer primary = fixture.primary();
@@ -118,7 +118,7 @@ class DiagnosisOnlyIT {
         try (Connection lockHolder = replica.connect();
                 Statement lock = lockHolder.createStatement()) {
             lock.execute("LOCK TABLES " + WriteLoad.TABLE + " READ");
-            source.link().orElseThrow().stallAllBut("repl");
+            source.link().orElseThrow().stallAllExceptAccount("repl");
             fixture.awaitDiagnosis(source, code, "");
             source.link().orElseThrow().resume();
         }
@@ -161,7 +161,7 @@ class DiagnosisOnlyIT {
                 SETTINGS)) {
             SandboxServer primary = fixture.primary();
             fixture.makeCoPrimary("replica2");
-            primary.link().orElseThrow().stallAllBut("repl");
+            primary.link().orElseThrow().stallAllExceptAccount("repl");
             fixture.awaitDiagnosis(primary, "UnreachableCoMaster", "");
             primary.link().orElseThrow().resume();
             fixture.awaitHealthy(primary, 2);

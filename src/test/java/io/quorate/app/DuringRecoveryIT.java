@@ -134,8 +134,8 @@ class DuringRecoveryIT {
         HookGate gate = new HookGate(folder);
         try (FailoverFixture fixture = FailoverFixture.start(
                 distribution,
-                builder ->
-                        builder.replica(ReplicaSpec.named("best").behindLink()).replicas(2),
+                builder -> builder.replica(ReplicaSpec.named("best").behindStallableLink())
+                        .replicas(2),
                 Map.of("PreFailoverProcesses", List.of(gate.command())))) {
             SandboxServer bestCandidate = fixture.server("best");
             List<SandboxServer> otherReplicas = List.of(fixture.server("replica2"), fixture.server("replica3"));

@@ -64,7 +64,7 @@ class FailureConfirmationIT {
                 distribution,
                 builder -> builder.primary(ServerSpec::behindLink).replicas(2),
                 Map.of("PrimaryStallSeconds", 0))) {
-            fixture.primary().link().orElseThrow().stallAllBut("repl");
+            fixture.primary().link().orElseThrow().stallAllExceptAccount("repl");
 
             fixture.awaitDiagnosis(fixture.primary(), "UnreachableMaster", "");
             fixture.awaitProbeRounds(PROBE_ROUNDS);

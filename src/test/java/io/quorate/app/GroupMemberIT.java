@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** A Group Replication secondary dies, and its asynchronous replica is repointed to the other member. */
 class GroupMemberIT {
 
-    private static final String GROUP = "bbbbbbbb-bbbb-bbbb-bbbb-bbbbbbbbbbbb";
+    private static final String GROUP_NAME = "bbbbbbbb-bbbb-bbbb-bbbb-bbbbbbbbbbbb";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
@@ -56,7 +56,7 @@ class GroupMemberIT {
                                         && cluster.topology().members().stream()
                                                 .allMatch(member -> member.isLastCheckValid()))
                                 .isPresent());
-                JsonNode readiness = node.operator().forecast("readiness", secondMember.key());
+                JsonNode readiness = node.operator().readForecast("readiness", secondMember.key());
                 // isRepaired: whether a failure of this server would be recovered automatically.
                 assertThat(readiness.path("isRepaired").asBoolean())
                         .as("%s", readiness)
@@ -68,7 +68,7 @@ class GroupMemberIT {
                 await("the /why endpoint names the global recovery switch as the obstacle")
                         .atMost(TIMEOUT)
                         .untilAsserted(() -> {
-                            JsonNode explanation = node.operator().forecast("why", secondMember.key());
+                            JsonNode explanation = node.operator().readForecast("why", secondMember.key());
                             assertThat(explanation.path("obstacle").asText())
                                     .as("%s", explanation)
                                     .isEqualTo("global_switch");
@@ -117,7 +117,7 @@ class GroupMemberIT {
 
     private static void joinGroup(SandboxServer server, int port, String seeds, boolean shouldBootstrap) {
         server.execute(
-                "SET GLOBAL group_replication_group_name = '" + GROUP + "'",
+                "SET GLOBAL group_replication_group_name = '" + GROUP_NAME + "'",
                 "SET GLOBAL group_replication_local_address = '127.0.0.1:" + port + "'",
                 "SET GLOBAL group_replication_group_seeds = '" + seeds + "'",
                 "SET GLOBAL group_replication_ip_allowlist = '127.0.0.1'",

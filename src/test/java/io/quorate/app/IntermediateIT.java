@@ -97,7 +97,7 @@ class IntermediateIT {
     /** Moving the delayed replica last shortens the interruption for readers of the other replicas. */
     @Test
     @Tag("long") // Also covered in the simulation by sim.cases.IntermediateTest
-    void aReplicaThatIsFarBehindMovesLast() {
+    void movesADelayedReplicaLast() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
                 builder -> addIntermediateSource(builder.replica(ReplicaSpec.named("sibling")))
@@ -130,7 +130,7 @@ class IntermediateIT {
                 ServerDistribution.MYSQL_8_0,
                 builder -> addIntermediateSource(
                         builder.replica(ReplicaSpec.named("sibling")),
-                        ReplicaSpec.named("middle").behindLink()),
+                        ReplicaSpec.named("middle").behindStallableLink()),
                 Map.of("RecoverIntermediateMasterClusterFilters", List.of("*"), "InstancePollSeconds", 1))) {
             fixture.awaitMoreRows(20);
             SandboxServer intermediateSource = fixture.server("middle");

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A multi-source replica of two clusters, during failovers and takeovers in each of them. */
 class MultiSourceIT {
 
-    private static String path(SandboxServer server) {
+    private static String hostPortPath(SandboxServer server) {
         return server.key().host() + "/" + server.port();
     }
 
@@ -97,11 +97,12 @@ class MultiSourceIT {
             assertInBothClustersAndCountedOnce(fixture);
             operatorClient.setPromotionRule(fixture.multiSourceReplica.key(), "prefer");
 
-            operatorClient.command("graceful-master-takeover-auto/" + path(originalUsersPrimary));
+            operatorClient.command("graceful-master-takeover-auto/" + hostPortPath(originalUsersPrimary));
             fixture.awaitReplicationOver(USERS_CHANNEL, newUsersPrimary, newUsersPrimary);
             fixture.awaitHealthy(newUsersPrimary, 3);
 
-            operatorClient.command("relocate/" + path(fixture.multiSourceReplica) + "/" + path(originalUsersPrimary));
+            operatorClient.command(
+                    "relocate/" + hostPortPath(fixture.multiSourceReplica) + "/" + hostPortPath(originalUsersPrimary));
             fixture.awaitReplicationOver(USERS_CHANNEL, newUsersPrimary, originalUsersPrimary);
             fixture.awaitHealthy(newUsersPrimary, 3);
 
@@ -123,13 +124,13 @@ class MultiSourceIT {
         }
         assertThat(operatorClient.read("all-instances")).hasSize(5);
         assertThat(operatorClient.read("v2/instances").path("items")).hasSize(5);
-        JsonNode server = operatorClient.read("instance/" + path(fixture.multiSourceReplica));
+        JsonNode server = operatorClient.read("instance/" + hostPortPath(fixture.multiSourceReplica));
         assertThat(server.path("ClusterName").asText())
                 .isEqualTo(fixture.shop.primary().key().toString());
         GtidSet executedGtids = ServerInspector.of(fixture.multiSourceReplica).executedGtids();
         awaitThat("the GTIDs of both clusters are shown")
                 .until(() -> GtidSet.parse(operatorClient
-                                .read("instance/" + path(fixture.multiSourceReplica))
+                                .read("instance/" + hostPortPath(fixture.multiSourceReplica))
                                 .path("ExecutedGtidSet")
                                 .asText())
                         .contains(executedGtids));
@@ -201,7 +202,8 @@ class MultiSourceIT {
 
             fixture.node
                     .operator()
-                    .command(command + "/" + path(fixture.users.primary()) + "/" + path(fixture.multiSourceReplica));
+                    .command(command + "/" + hostPortPath(fixture.users.primary()) + "/"
+                            + hostPortPath(fixture.multiSourceReplica));
 
             fixture.write(USERS_CHANNEL, fixture.multiSourceReplica);
             fixture.awaitRows(USERS_CHANNEL, replica);

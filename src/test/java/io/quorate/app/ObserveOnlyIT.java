@@ -128,7 +128,9 @@ class ObserveOnlyIT {
         SandboxServer replica = fixture.server("replica1");
         assertThat(operatorClient.read("health").at("/Details/ObserveOnly").asBoolean())
                 .isTrue();
-        assertThat(operatorClient.forecast("readiness", fixture.primary().key()).findValuesAsText("setBy"))
+        assertThat(operatorClient
+                        .readForecast("readiness", fixture.primary().key())
+                        .findValuesAsText("setBy"))
                 .contains("ObserveOnly");
         for (String command : List.of(
                 "stop-replica/",
@@ -136,12 +138,12 @@ class ObserveOnlyIT {
                 "recover/",
                 "force-master-failover/",
                 "graceful-master-takeover-auto/")) {
-            assertThatThrownBy(() -> operatorClient.command(command + path(replica)))
+            assertThatThrownBy(() -> operatorClient.command(command + hostPortPath(replica)))
                     .hasMessageContaining("ObserveOnly");
         }
         assertThatThrownBy(() -> operatorClient.command("submit-masters-to-kv-stores"))
                 .hasMessageContaining("ObserveOnly");
-        operatorClient.command("force-master-failover/" + path(replica) + "?dryRun=true");
+        operatorClient.command("force-master-failover/" + hostPortPath(replica) + "?dryRun=true");
 
         MySqlSettings settings = MySqlSettingsFixtures.withAccount("quorate", Secret.of("quorate"))
                 .with(new MySqlSettings.Options(Duration.ZERO, -1, true, true));
@@ -175,7 +177,7 @@ class ObserveOnlyIT {
         assertThat(ServerInspector.of(oldPrimary).isReadOnly()).isFalse();
     }
 
-    private static String path(SandboxServer server) {
+    private static String hostPortPath(SandboxServer server) {
         return server.key().host() + "/" + server.port();
     }
 

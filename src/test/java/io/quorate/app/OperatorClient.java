@@ -82,9 +82,9 @@ public final class OperatorClient {
      *
      * @param endpoint {@code readiness} while the server is running, {@code why} after it has failed
      */
-    public JsonNode forecast(String endpoint, InstanceKey server) {
+    public JsonNode readForecast(String endpoint, InstanceKey server) {
         return read("v2/clusters/" + server + "/" + endpoint).findParents("checks").stream()
-                .filter(forecast -> forecast.path("instance").asText().equals(server.toString()))
+                .filter(readForecast -> readForecast.path("instance").asText().equals(server.toString()))
                 .findFirst()
                 .orElse(MissingNode.getInstance());
     }

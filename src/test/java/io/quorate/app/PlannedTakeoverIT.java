@@ -98,7 +98,7 @@ class PlannedTakeoverIT {
 
     @Test
     @Tag("smoke")
-    void aNonAutoTakeoverPromotesTheOnlyReplicaAndLeavesTheOldPrimaryStopped() {
+    void aNonAutoTakeoverPromotesTheOnlyReplicaAndDoesNotStartReplicationOnTheOldPrimary() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(1))) {
             SandboxServer oldPrimary = fixture.primary();

@@ -24,7 +24,7 @@ class PrimaryRoleIT {
     private static final String PASSWORD = "'a\\\\b''{c}\\\\'";
 
     @EachVersion
-    void aTakeoverKeepsANamedChannelItsOptionsAndAPasswordThatNeedsEscaping(ServerDistribution version) {
+    void aTakeoverPreservesTheChannelNameOptionsAndEscapedPassword(ServerDistribution version) {
         boolean isMariaDb = version.isMariaDb();
         Map<String, ?> settings =
                 isMariaDb ? Map.of("ReplicationCredentialsQuery", "SELECT 'escaping_user', " + PASSWORD) : Map.of();
@@ -111,7 +111,7 @@ class PrimaryRoleIT {
     }
 
     @Test
-    void badCredentialsCauseARefusalBeforeATakeoverAndAnErrorDuringIt(@TempDir Path folder) {
+    void aTakeoverIsRefusedForBadCredentialsAndReportsAnErrorIfTheyChangeMidway(@TempDir Path folder) {
         HookGate gate = new HookGate(folder);
         try (FailoverFixture fixture = startWithoutLoad(
                 ServerDistribution.MYSQL_8_0,

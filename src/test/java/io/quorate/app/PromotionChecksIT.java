@@ -87,7 +87,7 @@ class PromotionChecksIT {
     @EachVersion
     void anEarlierReplicaIoErrorDoesNotConfirmALaterProbeFailure(ServerDistribution version) {
         try (FailoverFixture fixture = FailoverFixture.start(
-                version, builder -> builder.replicas(1).behindLinks(), Map.of("InstancePollSeconds", 30))) {
+                version, builder -> builder.replicas(1).behindStallableLinks(), Map.of("InstancePollSeconds", 30))) {
             StallableLink link = fixture.primary().link().orElseThrow();
             SandboxServer replica = fixture.server("replica1");
             link.reject("repl");
@@ -104,7 +104,7 @@ class PromotionChecksIT {
     }
 
     @EachVersion
-    void theLeaderCleansUpAfterAForcedReconnectInterruptedByACrash(ServerDistribution version) {
+    void theLeaderCleansUpWhenACrashInterruptsAForcedReconnect(ServerDistribution version) {
         try (FailoverFixture fixture = FailoverFixture.start(version, builder -> builder.replicas(1))) {
             SandboxServer replica = fixture.server("replica1");
             FailoverFixture.stopIoThread(replica);

@@ -68,7 +68,7 @@ class PseudoGtidIT {
             assertThat(fixture.sourceOf("low")).isEqualTo("replica1");
             fixture.assertConsistent();
 
-            changeTables(fixture);
+            runMixedDdlAndDml(fixture);
             fixture.command("match/%s/%s", "replica2", "low");
             assertThat(fixture.sourceOf("replica2")).isEqualTo("low");
             fixture.server("replica1").execute("FLUSH BINARY LOGS");
@@ -131,7 +131,7 @@ class PseudoGtidIT {
                         "DROP PROCEDURE add_word");
     }
 
-    private static void changeTables(RelocationFixture fixture) {
+    private static void runMixedDdlAndDml(RelocationFixture fixture) {
         fixture.server("primary")
                 .execute(
                         "CREATE TABLE app.t (id INT PRIMARY KEY, word VARCHAR(40)) /* a remark */",

@@ -146,7 +146,7 @@ class ReadinessAssumptionsIT {
 
     @Tag("long")
     @EachVersion
-    void theDocumentedGrantsSufficeForEveryProbeQueryAndRevealUnsafeSettings(ServerDistribution version) {
+    void theDocumentedGrantsSufficeToRunEveryProbeQueryAndDetectUnsafeSettings(ServerDistribution version) {
         try (FailoverFixture fixture = FailoverFixture.start(version, builder -> builder.replicas(2))) {
             awaitSummary(fixture, "state", "ready");
             fixture.awaitProbeRounds(2);

@@ -87,8 +87,8 @@ class RepeatedFailureIT {
     void aNewPrimaryThatHangsBeforeAnyReplicaConnectsIsReplaced() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
-                builder ->
-                        builder.replica(ReplicaSpec.named("best").behindLink()).replicas(2),
+                builder -> builder.replica(ReplicaSpec.named("best").behindStallableLink())
+                        .replicas(2),
                 Map.of("PrimaryStallSeconds", 0))) {
             SandboxServer newPrimary = fixture.server("best");
             fixture.setPromotionRule("best", PromotionRule.PREFER);

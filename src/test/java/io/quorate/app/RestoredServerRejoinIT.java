@@ -80,7 +80,7 @@ class RestoredServerRejoinIT {
             formerPrimary.start();
             FailoverFixture.awaitThat("the node can reach the restored server")
                     .until(() -> fixture.member(formerPrimary).isLastCheckValid());
-            String rejoinPath = "rejoin/" + path(formerPrimary) + "/" + path(newPrimary);
+            String rejoinPath = "rejoin/" + hostPortPath(formerPrimary) + "/" + hostPortPath(newPrimary);
 
             for (String requestPath : List.of(rejoinPath, rejoinPath + "?dryRun=true")) {
                 JsonNode refusalResponse = fixture.operator().read(requestPath);
@@ -124,7 +124,7 @@ class RestoredServerRejoinIT {
         }
     }
 
-    private static String path(SandboxServer server) {
+    private static String hostPortPath(SandboxServer server) {
         return server.key().host() + "/" + server.port();
     }
 }

@@ -43,7 +43,7 @@ class ReturningServersIT {
     @Test
     void aMariaDbPrimaryWithUnsentRowsCannotRejoinEvenIfItsSuccessorHasAHigherGtid() {
         try (ThreeServerFixture cluster = ThreeServerFixture.of(
-                MARIADB_11_4, builder -> builder.with("gtid-strict-mode=OFF").behindLinks())) {
+                MARIADB_11_4, builder -> builder.with("gtid-strict-mode=OFF").behindStallableLinks())) {
             cluster.originalPrimary.link().orElseThrow().cut();
             cluster.originalPrimary.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
             cluster.originalPrimary.kill();
@@ -66,7 +66,7 @@ class ReturningServersIT {
     void aPrimaryThatTruncatedAnUnacknowledgedCommitRejoins() {
         try (ThreeServerFixture cluster =
                 ThreeServerFixture.withLosslessSemiSync(MARIADB_11_4, TRUNCATE_AFTER_CRASH_OPTIONS)) {
-            CompletableFuture<Boolean> wasAcknowledged = blockCommit(cluster);
+            CompletableFuture<Boolean> wasAcknowledged = startUnacknowledgedCommit(cluster);
             cluster.originalPrimary.kill();
             cluster.replica1.replication().start();
             cluster.replica2.replication().start();
@@ -92,7 +92,7 @@ class ReturningServersIT {
             cluster.fixture.operator().disableRecoveries();
             cluster.replica1.execute("SET GLOBAL rpl_semi_sync_slave_enabled = OFF");
             cluster.replica2.execute("SET GLOBAL rpl_semi_sync_slave_enabled = OFF");
-            CompletableFuture<Boolean> wasAcknowledged = blockCommit(cluster);
+            CompletableFuture<Boolean> wasAcknowledged = startUnacknowledgedCommit(cluster);
             for (SandboxServer replica : List.of(cluster.replica1, cluster.replica2)) {
                 replica.replication().start();
                 awaitThat(replica + " has the commit")
@@ -119,7 +119,7 @@ class ReturningServersIT {
     @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
     void anUnreplicatedCommitInAForcedFailoverIsNotAcknowledgedAndPreventsRejoin(ServerDistribution distribution) {
         try (ThreeServerFixture cluster = ThreeServerFixture.withLosslessSemiSync(distribution)) {
-            CompletableFuture<Boolean> wasAcknowledged = blockCommit(cluster);
+            CompletableFuture<Boolean> wasAcknowledged = startUnacknowledgedCommit(cluster);
 
             cluster.fixture.operator().command("force-master-failover/" + hostPortPath(cluster.originalPrimary));
 
@@ -281,7 +281,7 @@ class ReturningServersIT {
     // https://github.com/cybozu-go/moco/issues/419
     @Test
     void replicasAreNotReportedAsErrantWhileThePrimaryIsBrieflyUnreachable() {
-        try (ThreeServerFixture cluster = ThreeServerFixture.of(MYSQL_8_0, TopologyBuilder::behindLinks)) {
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(MYSQL_8_0, TopologyBuilder::behindStallableLinks)) {
             StallableLink link = cluster.originalPrimary.link().orElseThrow();
             cluster.fixture.awaitProbeRounds(2);
             // While probes of the primary fail, the replicas receive GTIDs that the node has not seen on the primary.
@@ -302,7 +302,7 @@ class ReturningServersIT {
     }
 
     /** Stops both I/O threads, and returns once the INSERT of row -1 is waiting for a semi-sync acknowledgement. */
-    private static CompletableFuture<Boolean> blockCommit(ThreeServerFixture cluster) {
+    private static CompletableFuture<Boolean> startUnacknowledgedCommit(ThreeServerFixture cluster) {
         stopIoThread(cluster.replica1);
         stopIoThread(cluster.replica2);
         CompletableFuture<Boolean> wasAcknowledged = new CompletableFuture<>();

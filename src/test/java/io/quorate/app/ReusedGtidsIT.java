@@ -56,7 +56,7 @@ class ReusedGtidsIT {
 
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_5_7", "MARIADB_11_4"})
-    void theFailoverContinuesAndTheOldPrimaryCannotRejoinWithReusedGtids(
+    void theFailoverContinuesAndReusedGtidsKeepTheOldPrimaryFromRejoining(
             ServerDistribution distribution, @TempDir Path folder) throws Exception {
         HookGate gate = new HookGate(folder);
         try (FailoverFixture fixture = start(distribution, gate)) {

@@ -158,8 +158,8 @@ class RunningPrimaryIT {
             SandboxServer coPrimary = fixture.makeCoPrimary("replica2");
             fixture.awaitMoreRows(20);
             List<SandboxServer> replicas = fixture.servers().replicas();
-            JsonNode readiness =
-                    fixture.operator().forecast("readiness", fixture.primary().key());
+            JsonNode readiness = fixture.operator()
+                    .readForecast("readiness", fixture.primary().key());
             // isRepaired: whether a failure of this server would be recovered automatically.
             assertThat(readiness.path("isRepaired").asBoolean())
                     .as("%s", readiness)
@@ -173,7 +173,7 @@ class RunningPrimaryIT {
             FailoverFixture.awaitThat("the /why endpoint names the global recovery switch as the obstacle")
                     .untilAsserted(() -> {
                         JsonNode explanation = fixture.operator()
-                                .forecast("why", fixture.primary().key());
+                                .readForecast("why", fixture.primary().key());
                         assertThat(explanation.path("code").asText())
                                 .as("%s", explanation)
                                 .isEqualTo("dead_co_primary");

@@ -31,7 +31,7 @@ class StallIT {
             restartPrimaryDuringDowntime(fixture);
             primary.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (2000000000)");
 
-            primary.link().orElseThrow().stallAllBut("repl");
+            primary.link().orElseThrow().stallAllExceptAccount("repl");
             awaitFailureAndEndDowntime(fixture);
 
             fixture.awaitFailingFor(primary, Duration.ofSeconds(3));

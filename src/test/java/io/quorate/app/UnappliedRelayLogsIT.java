@@ -187,7 +187,7 @@ class UnappliedRelayLogsIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
     void theSuccessorGetsRowsFromTheRelayLogOfAStoppedApplier(ServerDistribution distribution) {
-        try (ThreeServerFixture cluster = ThreeServerFixture.of(distribution, TopologyBuilder::behindLinks)) {
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(distribution, TopologyBuilder::behindStallableLinks)) {
             cluster.fixture.setPromotionRule("replica2", PromotionRule.PREFER);
             cluster.replica1.execute("STOP REPLICA SQL_THREAD");
             stopIoThread(cluster.replica2);
@@ -203,7 +203,7 @@ class UnappliedRelayLogsIT {
     // https://jira.mariadb.org/browse/MDEV-6462
     @Test
     void aPartiallyReceivedTransactionLeavesNoRowsOnMariaDb() {
-        try (ThreeServerFixture cluster = ThreeServerFixture.of(MARIADB_11_4, TopologyBuilder::behindLinks)) {
+        try (ThreeServerFixture cluster = ThreeServerFixture.of(MARIADB_11_4, TopologyBuilder::behindStallableLinks)) {
             cluster.originalPrimary.execute("CREATE TABLE app.large (id INT PRIMARY KEY, content LONGTEXT)");
             cluster.rows.write(cluster.originalPrimary, 1);
             cluster.rows.awaitAllPresentOn(cluster.replica1, cluster.replica2);

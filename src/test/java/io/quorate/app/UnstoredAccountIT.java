@@ -33,14 +33,14 @@ class UnstoredAccountIT {
             List.of(List.of("", ""), List.of("repl", ""), List.of("former", "former"));
 
     @Test
-    void repointsReplicasWithTheCredentialsQueryOnTheDefaultVersion() {
-        repointsReplicasWithTheCredentialsQuery(ServerDistribution.MYSQL_8_0);
+    void usesTheCredentialsQueryToRepointReplicasOnMySql80() {
+        usesTheCredentialsQueryToRepointReplicas(ServerDistribution.MYSQL_8_0);
     }
 
     @Tag("long")
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_4", "MYSQL_9"})
-    void repointsReplicasWithTheCredentialsQuery(ServerDistribution distribution) {
+    void usesTheCredentialsQueryToRepointReplicas(ServerDistribution distribution) {
         try (FailoverFixture fixture = start(distribution, CREDENTIALS_QUERY)) {
             SandboxServer replica1 = fixture.server("replica1");
             SandboxServer replica2 = fixture.server("replica2");

@@ -99,7 +99,9 @@ class AuditTrailTest {
 
     @Test
     void storesRecordsInTheReplicatedLogEvenIfTheAuditFileIsUnwritable() {
-        AuditTrail trail = trail(/* isReplicated= */ true, new AuditFile(folder.resolve("missing").resolve("audit.log")));
+        AuditTrail trail = trail(
+                /* isReplicated= */ true,
+                new AuditFile(folder.resolve("missing").resolve("audit.log")));
         trail.record("tag", DB1, "me", "tagged");
         assertThat(log.state().audits().records()).hasSize(1);
     }

@@ -16,8 +16,8 @@ final class EtcdConnection implements KeyValueConnection {
 
     EtcdConnection(String host, int port) throws IOException {
         this.connection = new Http2Connection(host, port);
-        this.putHeaders = connection.headersOf("/etcdserverpb.KV/Put");
-        this.rangeHeaders = connection.headersOf("/etcdserverpb.KV/Range");
+        this.putHeaders = connection.encodeRequestHeaders("/etcdserverpb.KV/Put");
+        this.rangeHeaders = connection.encodeRequestHeaders("/etcdserverpb.KV/Range");
     }
 
     @Override

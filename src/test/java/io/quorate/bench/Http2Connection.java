@@ -71,7 +71,7 @@ final class Http2Connection implements AutoCloseable {
     }
 
     /** Builds the header block for a gRPC method from HPACK literals, without indexing or Huffman coding. */
-    byte[] headersOf(String path) {
+    byte[] encodeRequestHeaders(String path) {
         ByteArrayOutputStream block = new ByteArrayOutputStream();
         String[] fields = {
             ":method",

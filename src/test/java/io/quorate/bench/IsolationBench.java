@@ -69,9 +69,9 @@ public final class IsolationBench {
                     isLeader ? "leader" : "follower",
                     isolation.lastWriteOnOldPrimary().toMillis(),
                     isolation.firstWriteOnNewPrimary().toMillis(),
-                    isolation.gap().toMillis(),
+                    isolation.writeGap().toMillis(),
                     ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
-            splitBrainRounds += isolation.gap().isNegative() ? 1 : 0;
+            splitBrainRounds += isolation.writeGap().isNegative() ? 1 : 0;
             if (round < rounds) {
                 rejoinOldPrimary(dataCenters, primaryIndex, isolation.successorDataCenter());
             }

@@ -66,7 +66,7 @@ public final class MetricsBench {
         ExecutorService backgroundExecutor =
                 Executors.newSingleThreadExecutor(task -> new Thread(task, "quorate-metrics-readiness"));
         try (TestNode node = new TestNode()) {
-            node.readModel.view().clusters().forEach(cluster -> node.readModel.withdraw(cluster.name()));
+            node.readModel.view().clusters().forEach(cluster -> node.readModel.removeCluster(cluster.name()));
             List<Topology> fleet = IntStream.range(0, servers / FleetServer.CLUSTER_SIZE)
                     .mapToObj(FleetServer::cluster)
                     .toList();
@@ -113,7 +113,7 @@ public final class MetricsBench {
             }
 
             @Override
-            public CompletionStage<Recovered> recover(
+            public CompletionStage<ManualRecoveryResult> recover(
                     InstanceKey failed, Optional<InstanceKey> candidate, boolean skipHooks) {
                 throw new UnsupportedOperationException();
             }

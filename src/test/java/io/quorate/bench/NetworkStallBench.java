@@ -57,7 +57,7 @@ public final class NetworkStallBench {
     private int run(Duration duration) throws TimeoutException {
         try (Sandbox sandbox = Sandbox.open(message -> {});
                 SandboxTopology servers = sandbox.topology(ServerDistribution.MYSQL_8_0)
-                        .behindLinks()
+                        .behindStallableLinks()
                         .replicas(REPLICAS)
                         .start();
                 WriteLoad load = WriteLoad.on(servers.primary());
@@ -86,7 +86,7 @@ public final class NetworkStallBench {
             boolean isGlobal = nextDouble() * STALLS_PER_GLOBAL_STALL < 1;
             List<SandboxServer> stalledServers = isGlobal ? servers.servers() : List.of(server);
             // Replicas use a separate account, so the stall does not affect replication.
-            stalledServers.forEach(target -> link(target).stallAllBut("repl"));
+            stalledServers.forEach(target -> link(target).stallAllExceptAccount("repl"));
             stalls.incrementAndGet();
             Waiting.pause(STALL_DURATION);
             stalledServers.forEach(target -> link(target).resume());

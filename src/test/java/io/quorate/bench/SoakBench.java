@@ -35,13 +35,13 @@ public final class SoakBench {
         int firstRound = args.length > 2 ? Integer.parseInt(args[2]) : 1;
         ServerDistribution distribution =
                 args.length > 3 ? ServerDistribution.valueOf(args[3]) : ServerDistribution.MYSQL_8_0;
-        List<String> scripts = Arrays.stream(args)
+        List<String> scriptedRounds = Arrays.stream(args)
                 .skip(4)
                 .filter(argument -> argument.equals(argument.toUpperCase(Locale.ROOT)))
                 .toList();
         Set<SoakOption> soakOptions = Arrays.stream(args)
                 .skip(4)
-                .filter(argument -> !scripts.contains(argument))
+                .filter(argument -> !scriptedRounds.contains(argument))
                 .map(argument -> SoakOption.valueOf(argument.replace('-', '_').toUpperCase(Locale.ROOT)))
                 .collect(Collectors.toSet());
         Report.begin("Soak: " + rounds + " random failures of " + distribution
@@ -49,8 +49,8 @@ public final class SoakBench {
         Report.line("seed %d", seed);
         List<RoundResult> passedRounds = new ArrayList<>();
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
-            SoakPlan soakPlan =
-                    new SoakPlan(distribution, soakOptions, seed, firstRound, rounds, Duration.ofDays(1), scripts);
+            SoakPlan soakPlan = new SoakPlan(
+                    distribution, soakOptions, seed, firstRound, rounds, Duration.ofDays(1), scriptedRounds);
             Soak.run(
                     sandbox,
                     soakPlan,

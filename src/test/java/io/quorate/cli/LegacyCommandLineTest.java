@@ -119,7 +119,7 @@ class LegacyCommandLineTest {
     }
 
     @Test
-    void noopMeansDryRunAndIsRefusedForChangesWithoutDryRunSupport() {
+    void noopFlagMeansDryRunAndIsRefusedIfTheCommandHasNoDryRun() {
         assertThat(LegacyCommandLine.parse(List.of("-noop", "-c", "relocate")).options())
                 .containsExactly("--dry-run");
         assertThat(LegacyCommandLine.parse(List.of("--noop", "-c", "clusters")).options())

@@ -54,7 +54,8 @@ class PolicyCommandTest {
 
     @Test
     void patchContainsOnlyTheNamedSettings() {
-        Call setCall = PolicyArguments.call("p", List.of("set", "recoverPrimary=true", "neverPromote=^a=b$"), /* isDryRun= */ false);
+        Call setCall = PolicyArguments.call(
+                "p", List.of("set", "recoverPrimary=true", "neverPromote=^a=b$"), /* isDryRun= */ false);
         assertThat(setCall.body()).contains("{\"settings\":{\"recoverPrimary\":\"true\",\"neverPromote\":\"^a=b$\"}}");
         Call unsetCall = PolicyArguments.call("p", List.of("unset", "recoverPrimary"), /* isDryRun= */ false);
         assertThat(unsetCall.body()).contains("{\"settings\":{\"recoverPrimary\":null}}");

@@ -119,7 +119,9 @@ class ClientTlsTest {
                 .withPatience(Duration.ZERO);
     }
 
-    /** The two kinds of client: {@code of} uses the JDK's HTTP client, and {@code forOneQuestion} uses plain sockets. */
+    /**
+     * The two kinds of client: {@code of} uses the JDK's HTTP client, and {@code forOneQuestion} uses plain sockets.
+     */
     private static List<Function<ClientSettings, QuorateClient>> clientFactories() {
         return List.of(QuorateClient::of, QuorateClient::forOneQuestion);
     }

@@ -354,7 +354,7 @@ class QuorateClientTest {
     }
 
     @Test
-    void aReadOrARejectedChangeWithANonJsonResponseIsCertainlyNotDone() {
+    void aNonJsonErrorMeansNothingChangedForReadsAndFor4xxStatuses() {
         firstNode.script(request -> Reply.text(500, "<html>proxy</html>"));
         assertThatThrownBy(() -> await(singleNodeClient().clusters().all()))
                 .isInstanceOfSatisfying(

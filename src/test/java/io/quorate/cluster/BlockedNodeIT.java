@@ -34,7 +34,7 @@ class BlockedNodeIT {
 
     private static NodeOptions withBlockedOutput() {
         List<String> program = new ArrayList<>(List.of("sh", "-c", BLOCK_OUTPUT_SCRIPT, "sh"));
-        program.addAll(NodeOptions.fromClasspath().program());
+        program.addAll(NodeOptions.fromClasspath().launchCommand());
         return new NodeOptions(program, Map.of("EnableSyslog", "true", "AuditToSyslog", "true"));
     }
 

@@ -235,7 +235,9 @@ class ClockStepIT {
         await(
                 raftCluster,
                 "the leader reports that it could replace the primary",
-                () -> whyReport(raftCluster.leader()).at("/primary/isRepaired").asBoolean());
+                () -> recoveryExplanation(raftCluster.leader())
+                        .at("/primary/isRepaired")
+                        .asBoolean());
     }
 
     private void stepClock(QuorateCluster raftCluster, ClusterNode node, FakeClock clock, Duration offset) {
@@ -280,7 +282,7 @@ class ClockStepIT {
     private JsonNode awaitFailover(QuorateCluster raftCluster, ClusterNode node) {
         List<JsonNode> endedRecoveries = new ArrayList<>();
         await(raftCluster, "a recovery has ended", () -> {
-            JsonNode lastRecovery = whyReport(node).path("lastRecovery");
+            JsonNode lastRecovery = recoveryExplanation(node).path("lastRecovery");
             return lastRecovery.at("/result/isSuccessful").isBoolean() && endedRecoveries.add(lastRecovery);
         });
         JsonNode recovery = endedRecoveries.get(0);
@@ -293,7 +295,7 @@ class ClockStepIT {
         return recovery;
     }
 
-    private JsonNode whyReport(ClusterNode node) {
+    private JsonNode recoveryExplanation(ClusterNode node) {
         return get(node, "clusters/" + servers.get(1).key() + "/why");
     }
 

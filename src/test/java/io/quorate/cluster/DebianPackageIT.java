@@ -40,7 +40,7 @@ class DebianPackageIT {
     }
 
     @Test
-    void theInstalledServicePerformsAFailoverAndItsDataSurvivesUpgradeRemovalAndPurge() throws IOException {
+    void theInstalledServicePerformsAFailoverAndKeepsItsDataWhenUpgradedRemovedOrPurged() throws IOException {
         Distribution.assumeInstalled("dpkg");
         Path packageFile = Distribution.debianPackage();
         assumeTrue(

@@ -86,7 +86,7 @@ class ExportersIT {
                 folder.resolve("logger"),
                 "#!/bin/sh\nPATH=${PATH#*:}\nexec logger -d -n 127.0.0.1 -P " + syslogPort + " \"$@\"\n");
         assertThat(logger.toFile().setExecutable(true)).isTrue();
-        List<String> command = new ArrayList<>(NodeOptions.fromClasspath().program());
+        List<String> command = new ArrayList<>(NodeOptions.fromClasspath().launchCommand());
         command.addAll(List.of("server", "--config", file.toString()));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)

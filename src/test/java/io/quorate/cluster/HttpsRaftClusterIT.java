@@ -129,7 +129,7 @@ class HttpsRaftClusterIT {
     }
 
     private static Outcome runRaftCommand(String... arguments) {
-        List<String> command = new ArrayList<>(OPTIONS.program());
+        List<String> command = new ArrayList<>(OPTIONS.launchCommand());
         command.add("raft");
         command.addAll(List.of(arguments));
         return Commands.runUnchecked(command);

@@ -78,7 +78,7 @@ class IsolatedDataCenterIT {
 
                 DataCenters.Isolation isolation = dataCenters.isolate(0);
 
-                assertThat(isolation.gap()).as(dataCenters::logs).isPositive();
+                assertThat(isolation.writeGap()).as(dataCenters::logs).isPositive();
                 assertThat(dataCenters.servers().get(0).queryOne("SELECT @@super_read_only"))
                         .contains("1");
                 dataCenters.healAfterFailover(0);

@@ -90,7 +90,7 @@ final class IsolatedHost implements Network {
 
     /** Drops the packets of the open connections only, as a NAT gateway that lost its state does. */
     void dropOpenConnections() {
-        Matcher ports = Pattern.compile(":(\\d+)\\s+\\S+:\\d+").matcher(runSsOnConnections("-tnH"));
+        Matcher ports = Pattern.compile(":(\\d+)\\s+\\S+:\\d+").matcher(runSocketStatsCommand("-tnH"));
         while (ports.find()) {
             drop("in", "tcp dport " + ports.group(1));
             drop("out", "tcp sport " + ports.group(1));
@@ -98,10 +98,10 @@ final class IsolatedHost implements Network {
     }
 
     void resetConnections() {
-        runSsOnConnections("-KtnH");
+        runSocketStatsCommand("-KtnH");
     }
 
-    private String runSsOnConnections(String options) {
+    private String runSocketStatsCommand(String options) {
         return runInNamespace("ss", options, "state", "established", "sport", "!=", ":" + httpPort());
     }
 

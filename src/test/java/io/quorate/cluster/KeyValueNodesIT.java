@@ -72,7 +72,7 @@ class KeyValueNodesIT {
     private ClusterNode node(int number, int httpPort, String... options) throws IOException {
         Path nodeFolder = Files.createDirectories(folder.resolve("node" + number));
         Path dataFolder = nodeFolder.resolve("data");
-        List<String> command = new ArrayList<>(NodeOptions.fromClasspath().program());
+        List<String> command = new ArrayList<>(NodeOptions.fromClasspath().launchCommand());
         command.add("kv");
         command.addAll(List.of(options));
         command.addAll(List.of("--rdir", dataFolder.toString()));

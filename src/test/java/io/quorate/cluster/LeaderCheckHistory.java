@@ -69,7 +69,7 @@ final class LeaderCheckHistory {
         return low;
     }
 
-    long positiveCount() {
+    long leaderClaimCount() {
         return checksByNode.stream()
                 .flatMap(List::stream)
                 .filter(Check::isLeader)

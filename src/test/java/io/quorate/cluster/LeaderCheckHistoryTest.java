@@ -56,7 +56,7 @@ class LeaderCheckHistoryTest {
                 List.of(leaderCheck(0, 10, 11), followerCheck(0, 20, 21)),
                 List.of(leaderCheck(1, 90, 95), leaderCheck(1, 99, 100)));
         assertThat(history.longestLeaderlessNanos()).isEqualTo(84);
-        assertThat(history.positiveCount()).isEqualTo(3);
+        assertThat(history.leaderClaimCount()).isEqualTo(3);
     }
 
     private static LeaderCheckHistory history(List<Check> firstNodeChecks, List<Check> secondNodeChecks) {

@@ -79,7 +79,7 @@ final class LeaderCheckPoller implements AutoCloseable {
     /** Stops polling, and fails if two nodes were leaders at the same time. */
     void assertNeverTwoLeaders() {
         LeaderCheckHistory history = stop();
-        assertThat(history.positiveCount())
+        assertThat(history.leaderClaimCount())
                 .as("positive leader-check responses")
                 .isPositive();
         assertThat(history.firstViolation()).as("two leaders at one instant").isEmpty();

@@ -97,7 +97,7 @@ class MembershipIT {
         ClusterNode contactNode = raftCluster.node(0);
         keyClient.write(contactNode, "persisted", "1");
 
-        joinThroughRaftJoin(contactNode);
+        joinUsingRaftJoinSetting(contactNode);
         removeAndReaddMember(contactNode);
         transferLeadershipAndTakeSnapshot();
         assertThat(commands.runAgainst(contactNode, "remove", id(joiningNode)).status())
@@ -108,7 +108,7 @@ class MembershipIT {
         recoverFromSingleSurvivor();
     }
 
-    private void joinThroughRaftJoin(ClusterNode contactNode) {
+    private void joinUsingRaftJoinSetting(ClusterNode contactNode) {
         joiningNode
                 .configFile()
                 .set("RaftJoin", NodeConfigFile.jsonArray(List.of("http://127.0.0.1:1", httpUrl(contactNode))))

@@ -40,7 +40,7 @@ public final class MonitoredCluster implements AutoCloseable {
                 .execute(
                         "CREATE USER " + FOLLOWER_ACCOUNT + "@'%' IDENTIFIED BY 'quorate'",
                         "GRANT ALL ON *.* TO " + FOLLOWER_ACCOUNT + "@'%'");
-        raftCluster = QuorateCluster.of(new LoopbackNetwork(3), new NodeOptions(options.program(), settings));
+        raftCluster = QuorateCluster.of(new LoopbackNetwork(3), new NodeOptions(options.launchCommand(), settings));
         for (ClusterNode node : raftCluster.nodes()) {
             node.configFile()
                     .set("DataCenter", NodeConfigFile.jsonString(DATA_CENTERS.get(node.number())))

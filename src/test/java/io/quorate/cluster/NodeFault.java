@@ -9,45 +9,49 @@ import java.util.function.BiConsumer;
  */
 enum NodeFault {
     PARTITION(Scope.NODE_NETWORK, (cluster, target) -> {
-        cluster.peersOf(target.node()).forEach(peer -> cluster.dropBothWays(target.node(), peer));
+        cluster.nodesExcept(target.nodeNumber()).forEach(peer -> cluster.dropBothWays(target.nodeNumber(), peer));
     }),
     /** Partitions the node and its partner from the other nodes. The two can still reach each other. */
     SPLIT(Scope.PAIR_NETWORK, (cluster, target) -> {
-        cluster.peersOf(target.node(), target.partner()).forEach(peer -> {
-            cluster.dropBothWays(target.node(), peer);
-            cluster.dropBothWays(target.partner(), peer);
+        cluster.nodesExcept(target.nodeNumber(), target.partnerNumber()).forEach(peer -> {
+            cluster.dropBothWays(target.nodeNumber(), peer);
+            cluster.dropBothWays(target.partnerNumber(), peer);
         });
     }),
-    BROKEN_LINK(Scope.PAIR_NETWORK, (cluster, target) -> cluster.dropBothWays(target.node(), target.partner())),
+    BROKEN_LINK(
+            Scope.PAIR_NETWORK, (cluster, target) -> cluster.dropBothWays(target.nodeNumber(), target.partnerNumber())),
     ONE_WAY_OUT(Scope.NODE_NETWORK, (cluster, target) -> {
-        cluster.peersOf(target.node()).forEach(peer -> cluster.network().drop(target.node(), peer));
+        cluster.nodesExcept(target.nodeNumber())
+                .forEach(peer -> cluster.network().drop(target.nodeNumber(), peer));
     }),
     ONE_WAY_IN(Scope.NODE_NETWORK, (cluster, target) -> {
-        cluster.peersOf(target.node()).forEach(peer -> cluster.network().drop(peer, target.node()));
+        cluster.nodesExcept(target.nodeNumber())
+                .forEach(peer -> cluster.network().drop(peer, target.nodeNumber()));
     }),
     /** Disconnects the node from both its peers and the database servers. */
     BLACKOUT(Scope.NODE_NETWORK, (cluster, target) -> {
         PARTITION.inject(cluster, target);
-        cluster.network().dropServerTraffic(target.node());
+        cluster.network().dropServerTraffic(target.nodeNumber());
     }),
     /** Repeatedly aborts the node's connections with its peers. */
-    RESETS(Scope.NODE_NETWORK, (cluster, target) -> cluster.enableConnectionResets(target.node())),
+    RESETS(Scope.NODE_NETWORK, (cluster, target) -> cluster.enableConnectionResets(target.nodeNumber())),
     /** Makes the node's firewall answer every packet from a peer with a TCP reset. */
     REJECT(Scope.NODE_NETWORK, (cluster, target) -> {
-        cluster.peersOf(target.node()).forEach(peer -> cluster.network().reject(peer, target.node()));
+        cluster.nodesExcept(target.nodeNumber())
+                .forEach(peer -> cluster.network().reject(peer, target.nodeNumber()));
     }),
     /** Gives the running node a new IP address. */
-    NEW_ADDRESS(Scope.NODE_NETWORK, (cluster, target) -> cluster.changeAddress(target.node())),
+    NEW_ADDRESS(Scope.NODE_NETWORK, (cluster, target) -> cluster.changeAddress(target.nodeNumber())),
     /** Kills the node and starts it with the same disk at a new address. */
-    MOVE(Scope.PROCESS, (cluster, target) -> cluster.restartAtNewAddress(target.node())),
-    PAUSE(Scope.PROCESS, (cluster, target) -> cluster.pause(target.node())),
-    CLOCK_BACK(Scope.CLOCK, (cluster, target) -> cluster.shiftClock(target.node(), Duration.ofHours(-2))),
-    CLOCK_FORWARD(Scope.CLOCK, (cluster, target) -> cluster.shiftClock(target.node(), Duration.ofHours(26))),
-    FULL_DISK(Scope.PROCESS, (cluster, target) -> cluster.fillDisk(target.node())),
-    HUNG_DISK(Scope.PROCESS, (cluster, target) -> cluster.freezeDisk(target.node())),
-    WIPE(Scope.STORE, (cluster, target) -> cluster.wipe(target.node())),
+    MOVE(Scope.PROCESS, (cluster, target) -> cluster.restartAtNewAddress(target.nodeNumber())),
+    PAUSE(Scope.PROCESS, (cluster, target) -> cluster.pause(target.nodeNumber())),
+    CLOCK_BACK(Scope.CLOCK, (cluster, target) -> cluster.shiftClock(target.nodeNumber(), Duration.ofHours(-2))),
+    CLOCK_FORWARD(Scope.CLOCK, (cluster, target) -> cluster.shiftClock(target.nodeNumber(), Duration.ofHours(26))),
+    FULL_DISK(Scope.PROCESS, (cluster, target) -> cluster.fillDisk(target.nodeNumber())),
+    HUNG_DISK(Scope.PROCESS, (cluster, target) -> cluster.freezeDisk(target.nodeNumber())),
+    WIPE(Scope.STORE, (cluster, target) -> cluster.wipe(target.nodeNumber())),
     /** Restarts the node from an earlier snapshot of its disk. */
-    ROLLBACK(Scope.STORE, (cluster, target) -> cluster.restoreDiskSnapshot(target.node()));
+    ROLLBACK(Scope.STORE, (cluster, target) -> cluster.restoreDiskSnapshot(target.nodeNumber()));
 
     /** What a fault affects. The scope determines which faults can be combined. */
     enum Scope {
@@ -62,7 +66,7 @@ enum NodeFault {
     }
 
     /** The affected node, and its partner, which is the second node of a fault that affects a pair of nodes. */
-    record Target(int node, int partner) {}
+    record Target(int nodeNumber, int partnerNumber) {}
 
     private final Scope scope;
 

@@ -9,13 +9,13 @@ import java.util.Map;
 /**
  * The options that all nodes of a cluster share.
  *
- * @param program the command line before {@code server}
+ * @param launchCommand the command line before {@code server}
  * @param settings additional configuration keys, with JSON values
  */
-public record NodeOptions(List<String> program, Map<String, String> settings) {
+public record NodeOptions(List<String> launchCommand, Map<String, String> settings) {
 
     public NodeOptions {
-        program = List.copyOf(program);
+        launchCommand = List.copyOf(launchCommand);
         settings = Map.copyOf(settings);
     }
 
@@ -47,7 +47,7 @@ public record NodeOptions(List<String> program, Map<String, String> settings) {
 
     /** Adds a JVM option. Works only with {@link #fromClasspath()}. */
     NodeOptions withJvmOption(String option) {
-        List<String> newProgram = new ArrayList<>(program);
+        List<String> newProgram = new ArrayList<>(launchCommand);
         newProgram.add(1, option);
         return new NodeOptions(newProgram, settings);
     }
@@ -55,6 +55,6 @@ public record NodeOptions(List<String> program, Map<String, String> settings) {
     public NodeOptions with(String setting, String json) {
         Map<String, String> newSettings = new LinkedHashMap<>(settings);
         newSettings.put(setting, json);
-        return new NodeOptions(program, newSettings);
+        return new NodeOptions(launchCommand, newSettings);
     }
 }

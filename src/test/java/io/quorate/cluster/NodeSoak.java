@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 
 /**
  * A soak test that injects random faults into the nodes, then checks that the recovered nodes can perform a failover.
- * {@link NodeRoundPlan} generates a round, and {@link NodeSoakRound} runs and checks it.
+ * {@link NodeSoakRoundPlan} generates a round, and {@link NodeSoakRound} runs and checks it.
  */
 public final class NodeSoak {
 
@@ -28,8 +28,8 @@ public final class NodeSoak {
      * @param firstRound the number of the first round; numbers start at 1
      * @param timeout the timeout for becoming healthy after the faults, and for the failover
      * @param continuesAfterFailure whether to continue with new nodes and servers after a failed round
-     * @param scripts predefined rounds, in the text form that {@link NodeRoundPlan#parse} reads. They run in rotation;
-     *     if the list is empty, the rounds are random
+     * @param scripts predefined rounds, in the text form that {@link NodeSoakRoundPlan#parse} reads. They run in
+     *     rotation; if the list is empty, the rounds are random
      */
     public record SoakOptions(
             long seed,
@@ -39,11 +39,11 @@ public final class NodeSoak {
             boolean continuesAfterFailure,
             List<String> scripts) {
 
-        List<NodeRoundPlan> plans() {
+        List<NodeSoakRoundPlan> plans() {
             return IntStream.range(0, roundCount)
                     .mapToObj(i -> scripts.isEmpty()
-                            ? NodeRoundPlan.generate(seed, firstRound + i)
-                            : NodeRoundPlan.parse(scripts.get(i % scripts.size())))
+                            ? NodeSoakRoundPlan.generate(seed, firstRound + i)
+                            : NodeSoakRoundPlan.parse(scripts.get(i % scripts.size())))
                     .toList();
         }
     }
@@ -71,7 +71,7 @@ public final class NodeSoak {
      */
     public static void run(
             Sandbox sandbox, SoakOptions options, Consumer<PassedRound> onPassed, Consumer<String> onFailed) {
-        List<NodeRoundPlan> plans = options.plans();
+        List<NodeSoakRoundPlan> plans = options.plans();
         NodeSoakCluster.unavailabilityReason().ifPresent(reason -> {
             throw new AssertionError("The node soak test cannot run: " + reason);
         });

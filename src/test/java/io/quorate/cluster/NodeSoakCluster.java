@@ -164,7 +164,7 @@ final class NodeSoakCluster implements AutoCloseable {
         return keyWriters;
     }
 
-    List<Integer> peersOf(Integer... excluded) {
+    List<Integer> nodesExcept(Integer... excluded) {
         return quorateCluster.nodes().stream()
                 .map(ClusterNode::number)
                 .filter(node -> !List.of(excluded).contains(node))
@@ -177,7 +177,7 @@ final class NodeSoakCluster implements AutoCloseable {
     }
 
     /** The reason that an exited node printed. Fails if the node printed none, or exited with status 0. */
-    String exitReason(ClusterNode node) {
+    String requireExitReason(ClusterNode node) {
         assertThat(node.process().exitValue()).as("exit status of %s", node).isNotZero();
         return node.logOutput()
                 .substring(logLengthAtStart.getOrDefault(node.number(), 0))
@@ -191,7 +191,7 @@ final class NodeSoakCluster implements AutoCloseable {
     private void restart(int number, Runnable whileStopped) {
         ClusterNode node = quorateCluster.node(number);
         if (!node.isRunning()) {
-            exitReason(node);
+            requireExitReason(node);
         }
         node.kill();
         whileStopped.run();

@@ -3,7 +3,7 @@ package io.quorate.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.cluster.NodeRoundPlan.Injection;
+import io.quorate.cluster.NodeSoakRoundPlan.Injection;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.soak.NodeSoakServers;
 import java.time.Duration;
@@ -36,13 +36,13 @@ final class NodeSoakRound {
     private final NodeSoakCluster soakCluster;
     private final QuorateCluster quorateCluster;
     private final NodeSoakServers servers;
-    private final NodeRoundPlan plan;
+    private final NodeSoakRoundPlan plan;
     private final Duration checkTimeout;
     private final List<String> timeline = new ArrayList<>();
     private final List<String> exitReasons = new ArrayList<>();
 
     /** @param checkTimeout the timeout for becoming healthy, and for the failover */
-    NodeSoakRound(NodeSoakCluster soakCluster, NodeRoundPlan plan, Duration checkTimeout) {
+    NodeSoakRound(NodeSoakCluster soakCluster, NodeSoakRoundPlan plan, Duration checkTimeout) {
         this.soakCluster = soakCluster;
         this.quorateCluster = soakCluster.quorateCluster();
         this.servers = soakCluster.servers();
@@ -59,14 +59,14 @@ final class NodeSoakRound {
                     .max()
                     .orElse(0);
             int leader = quorateCluster.leader().number();
-            List<ClusterNode> nodesByRole = IntStream.range(0, plan.nodeCount())
-                    .mapToObj(role -> quorateCluster.node((leader + role) % plan.nodeCount()))
+            List<ClusterNode> nodesByLeaderOffset = IntStream.range(0, plan.nodeCount())
+                    .mapToObj(leaderOffset -> quorateCluster.node((leader + leaderOffset) % plan.nodeCount()))
                     .toList();
-            applyFaults(nodesByRole);
+            applyFaults(nodesByLeaderOffset);
             Duration healingTime = awaitHealthy(checkTimeout);
             assertNoDataLossOrFailover(lastRecoveryId);
             SandboxServer failedPrimary = servers.primary();
-            Duration failoverTime = killNodesAndPrimaryAndAwaitFailover(nodesByRole, lastRecoveryId);
+            Duration failoverTime = killNodesAndPrimaryAndAwaitFailover(nodesByLeaderOffset, lastRecoveryId);
             restoreTopology(failedPrimary);
             leaderPoller.assertNeverTwoLeaders();
             return new NodeSoak.PassedRound(
@@ -87,10 +87,10 @@ final class NodeSoakRound {
         });
     }
 
-    private void applyFaults(List<ClusterNode> nodesByRole) {
+    private void applyFaults(List<ClusterNode> nodesByLeaderOffset) {
         for (Injection injection : plan.faults()) {
             if (injection.fault() == NodeFault.ROLLBACK) {
-                takeDiskSnapshot(nodesByRole.get(injection.role()));
+                takeDiskSnapshot(nodesByLeaderOffset.get(injection.leaderOffset()));
             }
         }
         Duration delayBetweenFaults =
@@ -100,9 +100,11 @@ final class NodeSoakRound {
             Injection injection = plan.faults().get(i);
             resetCount += i == 0 ? 0 : keepFaultsActive(delayBetweenFaults);
             NodeFault.Target target = new NodeFault.Target(
-                    nodesByRole.get(injection.role()).number(),
-                    nodesByRole.get(plan.partnerOf(injection.role())).number());
-            addToTimeline(injection + " on node " + target.node());
+                    nodesByLeaderOffset.get(injection.leaderOffset()).number(),
+                    nodesByLeaderOffset
+                            .get(plan.partnerOf(injection.leaderOffset()))
+                            .number());
+            addToTimeline(injection + " on node " + target.nodeNumber());
             injection.fault().inject(soakCluster, target);
         }
         resetCount +=
@@ -142,7 +144,7 @@ final class NodeSoakRound {
         while (true) {
             for (ClusterNode node : quorateCluster.nodes()) {
                 if (!node.isRunning()) {
-                    String exitMessage = "node " + node.number() + " exited: " + soakCluster.exitReason(node);
+                    String exitMessage = "node " + node.number() + " exited: " + soakCluster.requireExitReason(node);
                     addToTimeline(exitMessage);
                     exitReasons.add(exitMessage);
                     assertThat(restartedNodes.add(node))
@@ -212,10 +214,10 @@ final class NodeSoakRound {
         }
     }
 
-    private Duration killNodesAndPrimaryAndAwaitFailover(List<ClusterNode> nodesByRole, long lastRecoveryId) {
+    private Duration killNodesAndPrimaryAndAwaitFailover(List<ClusterNode> nodesByLeaderOffset, long lastRecoveryId) {
         List<ClusterNode> nodesToKill = Stream.concat(
                         plan.killsLeader() ? Stream.of(quorateCluster.leader()) : Stream.empty(),
-                        plan.rolesInKillOrder().stream().map(nodesByRole::get))
+                        plan.leaderOffsetsInKillOrder().stream().map(nodesByLeaderOffset::get))
                 .distinct()
                 .limit(plan.minoritySize())
                 .toList();

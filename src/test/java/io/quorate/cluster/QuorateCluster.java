@@ -105,7 +105,7 @@ public final class QuorateCluster implements AutoCloseable {
         settings.putAll(options.settings());
         NodeConfigFile file = new NodeConfigFile(nodeFolder.resolve("quorate.conf.json"), settings);
         List<String> command = new ArrayList<>(nodeHost.commandPrefix());
-        command.addAll(options.program());
+        command.addAll(options.launchCommand());
         command.addAll(List.of("server", "--config", file.path().toString()));
         return new ClusterNode(
                 number,

@@ -57,7 +57,7 @@ class QuorumDetectionIT {
     /** The Raft leader and the replicas cannot reach the primary, so only the followers' votes prevent a failover. */
     private static void assertFollowersOutvoteTheLeader(MonitoredCluster cluster) {
         SandboxServer primary = cluster.servers().primary();
-        primary.link().orElseThrow().stallAllBut(MonitoredCluster.FOLLOWER_ACCOUNT);
+        primary.link().orElseThrow().stallAllExceptAccount(MonitoredCluster.FOLLOWER_ACCOUNT);
         cluster.await("the votes block the recovery", () -> {
             JsonNode failure = cluster.whyReport(0, primary).at("/failures/0");
             assertNoFailover(cluster);

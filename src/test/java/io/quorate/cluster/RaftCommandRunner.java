@@ -24,7 +24,7 @@ record RaftCommandRunner(NodeOptions options) {
     }
 
     private Outcome run(List<String> arguments) {
-        List<String> command = new ArrayList<>(options.program());
+        List<String> command = new ArrayList<>(options.launchCommand());
         command.add("raft");
         command.addAll(arguments);
         return Commands.runUnchecked(command);

@@ -72,11 +72,12 @@ final class RecordingClients implements AutoCloseable {
         }
     }
 
-    private void runClient(int number, SplittableRandom random, List<ClusterNode> nodes) {
+    private void runClient(int clientNumber, SplittableRandom random, List<ClusterNode> nodes) {
         int generation = 0;
-        try (RetryingKeyClient keyClient = new RetryingKeyClient(nodes, number, OPERATION_TIMEOUT)) {
+        try (RetryingKeyClient keyClient = new RetryingKeyClient(nodes, clientNumber, OPERATION_TIMEOUT)) {
             while (!isStopped) {
-                Operation operation = keyClient.execute(randomTask(name + ".c" + number + "." + generation, random));
+                Operation operation =
+                        keyClient.execute(randomTask(name + ".c" + clientNumber + "." + generation, random));
                 history.add(operation);
                 if (operation.result() == Result.UNKNOWN) {
                     sharedKeys.recordUnknownOutcome();
@@ -106,14 +107,14 @@ final class RecordingClients implements AutoCloseable {
         long id = operationIdCounter.incrementAndGet();
         String key = sharedKeys.pick(random);
         Optional<String> value = Optional.of("v" + id);
-        int percentile = random.nextInt(100);
-        if (percentile < 45) {
+        int roll = random.nextInt(100);
+        if (roll < 45) {
             return new Task(id, client, Kind.READ, key, Optional.empty(), Optional.empty());
         }
-        if (percentile < 80) {
+        if (roll < 80) {
             return new Task(id, client, Kind.WRITE, key, value, Optional.empty());
         }
-        return percentile < 95
+        return roll < 95
                 ? new Task(id, client, Kind.CAS, key, value, Optional.ofNullable(lastSeenValues.get(key)))
                 : new Task(id, client, Kind.DELETE, key, Optional.empty(), Optional.empty());
     }

@@ -53,7 +53,7 @@ class ReplacedRuntimeIT {
     private void runAfterRuntimeUpgrade(List<String> jvmOptions, BiConsumer<QuorateCluster, SandboxTopology> assertions)
             throws IOException {
         Path runtime = copyOfRuntime();
-        List<String> program = new ArrayList<>(NodeOptions.fromClasspath().program());
+        List<String> program = new ArrayList<>(NodeOptions.fromClasspath().launchCommand());
         program.set(0, runtime.resolve("bin/java").toString());
         program.addAll(1, jvmOptions);
         try (SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0)

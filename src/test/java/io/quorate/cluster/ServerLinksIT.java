@@ -70,16 +70,16 @@ class ServerLinksIT {
         ClusterNode node = start(/* isRaftEnabled= */ false);
 
         host.changeServersAddress();
-        awaitPublication("an address change");
+        writeAndAwaitPublicationAfter("an address change");
 
         host.dropOpenConnections();
-        awaitPublication("lost connections");
+        writeAndAwaitPublicationAfter("lost connections");
 
         host.setServersResolvable(false);
         // Wait until the node's DNS cache entry has expired, so that the next connection needs a lookup.
         Thread.sleep(3000);
         host.resetConnections();
-        write("a DNS outage");
+        writeValueAfter("a DNS outage");
         assertThat(node.get("/api/health").map(PlainHttp.Response::status)).contains(200);
 
         long startNanos = System.nanoTime();
@@ -95,19 +95,19 @@ class ServerLinksIT {
         ClusterNode node = start(/* isRaftEnabled= */ false);
 
         host.resetConnections();
-        awaitPublication("connection resets");
+        writeAndAwaitPublicationAfter("connection resets");
 
         host.dropServerTraffic();
         // TCP retransmits after about 13 and 26 s.
         Thread.sleep(14_000);
         assertThat(node.get("/api/health").map(PlainHttp.Response::status)).contains(500);
         host.heal();
-        awaitPublication("dropped packets");
+        writeAndAwaitPublicationAfter("dropped packets");
 
         backend.pause();
         Thread.sleep(14_000);
         backend.resume();
-        awaitPublication("a pause of the backend");
+        writeAndAwaitPublicationAfter("a pause of the backend");
 
         host.dropServerTraffic();
         long startNanos = System.nanoTime();
@@ -121,18 +121,18 @@ class ServerLinksIT {
         ClusterNode node = start(/* isRaftEnabled= */ true);
 
         host.resetConnections();
-        awaitPublication("connection resets");
+        writeAndAwaitPublicationAfter("connection resets");
 
         host.dropOpenConnections();
-        awaitPublication("lost connections");
+        writeAndAwaitPublicationAfter("lost connections");
 
         host.changeServersAddress();
-        awaitPublication("an address change");
+        writeAndAwaitPublicationAfter("an address change");
 
         node.terminate();
         host.makeOwnHostNameUnresolvable();
         node.start();
-        write("a restart while the node's own host name does not resolve");
+        writeValueAfter("a restart while the node's own host name does not resolve");
     }
 
     private ClusterNode start(boolean isRaftEnabled) throws Exception {
@@ -158,7 +158,7 @@ class ServerLinksIT {
                 .with("ConsulAddress", NodeConfigFile.jsonString(SERVERS_HOST_NAME + ":8500"));
         cluster = closeLater(QuorateCluster.of(host, options));
         cluster.node(0).start();
-        awaitPublication("the start");
+        writeAndAwaitPublicationAfter("the start");
         return cluster.node(0);
     }
 
@@ -192,7 +192,7 @@ class ServerLinksIT {
     }
 
     /** Writes a new value after the given event, and returns the value once the node has committed it. */
-    private String write(String precedingEvent) {
+    private String writeValueAfter(String precedingEvent) {
         long startNanos = System.nanoTime();
         String value = "db" + ++writeCount + ":3306";
         ClusterNode node = cluster.node(0);
@@ -206,9 +206,9 @@ class ServerLinksIT {
         return value;
     }
 
-    private void awaitPublication(String precedingEvent) {
+    private void writeAndAwaitPublicationAfter(String precedingEvent) {
         long startNanos = System.nanoTime();
-        String value = write(precedingEvent);
+        String value = writeValueAfter(precedingEvent);
         Map<String, Callable<String>> pendingStores = new LinkedHashMap<>(storeReaders);
         await("every store has the new value after " + precedingEvent)
                 .atMost(TIMEOUT)

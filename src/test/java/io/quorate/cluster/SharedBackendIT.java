@@ -48,7 +48,7 @@ class SharedBackendIT {
             SandboxServer replica = topology.replicas().get(0);
             try (LeaderCheckPoller leaderPoller = new LeaderCheckPoller(cluster)) {
                 assertLeadershipCanBeMoved(cluster);
-                List<String> discoverCommand = new ArrayList<>(options.program());
+                List<String> discoverCommand = new ArrayList<>(options.launchCommand());
                 discoverCommand.addAll(List.of(
                         "-config",
                         cluster.anyFollower().configFile().path().toString(),
@@ -131,7 +131,7 @@ class SharedBackendIT {
             List<ClusterNode> nodes = new ArrayList<>();
             for (String flag : List.of("-enable-database-update", "-grab-election")) {
                 ClusterNode node = configuredCluster.node(nodes.size());
-                List<String> command = new ArrayList<>(options.program());
+                List<String> command = new ArrayList<>(options.launchCommand());
                 command.addAll(List.of("-config", node.configFile().path().toString(), flag, "http"));
                 Path nodeFolder = Files.createDirectories(folder.resolve("nodes/" + nodes.size()));
                 nodes.add(new ClusterNode(

@@ -26,7 +26,7 @@ class StoreLimitsIT {
     private static final String PRIMARY_KV_KEY = "mysql/master/shop";
 
     private static NodeOptions smallHeapOptions() {
-        List<String> program = new ArrayList<>(NodeOptions.fromClasspath().program());
+        List<String> program = new ArrayList<>(NodeOptions.fromClasspath().launchCommand());
         program.replaceAll(word -> word.startsWith("-Xmx") ? "-Xmx256m" : word);
         return new NodeOptions(program, Map.of()).withJvmOption("-Xmn24m").withJvmOption("-XX:+ExitOnOutOfMemoryError");
     }

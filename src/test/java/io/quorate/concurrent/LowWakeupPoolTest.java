@@ -250,7 +250,7 @@ class LowWakeupPoolTest {
     }
 
     @Test
-    void moreTasksThanThreadsCanBlockOnTheirSubtasks() {
+    void doesNotDeadlockWhenMoreTasksWaitForSubtasksThanThereAreThreads() {
         int blockingTaskCount = 10;
         CountDownLatch tasksDone = new CountDownLatch(blockingTaskCount);
         for (int i = 0; i < blockingTaskCount; i++) {

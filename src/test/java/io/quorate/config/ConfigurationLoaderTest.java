@@ -253,7 +253,7 @@ class ConfigurationLoaderTest {
                     .filter(error -> error.message().contains("expected " + key.describeExpectedValue()))
                     .toList();
             assertThat(typeErrors).as(key.name()).isEmpty();
-            if (key.isCurrent() && result.configuration().isPresent()) {
+            if (key.isNeitherAliasNorObsolete() && result.configuration().isPresent()) {
                 assertThat(result.configuration().get().isExplicitlySet(key))
                         .as(key.name())
                         .isTrue();

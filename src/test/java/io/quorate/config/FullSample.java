@@ -32,9 +32,10 @@ public final class FullSample {
         StringBuilder text = new StringBuilder(HEADER);
         for (Area area : Catalogue.areas()) {
             List<Key<?>> keysWithDefaults =
-                    area.keys().stream().filter(Key::isCurrent).toList();
-            List<Key<?>> commentOnlyKeys =
-                    area.keys().stream().filter(key -> !key.isCurrent()).toList();
+                    area.keys().stream().filter(Key::isNeitherAliasNorObsolete).toList();
+            List<Key<?>> commentOnlyKeys = area.keys().stream()
+                    .filter(key -> !key.isNeitherAliasNorObsolete())
+                    .toList();
             text.append("\n  // ---- ").append(area.title()).append(" ----\n");
             keysWithDefaults.forEach(key -> appendKeyWithDefault(text, key));
             commentOnlyKeys.forEach(key -> appendKeyAsComment(text, key));

@@ -2,7 +2,7 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.config.mapping.ToHooks;
+import io.quorate.config.mapping.HookSettingsMapper;
 import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookSettings;
 import io.quorate.hooks.HookSettingsFixtures;
@@ -25,19 +25,25 @@ class HookSetsTest {
     }
 
     @Test
-    void hookSetInheritsGlobalHooksForHookPointsThatItOmits() {
+    void hookPointsOmittedFromAHookSetUseTheGlobalHooks() {
         Configuration configuration = files.loadText("""
                         {"PreFailoverProcesses": ["echo a", "echo b"],
                          "PostFailoverProcesses": ["echo c"],
                          "HookSets": {"billing": {"PreFailoverProcesses": ["echo d"], "PostFailoverProcesses": []},
                                       "plain": {}}}""").configuration().orElseThrow();
-        Map<String, HookSettings> sets = ToHooks.sets(configuration);
-        assertThat(sets).containsOnlyKeys("billing", "plain");
-        assertThat(sets.getOrDefault("billing", HookSettingsFixtures.noHooks()).hooks(HookPoint.PRE_FAILOVER))
+        Map<String, HookSettings> settingsByHookSet = HookSettingsMapper.settingsByHookSet(configuration);
+        assertThat(settingsByHookSet).containsOnlyKeys("billing", "plain");
+        assertThat(settingsByHookSet
+                        .getOrDefault("billing", HookSettingsFixtures.noHooks())
+                        .hooks(HookPoint.PRE_FAILOVER))
                 .hasSize(1);
-        assertThat(sets.getOrDefault("billing", HookSettingsFixtures.noHooks()).hooks(HookPoint.POST_FAILOVER))
+        assertThat(settingsByHookSet
+                        .getOrDefault("billing", HookSettingsFixtures.noHooks())
+                        .hooks(HookPoint.POST_FAILOVER))
                 .isEmpty();
-        assertThat(sets.getOrDefault("plain", HookSettingsFixtures.noHooks()).hooks(HookPoint.PRE_FAILOVER))
+        assertThat(settingsByHookSet
+                        .getOrDefault("plain", HookSettingsFixtures.noHooks())
+                        .hooks(HookPoint.PRE_FAILOVER))
                 .hasSize(2);
     }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.analysis.AnalysisSettings;
 import io.quorate.analysis.Confirmation;
-import io.quorate.config.mapping.ToMysql;
-import io.quorate.config.mapping.ToSupervision;
+import io.quorate.config.mapping.MySqlSettingsMapper;
+import io.quorate.config.mapping.SupervisionSettingsMapper;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.MySqlSettings;
 import io.quorate.recovery.plan.RecoveryPolicy;
@@ -69,7 +69,7 @@ class MappingTest {
                 .isFalse();
         assertThat(policy("{\"ApplyMySQLPromotionAfterMasterFailover\": false}")
                         .promotion()
-                        .isApplied())
+                        .appliesMySqlPromotion())
                 .isFalse();
     }
 
@@ -115,7 +115,7 @@ class MappingTest {
     void ignoreFilterMatchesHostAndPort() {
         Configuration configuration =
                 files.loadValid("{\"DiscoveryIgnoreHostnameFilters\": [\"^db1:3307$\", \"10.0.0.9\"]}");
-        DiscoverySettings settings = ToSupervision.discovery(configuration);
+        DiscoverySettings settings = SupervisionSettingsMapper.discovery(configuration);
         assertThat(settings.ignores(new InstanceKey("db1", 3307))).isTrue();
         assertThat(settings.ignores(new InstanceKey("db1", 3306))).isFalse();
         assertThat(settings.ignores(new InstanceKey("10.0.0.9", 3306))).isTrue();
@@ -127,6 +127,6 @@ class MappingTest {
     }
 
     private MySqlSettings.Tls tls(String text) {
-        return ToMysql.settings(files.loadValid(text)).tls();
+        return MySqlSettingsMapper.settings(files.loadValid(text)).tls();
     }
 }

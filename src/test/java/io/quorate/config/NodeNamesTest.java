@@ -3,7 +3,7 @@ package io.quorate.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.Finding.Severity;
-import io.quorate.config.mapping.ToRaft;
+import io.quorate.config.mapping.RaftSettingsMapper;
 import io.quorate.settings.RaftKeys;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -78,7 +78,7 @@ class NodeNamesTest {
         Configuration configuration = load(raftBind, raftNodes, extraKeys);
 
         assertThat(configuration.get(RaftKeys.RAFT_NODES)).containsExactly(expected.split(" "));
-        assertThat(ToRaft.settings(configuration).nodes())
+        assertThat(RaftSettingsMapper.settings(configuration).nodes())
                 .anyMatch(peer -> peer.id().text().equals(configuration.get(RaftKeys.NODE_ID)));
         assertThat(NodeNames.checkAtStartup(configuration, configEnvironment())).isEmpty();
     }
@@ -109,8 +109,8 @@ class NodeNamesTest {
                     assertThat(finding.toString()).contains(expectedInMessage);
                 });
 
-        Files.createFile(ToRaft.dataDirectory(configuration)
-                .resolve("raft-" + ToRaft.settings(configuration).logName() + ".marker"));
+        Files.createFile(RaftSettingsMapper.dataDirectory(configuration)
+                .resolve("raft-" + RaftSettingsMapper.settings(configuration).logName() + ".marker"));
         assertThat(NodeNames.checkAtStartup(configuration, configEnvironment()))
                 .extracting(Finding::severity)
                 .containsExactly(Severity.WARNING);

@@ -3,12 +3,12 @@ package io.quorate.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
-import io.quorate.config.mapping.ToHooks;
-import io.quorate.config.mapping.ToHttp;
-import io.quorate.config.mapping.ToMysql;
-import io.quorate.config.mapping.ToProbing;
-import io.quorate.config.mapping.ToRaft;
-import io.quorate.config.mapping.ToSupervision;
+import io.quorate.config.mapping.HookSettingsMapper;
+import io.quorate.config.mapping.HttpSettingsMapper;
+import io.quorate.config.mapping.MySqlSettingsMapper;
+import io.quorate.config.mapping.ProbeSettingsMapper;
+import io.quorate.config.mapping.RaftSettingsMapper;
+import io.quorate.config.mapping.SupervisionSettingsMapper;
 import io.quorate.settings.Catalogue;
 import io.quorate.settings.Key;
 import io.quorate.settings.KeyType;
@@ -89,7 +89,7 @@ class OrchestratorFilesTest {
 
     @Test
     void aReadTimeoutOfZeroMeansNoTimeout() {
-        assertThat(ToMysql.settings(files.loadValid("{\"MySQLTopologyReadTimeoutSeconds\": 0}"))
+        assertThat(MySqlSettingsMapper.settings(files.loadValid("{\"MySQLTopologyReadTimeoutSeconds\": 0}"))
                         .limits()
                         .operationRead())
                 .isGreaterThan(Duration.ofDays(7));
@@ -115,11 +115,11 @@ class OrchestratorFilesTest {
     }
 
     private static void buildAllSettings(Configuration configuration) {
-        ToMysql.settings(configuration);
-        ToHttp.settings(configuration);
-        ToProbing.settings(configuration);
-        ToRaft.settings(configuration);
-        ToHooks.settings(configuration);
-        ToSupervision.housekeeping(configuration);
+        MySqlSettingsMapper.settings(configuration);
+        HttpSettingsMapper.settings(configuration);
+        ProbeSettingsMapper.settings(configuration);
+        RaftSettingsMapper.settings(configuration);
+        HookSettingsMapper.settings(configuration);
+        SupervisionSettingsMapper.housekeeping(configuration);
     }
 }

@@ -112,7 +112,8 @@ class HookOptionsTest {
                 List.of());
         HookResult result = run(
                 HookPoint.POST_TAKE_PRIMARY,
-                PostHooks.values(HookPoint.POST_TAKE_PRIMARY, context, SampleHookContexts.PRIMARY, recoveryResult),
+                PostHooks.hookValuesFor(
+                        HookPoint.POST_TAKE_PRIMARY, context, SampleHookContexts.PRIMARY, recoveryResult),
                 command("cat", HookOptions.DEFAULTS));
         return new ObjectMapper()
                 .readTree(result.outcomes().get(0).outputTail())

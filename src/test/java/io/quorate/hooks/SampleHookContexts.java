@@ -31,7 +31,8 @@ final class SampleHookContexts {
                 2,
                 List.of(SUCCESSOR, new InstanceKey("db3", 3306)),
                 /* isDowntimed= */ false);
-        ReplicationCluster cluster = new ReplicationCluster("db1:3306", alias, "", /* recoversPrimary= */ true, /* recoversIntermediateSource= */ false);
+        ReplicationCluster cluster = new ReplicationCluster(
+                "db1:3306", alias, "", /* recoversPrimary= */ true, /* recoversIntermediateSource= */ false);
         return HookContext.of(failure, cluster, "node1", "1:abc");
     }
 

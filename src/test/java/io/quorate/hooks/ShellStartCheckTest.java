@@ -31,7 +31,7 @@ class ShellStartCheckTest {
     }
 
     @Test
-    void passesIfANonShellProgramStartsButExitsWithAnError() {
+    void passesIfTheConfiguredShellStartsButExitsWithAnError() {
         assertThat(ShellStartCheck.findStartFailure(settings("false", "true"))).isEmpty();
     }
 

@@ -10,7 +10,7 @@ import io.quorate.cluster.Certificates;
 import io.quorate.cluster.Certificates.IssuedCertificate;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
-import io.quorate.config.mapping.ToHooks;
+import io.quorate.config.mapping.HookSettingsMapper;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -69,7 +69,7 @@ class WebhookTlsTest {
                 .load(file)
                 .configuration()
                 .orElseThrow();
-        return HookRunner.of(ToHooks.settings(configuration))
+        return HookRunner.of(HookSettingsMapper.settings(configuration))
                 .run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), event -> {});
     }
 }

@@ -35,7 +35,7 @@ class ApiNamesTest {
                     }));
         }
         for (OperationKind kind : OperationCatalog.ALL) {
-            currentNames.add("operation " + kind.name() + " " + kind.roles());
+            currentNames.add("operation " + kind.name() + " " + kind.serverRoles());
             kind.options()
                     .forEach(option ->
                             currentNames.add("option " + kind.name() + "." + option.name() + ": " + option.kind()));

@@ -37,7 +37,7 @@ class ApiV2TimeOrderTest {
     }
 
     @Test
-    void listsTheProbesOfOneSecondOldestFirst() {
+    void probesWithinTheSameSecondAreListedOldestFirst() {
         for (int i = 0; i < TIMES.size(); i++) {
             node.readModel
                     .probes()
@@ -55,7 +55,7 @@ class ApiV2TimeOrderTest {
     }
 
     @Test
-    void listsTheDiagnosisChangesOfOneSecondOldestFirst() {
+    void diagnosisChangesWithinTheSameSecondAreListedOldestFirst() {
         for (int i = 0; i < TIMES.size(); i++) {
             publishPrimaryFailure("host" + i, TIMES.get(i));
         }

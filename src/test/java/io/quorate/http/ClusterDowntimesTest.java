@@ -31,7 +31,7 @@ class ClusterDowntimesTest {
         node.close();
     }
 
-    private void confirmClusterIdentity() {
+    private void registerCluster() {
         node.log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>()));
     }
 
@@ -50,7 +50,7 @@ class ClusterDowntimesTest {
 
     @Test
     void clusterDowntimeCoversAllServersUntilItIsEnded() {
-        confirmClusterIdentity();
+        registerCluster();
         int serverCount = node.get("/api/cluster/shop").json().size();
         assertThat(send("GET", DOWNTIME_PATH, "").status()).isEqualTo(404);
 
@@ -73,7 +73,7 @@ class ClusterDowntimesTest {
 
     @Test
     void v1BeginsAndEndsADowntimeByClusterNameOrAlias() {
-        confirmClusterIdentity();
+        registerCluster();
         JsonNode response = node.get("/api/begin-cluster-downtime/db1:3306/eva/new%20switch")
                 .json();
         assertThat(response.path("Code").asText()).isEqualTo("OK");
@@ -91,7 +91,7 @@ class ClusterDowntimesTest {
 
     @Test
     void downtimeSurvivesAFailoverAndExpires() {
-        confirmClusterIdentity();
+        registerCluster();
         send("PUT", DOWNTIME_PATH, "{\"reason\":\"new switch\",\"durationSeconds\":60}");
         node.log.propose(new ClusterChange.RenameCluster("db1:3306", "db2:3306", "shop"));
         assertThat(node.log

@@ -161,8 +161,8 @@ public final class TestNode implements AutoCloseable {
                 InstantSource.fixed(NOW),
                 localMember,
                 isAudited ? audit() : Audit.NONE);
-        publishUnanalyzed(readModel, SampleServers.shop());
-        publishUnanalyzed(readModel, SampleServers.payments());
+        publishUnanalyzed(readModel, SampleServers.shopTopology());
+        publishUnanalyzed(readModel, SampleServers.paymentsTopology());
         rootHandler = new RootHandler(system, settings, ports, Telemetry.NONE);
         rootHandler.events().start();
     }
@@ -308,16 +308,16 @@ public final class TestNode implements AutoCloseable {
         }
 
         @Override
-        public CompletionStage<Recovered> recover(
+        public CompletionStage<ManualRecoveryResult> recover(
                 InstanceKey failedServer, Optional<InstanceKey> candidate, boolean skipHooks) {
             skippedHooks = skipHooks;
             if (failedServer.host().equals("pay1")) {
                 return CompletableFuture.completedFuture(
-                        new Recovered(Optional.empty(), "Recovery not attempted: pay1:3306 is healthy"));
+                        new ManualRecoveryResult(Optional.empty(), "Recovery not attempted: pay1:3306 is healthy"));
             }
             InstanceKey promotedServer = candidate.orElse(SampleServers.key("db2"));
             return CompletableFuture.completedFuture(
-                    new Recovered(Optional.of(promotedServer), "Promoted " + promotedServer));
+                    new ManualRecoveryResult(Optional.of(promotedServer), "Promoted " + promotedServer));
         }
     }
 

@@ -78,7 +78,7 @@ class JmxAgentTest {
     @Test
     void registersClusterBeansAndSharesTheMBeanServerWithAnotherNode() throws JMException {
         String alias = "a,b=\"c\":*";
-        node.readModel.withdraw(SampleServers.payments().name());
+        node.readModel.removeCluster(SampleServers.paymentsTopology().name());
         publishUnanalyzed(
                 node.readModel,
                 SampleServers.topology("odd:3306", SampleServers.successfulProbe(SampleServers.primary("odd", alias))));
@@ -101,7 +101,7 @@ class JmxAgentTest {
         apply(new ClusterChange.RegisterCluster(promotedServer.toString(), "c-1", "shop", members));
         ObjectName shopBeanName = JmxClient.objectName("Cluster,name=shop");
 
-        node.readModel.withdraw(SampleServers.shop().name());
+        node.readModel.removeCluster(SampleServers.shopTopology().name());
         awaitRefresh();
         assertThat(server.isRegistered(shopBeanName)).isTrue();
 

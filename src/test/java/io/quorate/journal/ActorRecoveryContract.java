@@ -57,7 +57,7 @@ abstract class ActorRecoveryContract {
         return actor;
     }
 
-    private void add(ActorRef actor, boolean async, String... texts) {
+    private void addTexts(ActorRef actor, boolean async, String... texts) {
         actor.tell(new ClassicTextCollector.Add(List.of(texts), async), probe.getRef());
         for (String text : texts) {
             assertThat(nextMessage()).isEqualTo(text);
@@ -71,7 +71,7 @@ abstract class ActorRecoveryContract {
 
     @Test
     void aClassicActorRecoversItsEvents() {
-        add(startClassicActor(), /* async= */ false, "a", "b", "c");
+        addTexts(startClassicActor(), /* async= */ false, "a", "b", "c");
         restart();
         assertThat(storedTexts(startClassicActor())).isEqualTo(List.of("a", "b", "c"));
     }
@@ -79,16 +79,16 @@ abstract class ActorRecoveryContract {
     @Test
     void aClassicActorRecoversItsSnapshotAndLaterEvents() {
         ActorRef actor = startClassicActor();
-        add(actor, /* async= */ false, "a", "b");
+        addTexts(actor, /* async= */ false, "a", "b");
         actor.tell("snapshot", probe.getRef());
         assertThat(nextMessage()).isEqualTo("done");
         actor.tell("delete-events", probe.getRef());
         assertThat(nextMessage()).isEqualTo("done");
-        add(actor, /* async= */ false, "c");
+        addTexts(actor, /* async= */ false, "c");
         restart();
         ActorRef recoveredActor = startClassicActor();
         assertThat(storedTexts(recoveredActor)).isEqualTo(List.of("a", "b", "c"));
-        add(recoveredActor, /* async= */ false, "d");
+        addTexts(recoveredActor, /* async= */ false, "d");
         restart();
         assertThat(storedTexts(startClassicActor())).isEqualTo(List.of("a", "b", "c", "d"));
     }
@@ -106,20 +106,20 @@ abstract class ActorRecoveryContract {
     @Test
     void aClassicActorContinuesAfterARejectedEvent() {
         ActorRef actor = startClassicActor();
-        add(actor, /* async= */ false, "a");
+        addTexts(actor, /* async= */ false, "a");
         actor.tell(
                 new ClassicTextCollector.PersistUnserializable(new JournalContract.Unserializable(1)), probe.getRef());
         assertThat((String) nextMessage()).startsWith("rejected: ");
-        add(actor, /* async= */ false, "b");
+        addTexts(actor, /* async= */ false, "b");
         restart();
         ActorRef recoveredActor = startClassicActor();
         assertThat(storedTexts(recoveredActor)).isEqualTo(List.of("a", "b"));
-        add(recoveredActor, /* async= */ false, "c");
+        addTexts(recoveredActor, /* async= */ false, "c");
     }
 
     @Test
     void anActorDoesNotStartOnADamagedJournal() {
-        add(startClassicActor(), /* async= */ false, "a", "b", "c");
+        addTexts(startClassicActor(), /* async= */ false, "a", "b", "c");
         stop();
         store.executeUpdate("UPDATE journal_event SET payload = 'x' WHERE sequence_nr = 2");
         startActorSystem();
@@ -131,12 +131,12 @@ abstract class ActorRecoveryContract {
     void aSecondWriterOfAPersistenceIdFails() {
         ActorRef firstWriter = startClassicActor();
         ActorRef secondWriter = startClassicActor();
-        add(firstWriter, /* async= */ false, "a");
+        addTexts(firstWriter, /* async= */ false, "a");
         secondWriter.tell(new ClassicTextCollector.Add(List.of("b"), false), probe.getRef());
         assertThat((String) nextMessage())
                 .startsWith("failed: ")
                 .contains("refuses sequence number 1 of persistence id 'collector'");
-        add(firstWriter, /* async= */ false, "c");
+        addTexts(firstWriter, /* async= */ false, "c");
     }
 
     @Test

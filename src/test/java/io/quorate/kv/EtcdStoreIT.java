@@ -67,7 +67,7 @@ class EtcdStoreIT extends StoreContract {
     }
 
     @Test
-    void staleWriteIsSupersededIfTheKeyChangesAfterItWasRead() throws Exception {
+    void oldLeadersWriteIsSupersededIfANewLeaderWritesBetweenItsReadAndWrite() throws Exception {
         KeyValueStore newLeader = connect();
         try (InterceptingProxy proxy = new InterceptingProxy(server.uri());
                 KeyValueStore oldLeader = connect(proxy.uri())) {

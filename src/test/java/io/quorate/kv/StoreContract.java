@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 abstract class StoreContract {
 
     /** Identifies a sequence of revision numbers. Revisions are comparable only within one series. */
-    private static final String SERIES = "a1b2c3d4";
+    private static final String REVISION_SERIES_ID = "a1b2c3d4";
 
     private static final int WRITER_COUNT = 8;
 
@@ -45,7 +45,7 @@ abstract class StoreContract {
         assertThat(read("mysql/master/whole/port")).contains("3306");
         assertThat(read("mysql/master/whole/ipv4")).contains("10.0.0.1");
         assertThat(read("mysql/master/whole/ipv6")).contains("");
-        assertThat(read("mysql/master/whole/revision")).contains(SERIES + ":7");
+        assertThat(read("mysql/master/whole/revision")).contains(REVISION_SERIES_ID + ":7");
     }
 
     @Test
@@ -88,14 +88,14 @@ abstract class StoreContract {
                     "mysql/master/newer/hostname", "db2",
                     "mysql/master/newer/port", "3306"));
 
-            assertThat(store.write(new Publication("mysql/master/newer", fewerKeys, new Stamp(SERIES, 9))))
+            assertThat(store.write(new Publication("mysql/master/newer", fewerKeys, new Stamp(REVISION_SERIES_ID, 9))))
                     .isEqualTo(new WriteOutcome.Done());
         }
         assertThat(read("mysql/master/newer")).contains("db2:3306");
         assertThat(read("mysql/master/newer/ipv4"))
                 .as("the former primary's address is deleted")
                 .isEmpty();
-        assertThat(read("mysql/master/newer/revision")).contains(SERIES + ":9");
+        assertThat(read("mysql/master/newer/revision")).contains(REVISION_SERIES_ID + ":9");
     }
 
     @Test
@@ -106,7 +106,7 @@ abstract class StoreContract {
             newLeader.write(publication("mysql/master/late", "db2", 8));
 
             assertThat(oldLeader.write(publication("mysql/master/late", "db3", 6)))
-                    .isEqualTo(new WriteOutcome.Superseded(new Stamp(SERIES, 8)));
+                    .isEqualTo(new WriteOutcome.Superseded(new Stamp(REVISION_SERIES_ID, 8)));
         }
         assertThat(read("mysql/master/late")).contains("db2:3306");
         assertThat(read("mysql/master/late/hostname")).contains("db2");
@@ -181,7 +181,7 @@ abstract class StoreContract {
                 }
                 assertThat(read(baseKey)).as("seed %d round %d", seed, round).contains("db2:3306");
                 assertThat(read(baseKey + "/hostname")).contains("db2");
-                assertThat(read(baseKey + "/revision")).contains(SERIES + ":" + WRITER_COUNT);
+                assertThat(read(baseKey + "/revision")).contains(REVISION_SERIES_ID + ":" + WRITER_COUNT);
             }
         } finally {
             threads.shutdownNow();
@@ -190,7 +190,7 @@ abstract class StoreContract {
     }
 
     static Publication publication(String baseKey, String host, long revision) {
-        return new Publication(baseKey, keyValuePairs(baseKey, host), new Stamp(SERIES, revision));
+        return new Publication(baseKey, keyValuePairs(baseKey, host), new Stamp(REVISION_SERIES_ID, revision));
     }
 
     private static SortedMap<String, String> keyValuePairs(String baseKey, String host) {

@@ -10,7 +10,7 @@ import io.quorate.cluster.Certificates;
 import io.quorate.cluster.Certificates.IssuedCertificate;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
-import io.quorate.config.mapping.ToKeyValueStores;
+import io.quorate.config.mapping.KeyValueSettingsMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,7 +118,7 @@ class StoresWithTlsIT {
                 .load(file)
                 .configuration()
                 .orElseThrow();
-        try (KeyValueStore store = ToKeyValueStores.stores(configuration).get(0)) {
+        try (KeyValueStore store = KeyValueSettingsMapper.stores(configuration).get(0)) {
             return store.write(StoreContract.publication("mysql/master/orders", "db1", revision));
         }
     }

@@ -81,17 +81,23 @@ class NodeMetricsTest {
 
     @Test
     void exportsOnlyWhatIsEnabled() {
-        assertThat(metrics(/* servesPrometheus= */ false, /* isPerServer= */ true).scrape()).isEmpty();
+        assertThat(metrics(/* servesPrometheus= */ false, /* isPerServer= */ true)
+                        .scrape())
+                .isEmpty();
         assertThat(scrape(metrics(/* servesPrometheus= */ true, /* isPerServer= */ false)))
                 .contains("quorate_cluster_primary_up{cluster=\"shop\"} 1.0")
                 .doesNotContain("server=");
-        assertThat(scrape(metrics(/* servesPrometheus= */ true, /* isPerServer= */ true))).contains("quorate_server_up{cluster=\"shop\",server=\"db1:3306\"} 1.0");
+        assertThat(scrape(metrics(/* servesPrometheus= */ true, /* isPerServer= */ true)))
+                .contains("quorate_server_up{cluster=\"shop\",server=\"db1:3306\"} 1.0");
     }
 
     @Test
     void servesOrchestratorsMetricNamesWhilePrometheusIsOff() throws IOException {
-        HttpServer server = TestNode.await(
-                HttpServer.start(node.system, HttpSettingsFixtures.onLoopback(0), node.ports, metrics(/* servesPrometheus= */ false, /* isPerServer= */ false)));
+        HttpServer server = TestNode.await(HttpServer.start(
+                node.system,
+                HttpSettingsFixtures.onLoopback(0),
+                node.ports,
+                metrics(/* servesPrometheus= */ false, /* isPerServer= */ false)));
         try (PlainHttp http = new PlainHttp(server.address(), Duration.ofSeconds(60))) {
             assertThat(http.get("/metrics").status()).isEqualTo(404);
             assertThat(http.get("/debug/metrics").body())
@@ -108,7 +114,7 @@ class NodeMetricsTest {
                         "odd:3306", SampleServers.successfulProbe(SampleServers.primary("odd", "odd\"\\é"))));
         assertThat(scrape(metrics)).contains("{cluster=\"odd\\\"\\\\é\"}");
 
-        node.readModel.withdraw("odd:3306");
+        node.readModel.removeCluster("odd:3306");
         assertThat(scrape(metrics)).doesNotContain("odd").contains("quorate_clusters 2.0");
     }
 
@@ -123,7 +129,7 @@ class NodeMetricsTest {
                         "quorate_recoveries_total{cluster=\"shop\",code=\"DeadMaster\",result=\"failure\"} 1.0",
                         "quorate_recovery_duration_seconds_sum{result=\"failure\",type=\"primary\"} 2.0",
                         "quorate_cluster_last_recovery_success{cluster=\"shop\"} 0.0");
-        assertThat(TestNode.await(metrics.legacyValues()))
+        assertThat(TestNode.await(metrics.orchestratorMetrics()))
                 .containsEntry("recover.dead_master.start", 1L)
                 .containsEntry("recover.dead_master.fail", 1L)
                 .containsEntry("recover.dead_master.success", 0L);
@@ -212,14 +218,16 @@ class NodeMetricsTest {
                 TestNode.NOW,
                 "released"));
         // A health value of 1 means degraded.
-        assertThat(scrape(metrics(/* servesPrometheus= */ true, /* isPerServer= */ false))).contains("quorate_cluster_health{cluster=\"db1:3306\"} 1.0");
+        assertThat(scrape(metrics(/* servesPrometheus= */ true, /* isPerServer= */ false)))
+                .contains("quorate_cluster_health{cluster=\"db1:3306\"} 1.0");
     }
 
     @Test
     void aFormerPrimaryStaysVisibleWhenItsClusterIsForgotten() {
         failOverFromDb1ToDb2();
-        node.readModel.withdraw("db2:3306");
+        node.readModel.removeCluster("db2:3306");
         // A health value of 1 means degraded.
-        assertThat(scrape(metrics(/* servesPrometheus= */ true, /* isPerServer= */ false))).contains("quorate_cluster_health{cluster=\"db1:3306\"} 1.0");
+        assertThat(scrape(metrics(/* servesPrometheus= */ true, /* isPerServer= */ false)))
+                .contains("quorate_cluster_health{cluster=\"db1:3306\"} 1.0");
     }
 }

@@ -197,7 +197,7 @@ class EncryptionIT {
                 withProbing(
                         withNameResolution(
                                 MySqlSettingsFixtures.withAccount(user, Secret.of(user)),
-                                MySqlFixture.settings().names()),
+                                MySqlFixture.settings().nameResolution()),
                         withQueries(MySqlSettings.Probing.DEFAULT, Map.of(UserQuery.INSTANCE_ALIAS, CIPHER_QUERY))),
                 tls);
         try (ServerGateway gateway = MySqlFixture.probeGateway(server.key(), settings)) {

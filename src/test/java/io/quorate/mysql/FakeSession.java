@@ -24,7 +24,7 @@ public final class FakeSession implements Session {
     /** Simulates a server with the given version and global variables. */
     public static FakeSession of(String version, String... variables) {
         FakeSession session = new FakeSession();
-        session.answers("SELECT @@global.version AS version, ", Row.of("version", version, "version_comment", ""));
+        session.withRows("SELECT @@global.version AS version, ", Row.of("version", version, "version_comment", ""));
         session.withVariables(variables);
         return session;
     }
@@ -34,17 +34,17 @@ public final class FakeSession implements Session {
         for (int i = 0; i < rows.length; i++) {
             rows[i] = Row.of("Variable_name", variables[i], "Value", "1");
         }
-        return answers("SHOW GLOBAL VARIABLES", rows);
+        return withRows("SHOW GLOBAL VARIABLES", rows);
     }
 
-    public FakeSession answers(String prefix, Row... rows) {
+    public FakeSession withRows(String prefix, Row... rows) {
         errorNumbersByPrefix.remove(prefix);
         rowsByPrefix.put(prefix, List.of(rows));
         return this;
     }
 
     /** @param errorNumber the MySQL error number, or 0 for a lost connection */
-    public FakeSession fails(String prefix, int errorNumber) {
+    public FakeSession withError(String prefix, int errorNumber) {
         errorNumbersByPrefix.put(prefix, errorNumber);
         return this;
     }
@@ -55,7 +55,7 @@ public final class FakeSession implements Session {
     }
 
     @Override
-    public void dump(String file, long position, Predicate<RawEvent> reader) {
+    public void streamBinlogEvents(String file, long position, Predicate<RawEvent> reader) {
         throw new AssertionError("this server has no binary log");
     }
 

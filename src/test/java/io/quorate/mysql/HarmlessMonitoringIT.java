@@ -133,7 +133,7 @@ class HarmlessMonitoringIT {
     }
 
     @Test
-    void probesReportWaitingCommitsAndBlockOnlyOneSessionIfTheBinlogIsLocked() {
+    void whileTheBinlogIsLockedProbesReportWaitingCommitsAndOnlyOneProbeSessionHangs() {
         ExecutorService clients = Executors.newCachedThreadPool();
         ServerSpec spec = ServerSpec.of(ServerDistribution.MYSQL_8_4)
                 .with(
@@ -217,7 +217,7 @@ class HarmlessMonitoringIT {
                             frequentProbes,
                             call -> new Thread(call).start(),
                             InstantSource.system()))
-                    .tell(new Prober.SetSource(true));
+                    .tell(new Prober.SetHasReplicas(true));
         }
 
         Observation await(Predicate<Observation> condition) {

@@ -25,7 +25,7 @@ public final class MySqlSettingsFixtures {
                 newLimits,
                 base.tls(),
                 base.probing(),
-                base.names(),
+                base.nameResolution(),
                 base.bindAddress(),
                 base.options());
     }
@@ -37,7 +37,7 @@ public final class MySqlSettingsFixtures {
                 base.limits(),
                 newTls,
                 base.probing(),
-                base.names(),
+                base.nameResolution(),
                 base.bindAddress(),
                 base.options());
     }
@@ -49,7 +49,7 @@ public final class MySqlSettingsFixtures {
                 base.limits(),
                 base.tls(),
                 newProbing,
-                base.names(),
+                base.nameResolution(),
                 base.bindAddress(),
                 base.options());
     }

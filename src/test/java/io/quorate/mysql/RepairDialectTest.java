@@ -15,9 +15,9 @@ import io.quorate.mysql.dialect.Dialect;
 import io.quorate.mysql.jdbc.JdbcTransactionHistory;
 import io.quorate.mysql.jdbc.ReplicationCommands;
 import io.quorate.mysql.probe.ProbeScript;
-import io.quorate.mysql.sql.Calls;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.Session;
+import io.quorate.mysql.sql.SessionRunner;
 import io.quorate.mysql.sql.SqlErrors;
 import java.sql.SQLException;
 import java.util.List;
@@ -108,7 +108,7 @@ class RepairDialectTest {
 
     @Test
     void restoresAutomaticGtidNextAfterAFailedInjection() {
-        FakeSession session = FakeSession.of("8.0.31").fails("COMMIT", 1290);
+        FakeSession session = FakeSession.of("8.0.31").withError("COMMIT", 1290);
         assertThatThrownBy(() -> history(session).injectEmpty(GTID))
                 .hasCauseInstanceOf(SQLException.class)
                 .hasMessageContaining("1290");
@@ -118,7 +118,7 @@ class RepairDialectTest {
 
     @Test
     void discardsTheConnectionIfGtidNextCannotBeRestored() {
-        FakeSession session = FakeSession.of("8.0.31").fails("SET SESSION GTID_NEXT = 'AUTOMATIC'", 1766);
+        FakeSession session = FakeSession.of("8.0.31").withError("SET SESSION GTID_NEXT = 'AUTOMATIC'", 1766);
         assertThatThrownBy(() -> history(session).injectEmpty(GTID))
                 .cause()
                 .isInstanceOfSatisfying(
@@ -146,7 +146,7 @@ class RepairDialectTest {
     }
 
     /** Runs calls directly, without locking, timeouts or reconnects. */
-    private record DirectCalls(Session session) implements Calls {
+    private record DirectCalls(Session session) implements SessionRunner {
         @Override
         public <T> T call(SessionCallback<T> call) throws ServerException {
             try {

@@ -35,7 +35,7 @@ class SemiSyncIT {
     }
 
     @Test
-    void readsAndSwitchesSemiSyncBySourceAndReplicaVariables() throws ServerException {
+    void readsAndTogglesSemiSyncWithSourceReplicaVariableNames() throws ServerException {
         fixture.assumeAvailable(ServerDistribution.MYSQL_9);
         try (SandboxTopology topology = fixture.sandbox()
                 .topology(ServerDistribution.MYSQL_9)
@@ -59,7 +59,7 @@ class SemiSyncIT {
     }
 
     @Test
-    void readsAndSwitchesSemiSyncByMasterAndSlaveVariables() throws ServerException {
+    void readsAndTogglesSemiSyncWithMasterSlaveVariableNames() throws ServerException {
         ServerDistribution distribution = ServerDistribution.MARIADB_11_4;
         fixture.assumeAvailable(distribution);
         try (SandboxTopology topology =

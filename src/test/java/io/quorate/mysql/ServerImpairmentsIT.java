@@ -164,7 +164,8 @@ class ServerImpairmentsIT {
                     assertThat(instance.isReplicating()).isTrue();
                     assertThat(instance.impairments().applierWaitState()).startsWith("Waiting for ");
                 });
-                assertThat(gateway.clients().findBlockage(/* hasBacklog= */ true)).contains(Blockage.APPLIER_WAITING);
+                assertThat(gateway.clients().findBlockage(/* hasBacklog= */ true))
+                        .contains(Blockage.APPLIER_WAITING);
                 try (ServerGateway newGateway = MySqlFixture.probeGateway(replica.key())) {
                     assertThat(newGateway.probe().impairments().applierWaitState())
                             .as("a new gateway's first probe reports the waiting applier")
@@ -209,7 +210,9 @@ class ServerImpairmentsIT {
             }
             Awaitility.await()
                     .atMost(TIMEOUT)
-                    .until(() -> gateway.clients().findBlockage(/* hasBacklog= */ true).isEmpty());
+                    .until(() -> gateway.clients()
+                            .findBlockage(/* hasBacklog= */ true)
+                            .isEmpty());
         }
         assertThat(gateway.readBinlogEnd())
                 .as("the lock checks write nothing to the binary log")

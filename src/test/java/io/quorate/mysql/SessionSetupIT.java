@@ -68,7 +68,7 @@ class SessionSetupIT {
                 assertThat(hasCaughtUp).as("%s", replicaGateway.readStatus()).isTrue();
             }
 
-            UnusualGlobals.applyAll(primary);
+            UnusualGlobals.applyWithReplicationBlockingSettings(primary);
             try (WriteProbeConnection probeConnection = singleAccountGateways(
                             MySqlFixture.settings(), InstantSource.system())
                     .forWriteProbe(
@@ -127,7 +127,7 @@ class SessionSetupIT {
                 "CREATE USER `" + user + "` IDENTIFIED " + identifiedClause, "GRANT ALL ON *.* TO `" + user + "`");
         return withNameResolution(
                 MySqlSettingsFixtures.withAccount(user, Secret.of("secret")),
-                MySqlFixture.settings().names());
+                MySqlFixture.settings().nameResolution());
     }
 
     private static ProbeFailure probeFailure(SandboxServer server, MySqlSettings settings) {

@@ -60,7 +60,7 @@ class LargeFleetProberTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void queueingDelayDoesNotCountAsServerFailure(boolean isSource) {
-        startProber(Duration.ZERO).tell(new Prober.SetSource(isSource));
+        startProber(Duration.ZERO).tell(new Prober.SetHasReplicas(isSource));
         advance(9000);
         assertThat(observations).isEmpty();
         server.fail(ProbeFailure.Kind.TIMEOUT);
@@ -72,7 +72,7 @@ class LargeFleetProberTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aClosedConnectionIsCheckedByAPing(boolean isDead) {
-        startProber(Duration.ZERO).tell(new Prober.SetSource(true));
+        startProber(Duration.ZERO).tell(new Prober.SetHasReplicas(true));
         runCalls();
         advance(500);
         assertThat(pendingCalls).isEmpty();
@@ -95,7 +95,7 @@ class LargeFleetProberTest {
         ActorRef<Prober.Command> prober = startProber(Duration.ofSeconds(4));
         assertThat(pendingCalls).isEmpty();
         // A fenced server is marked as awaited: the prober must notice immediately when it is reachable again.
-        prober.tell(new Prober.SetAwaited(true));
+        prober.tell(new Prober.SetWatchForReturn(true));
         runCalls();
         assertThat(server.probeCount).hasValue(1);
         advance(100);

@@ -96,8 +96,8 @@ class ProbeQueueTest {
     }
 
     @Test
-    void lagIncludesTheWaitingTimeOfAMeasurementTaskThatHasNotRunYet() {
-        LagMeter meter = new LagMeter(startedCalls::add, () -> nowNanos);
+    void lagGrowsWhileTheMeasurementTaskIsStillQueued() {
+        QueueDelayMeter meter = new QueueDelayMeter(startedCalls::add, () -> nowNanos);
         assertThat(meter.measure()).isZero();
         nowNanos += 700;
         assertThat(meter.measure()).hasNanos(700);

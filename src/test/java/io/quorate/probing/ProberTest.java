@@ -77,7 +77,7 @@ class ProberTest {
 
     @Test
     void aFailedPingIsReportedAtOnceAndRetriedEveryPingPeriod() {
-        prober.tell(new Prober.SetSource(true));
+        prober.tell(new Prober.SetHasReplicas(true));
         server.fail(ProbeFailure.Kind.REFUSED);
         assertThat(advanceToNextObservation()).isEqualTo(SETTINGS.minPingPeriod());
         Observation failedPing = observations.getLast();
@@ -91,7 +91,7 @@ class ProberTest {
 
     @Test
     void aServerThatAnswersPingsAgainIsProbedBeforeItCountsAsHealthy() {
-        prober.tell(new Prober.SetSource(true));
+        prober.tell(new Prober.SetHasReplicas(true));
         server.fail(ProbeFailure.Kind.TIMEOUT);
         advanceToNextObservation();
         server.recover();
@@ -104,7 +104,7 @@ class ProberTest {
 
     @Test
     void successfulPingsAreNotReported() {
-        prober.tell(new Prober.SetSource(true));
+        prober.tell(new Prober.SetHasReplicas(true));
         assertThat(advanceToNextObservation())
                 .as("only the periodic probe is reported")
                 .isEqualTo(SETTINGS.pollPeriod());
@@ -112,8 +112,8 @@ class ProberTest {
     }
 
     @Test
-    void theReturnOfAnAwaitedServerIsReportedBeforeTheNextPoll() {
-        prober.tell(new Prober.SetAwaited(true));
+    void aServerWatchedForItsReturnIsReportedBeforeTheNextPoll() {
+        prober.tell(new Prober.SetWatchForReturn(true));
         server.fail(ProbeFailure.Kind.REFUSED);
         assertThat(advanceToNextObservation()).isEqualTo(SETTINGS.minPingPeriod());
         assertThat(advanceToNextObservation())
@@ -166,7 +166,7 @@ class ProberTest {
                 CALLING_THREAD_DISPATCHER);
         time.timePasses(SETTINGS.probeTimeout().multipliedBy(2));
         assertThat(server.closeCount).hasValue(0);
-        promotedServerProber.tell(new Prober.SetSource(true));
+        promotedServerProber.tell(new Prober.SetHasReplicas(true));
         time.timePasses(SETTINGS.probeTimeout());
         assertThat(server.closeCount).hasValue(1);
     }

@@ -100,13 +100,13 @@ class SharedProberTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"source", "fenced", "emergency"})
-    void aResultFromAnotherNodeNeverReplacesAFailureThatARecoveryMayNeed(String scenario) {
+    void keepsALocalProbeFailureIfARecoveryMayDependOnIt(String scenario) {
         startProber(ProbeSharing.Role.STANDBY);
         server.fail(ProbeFailure.Kind.TIMEOUT);
         tell(
                 switch (scenario) {
-                    case "source" -> new Prober.SetSource(true);
-                    case "fenced" -> new Prober.SetAwaited(true);
+                    case "source" -> new Prober.SetHasReplicas(true);
+                    case "fenced" -> new Prober.SetWatchForReturn(true);
                     default -> new Prober.ProbeNow(Optional.empty());
                 });
         advance(Duration.ofMillis(100));

@@ -20,7 +20,7 @@ class GapTagsTest {
 
     private static final String MARIADB_PRIMARY = "* mariadb\np gtid=0-2-37,0-1-42\n";
 
-    private final GapTags tags = new GapTags();
+    private final GapTags gapTags = new GapTags();
 
     @Test
     void aGapIsTaggedWhenASecondProbeShowsIt() {
@@ -42,14 +42,14 @@ class GapTagsTest {
     }
 
     @Test
-    void aSuspectedGapIsRememberedThroughRoundsWithoutANewProbe() {
+    void aCheckWithoutANewProbeKeepsASuspectedGap() {
         String withGap = "p gtid=1-40\n+ r gtid=1-7,30-40";
         tagChanges(withGap);
-        tags.tagChanges(List.of(Topologies.parse(withGap)), member -> false);
+        gapTags.tagChanges(List.of(Topologies.parse(withGap)), member -> false);
         assertThat(tagChanges(withGap + " seen=0s")).singleElement().isInstanceOf(MetadataChange.PutTag.class);
 
         tagChanges(MARIADB_PRIMARY + "r gtid=0-2-7");
-        tags.tagChanges(List.of(Topologies.parse(MARIADB_PRIMARY + "r gtid=0-2-7")), member -> false);
+        gapTags.tagChanges(List.of(Topologies.parse(MARIADB_PRIMARY + "r gtid=0-2-7")), member -> false);
         assertThat(tagChanges(MARIADB_PRIMARY + "+ r gtid=0-1-42 binlog-state=0-1-42"))
                 .containsExactly(putTag("gap 0-2-37"));
     }
@@ -90,7 +90,7 @@ class GapTagsTest {
     }
 
     @Test
-    void theTagIsRemovedWhenTheBinaryLogHasTheTransactions() {
+    void theTagIsRemovedOnceTheBinaryLogContainsTheSkippedTransactions() {
         assertThat(tagChangesWithExistingTag(
                         MARIADB_PRIMARY + "+ r server-id=7 gtid=0-2-37,0-1-42 binlog-state=0-2-37,0-1-42",
                         "gap 0-2-37"))
@@ -106,7 +106,7 @@ class GapTagsTest {
     }
 
     private List<MetadataChange> tagChanges(String topologyText) {
-        return tags.tagChanges(List.of(Topologies.parse(topologyText)), member -> true);
+        return gapTags.tagChanges(List.of(Topologies.parse(topologyText)), member -> true);
     }
 
     private List<MetadataChange> tagChangesWithExistingTag(String topologyText, String value) {
@@ -118,7 +118,7 @@ class GapTagsTest {
                 Optional.empty(),
                 new TreeMap<>(Map.of(ReplicationGap.TAG, value)),
                 "");
-        return tags.tagChanges(
+        return gapTags.tagChanges(
                 List.of(Topology.of(
                         topology.name(),
                         topology.members().stream().map(Member::observation).toList(),

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class NewProbesTest {
 
-    private final NewProbes probes = new NewProbes();
+    private final NewlyProbedSelector probes = new NewlyProbedSelector();
 
     private List<String> selectedServers(String topologyText) {
         return probes.selectNewlyProbed(List.of(Topologies.parse(topologyText))).stream()

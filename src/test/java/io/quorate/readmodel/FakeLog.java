@@ -131,11 +131,11 @@ public final class FakeLog implements ReplicatedLog {
     }
 
     /** The changes that the state machine did not refuse, oldest first. */
-    public synchronized List<Change> changes() {
+    public synchronized List<Change> acceptedChanges() {
         return List.copyOf(acceptedChanges);
     }
 
-    /** The class names of {@link #changes}, without the timeline steps. */
+    /** The class names of {@link #acceptedChanges}, without the timeline steps. */
     public synchronized List<String> changeTypes() {
         return acceptedChanges.stream()
                 .filter(change -> !(change instanceof RecoveryChange.RecordSteps))

@@ -64,7 +64,7 @@ class IncrementalViewTest {
         switch (random.nextInt(10)) {
             case 0 -> {
                 publishedTopologies.remove(name);
-                model.withdraw(name);
+                model.removeCluster(name);
             }
             case 1 ->
                 log.propose(new ClusterChange.RegisterCluster(

@@ -61,7 +61,7 @@ class LeftBehindTest {
 
     @Test
     void aTopologyThatStillContainsTheNewPrimaryIsNotLeftBehind() {
-        publishUnanalyzed(model, SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.shopTopology());
         assertThat(currentPrimaryOf("db1")).isEmpty();
     }
 

@@ -32,8 +32,8 @@ class LiveReadModelTest {
 
     @Test
     void findsServersAndClustersThatWerePublished() {
-        publishUnanalyzed(model, SampleServers.shop());
-        publishUnanalyzed(model, SampleServers.payments());
+        publishUnanalyzed(model, SampleServers.shopTopology());
+        publishUnanalyzed(model, SampleServers.paymentsTopology());
 
         FleetView view = model.view();
         assertThat(view.clusters()).extracting(ClusterView::name).containsExactly("db1:3306", "pay1:3306");
@@ -45,11 +45,11 @@ class LiveReadModelTest {
 
     @Test
     void reusesTheSameViewWhileNothingChanges() {
-        publishUnanalyzed(model, SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.shopTopology());
         FleetView firstView = model.view();
         assertThat(model.view()).isSameAs(firstView);
 
-        publishUnanalyzed(model, SampleServers.payments());
+        publishUnanalyzed(model, SampleServers.paymentsTopology());
         assertThat(model.view()).isNotSameAs(firstView);
         assertThat(model.view().cluster("db1:3306"))
                 .containsSame(firstView.cluster("db1:3306").orElseThrow());
@@ -57,8 +57,8 @@ class LiveReadModelTest {
 
     @Test
     void showsMetadataChangesImmediately() {
-        publishUnanalyzed(model, SampleServers.shop());
-        publishUnanalyzed(model, SampleServers.payments());
+        publishUnanalyzed(model, SampleServers.shopTopology());
+        publishUnanalyzed(model, SampleServers.paymentsTopology());
         ClusterView unaffectedCluster = model.view().cluster("pay1:3306").orElseThrow();
 
         log.propose(
@@ -72,8 +72,8 @@ class LiveReadModelTest {
 
     @Test
     void aClusterDowntimeCoversAllMembersAndSurvivesRepublishing() {
-        publishUnanalyzed(model, SampleServers.shop());
-        publishUnanalyzed(model, SampleServers.payments());
+        publishUnanalyzed(model, SampleServers.shopTopology());
+        publishUnanalyzed(model, SampleServers.paymentsTopology());
         log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>()));
         log.propose(new ClusterChange.SetDowntime(
                 "c-1", Optional.of(new ClusterDowntime("me", "because", NOW, NOW.plusSeconds(60)))));
@@ -84,7 +84,7 @@ class LiveReadModelTest {
         assertThat(model.view().cluster("pay1:3306").orElseThrow().topology().downtimeAt(NOW))
                 .isEmpty();
 
-        publishUnanalyzed(model, SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.shopTopology());
         assertThat(model.view().cluster("db1:3306").orElseThrow().topology().downtimeAt(NOW))
                 .isPresent();
 
@@ -95,23 +95,23 @@ class LiveReadModelTest {
 
     @Test
     void metadataChangesDoNotRebuildTheLookupView() {
-        publishUnanalyzed(model, SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.shopTopology());
         FleetView viewBeforeChange = model.lookupView();
         assertThat(viewBeforeChange.clusterOf(key("db2"))).isPresent();
 
         log.propose(new MetadataChange.PutTag(key("db2"), "role", "reports"));
         assertThat(model.lookupView()).isSameAs(viewBeforeChange);
 
-        publishUnanalyzed(model, SampleServers.payments());
+        publishUnanalyzed(model, SampleServers.paymentsTopology());
         assertThat(model.lookupView().clusterOf(key("pay2"))).isPresent();
     }
 
     @Test
     void forgetsTheServersOfAWithdrawnCluster() {
-        publishUnanalyzed(model, SampleServers.shop());
-        publishUnanalyzed(model, SampleServers.payments());
+        publishUnanalyzed(model, SampleServers.shopTopology());
+        publishUnanalyzed(model, SampleServers.paymentsTopology());
         model.view();
-        model.withdraw("db1:3306");
+        model.removeCluster("db1:3306");
         assertThat(model.view().clusters()).hasSize(1);
         assertThat(model.view().clusterOf(key("db2"))).isEmpty();
         assertThat(model.view().clusterByAlias("shop")).isEmpty();
@@ -121,8 +121,8 @@ class LiveReadModelTest {
     void prefersAManualAliasThenTheReportedAliasThenThePattern() {
         LiveReadModel modelWithPattern =
                 model(new ClusterNaming(new TreeMap<>(java.util.Map.of("^(db|pay)", "by-pattern"))));
-        publishUnanalyzed(modelWithPattern, SampleServers.shop());
-        publishUnanalyzed(modelWithPattern, SampleServers.payments());
+        publishUnanalyzed(modelWithPattern, SampleServers.shopTopology());
+        publishUnanalyzed(modelWithPattern, SampleServers.paymentsTopology());
         assertThat(modelWithPattern.view().clusters())
                 .extracting(ClusterView::alias)
                 .containsExactly("shop", "by-pattern");
@@ -228,7 +228,7 @@ class LiveReadModelTest {
 
     @Test
     void findsAClusterByIdAfterItsPrimaryChanges() {
-        publishUnanalyzed(model, SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.shopTopology());
         log.propose(new ClusterChange.RegisterCluster("db0:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
         assertThat(NameLookup.resolveCluster(model.view(), "c-1", 3306)).isEmpty();
 
@@ -240,7 +240,7 @@ class LiveReadModelTest {
 
     @Test
     void findsAClusterByIdWhileItsNewPrimaryIsStillSeenAsAReplica() {
-        publishUnanalyzed(model, SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.shopTopology());
         log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
         log.propose(new ClusterChange.RenameCluster("db1:3306", "db2:3306", ""));
         assertThat(model.view().clusterById("c-1")).map(ClusterView::name).contains("db1:3306");
@@ -253,9 +253,9 @@ class LiveReadModelTest {
         });
         List<FleetEvent> events = new ArrayList<>();
         ReadModel.Subscription subscription = model.subscribe(events::add);
-        publishUnanalyzed(model, SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.shopTopology());
         log.propose(new MetadataChange.PutTag(key("db1"), "name", "value"));
-        model.withdraw("db1:3306");
+        model.removeCluster("db1:3306");
         assertThat(events)
                 .hasExactlyElementsOfTypes(
                         FleetEvent.ClusterChanged.class,
@@ -263,7 +263,7 @@ class LiveReadModelTest {
                         FleetEvent.ClusterRemoved.class);
 
         subscription.close();
-        publishUnanalyzed(model, SampleServers.payments());
+        publishUnanalyzed(model, SampleServers.paymentsTopology());
         assertThat(events).hasSize(3);
     }
 
@@ -288,7 +288,7 @@ class LiveReadModelTest {
         log.propose(new ClusterChange.RegisterCluster(
                 "db2:3306", "c-1", "store", new TreeSet<>(List.of(key("db1"), key("db2")))));
         log.propose(new MetadataChange.SetAliasOverride("db2:3306", "store"));
-        publishUnanalyzed(model, SampleServers.shop());
+        publishUnanalyzed(model, SampleServers.shopTopology());
         assertThat(model.view().cluster("db1:3306")).map(ClusterView::alias).contains("store");
     }
 }

@@ -22,8 +22,8 @@ class NameLookupTest {
 
     private static LiveReadModel model(FakeLog log) {
         LiveReadModel model = SampleServers.readModel(log);
-        publishUnanalyzed(model, SampleServers.shop());
-        publishUnanalyzed(model, SampleServers.payments());
+        publishUnanalyzed(model, SampleServers.shopTopology());
+        publishUnanalyzed(model, SampleServers.paymentsTopology());
         return model;
     }
 

@@ -135,7 +135,7 @@ public final class SampleServers {
     }
 
     /** {@code db1:3306} with replicas {@code db2} and {@code db3} and the alias {@code shop}. */
-    public static Topology shop() {
+    public static Topology shopTopology() {
         return topology(
                 "db1:3306",
                 successfulProbe(primary("db1", "shop", "db2", "db3")),
@@ -144,7 +144,7 @@ public final class SampleServers {
     }
 
     /** {@code pay1:3306} with one broken replica, without an alias. */
-    public static Topology payments() {
+    public static Topology paymentsTopology() {
         return topology(
                 "pay1:3306",
                 successfulProbe(primary("pay1", "", "pay2")),

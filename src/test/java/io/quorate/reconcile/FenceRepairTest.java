@@ -195,7 +195,7 @@ class FenceRepairTest {
     }
 
     @Test
-    void endsTheFenceAndDowntimeIfAnOperatorMakesTheOldPrimaryTheSourceAgain() {
+    void endsTheFenceAndDowntimeIfAnOperatorReinstatesTheOldPrimary() {
         pastRecoveries.addCompleted("db1", "db2");
         log.propose(new MetadataChange.BeginDowntime(
                 new Downtime(key("db1"), "quorate", Downtime.LOST_IN_RECOVERY, NOW, NOW.plusSeconds(3600))));

@@ -3,7 +3,7 @@ package io.quorate.reconcile;
 import static io.quorate.model.Topologies.NOW;
 import static io.quorate.model.Topologies.key;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withLostServers;
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailuresPolicy;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRejoinMode;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withWritableReplicaRecovery;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -153,7 +153,7 @@ class ReconcilerTest {
     }
 
     @Test
-    void aFailedFenceIsRetriedWithoutAProbeEvenIfTheEnforcementPeriodIsZero() {
+    void aFailedFenceIsRetriedWithoutAProbeEvenIfTheFailedPrimaryWaitPeriodIsZero() {
         settings = new Reconciler.Settings(Duration.ZERO, /* isObserveOnly= */ false);
         startFenceOnUnreachablePrimary();
         tasks.advance(Duration.ofSeconds(59));
@@ -221,7 +221,8 @@ class ReconcilerTest {
 
     @Test
     void aRepairThatKeepsFailingDoesNotStarveOtherRepairs() {
-        policy = withOtherFailures(policy, withWritableReplicaRecovery(RecoveryPolicy.OtherFailures.DEFAULT, true));
+        policy = withOtherFailuresPolicy(
+                policy, withWritableReplicaRecovery(RecoveryPolicy.OtherFailures.DEFAULT, true));
         start(HEALTHY + " writable");
         servers.server("db2").failOn("restoreNetTimeout", ProbeFailure.Kind.SERVER_ERROR);
         log.propose(new MetadataChange.PutTag(DB2, ReconnectIntent.TAG, DB1 + " 47"));
@@ -279,7 +280,7 @@ class ReconcilerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void finishesAReconnectStartedByThePreviousLeaderUnlessTheReplicaIsInMaintenance(boolean isInMaintenance) {
+    void finishesThePreviousLeadersReconnectUnlessTheReplicaIsInMaintenance(boolean isInMaintenance) {
         start(HEALTHY);
         servers.server("db2").stopIoThread();
         log.propose(new MetadataChange.PutTag(DB2, ReconnectIntent.TAG, DB1 + " 47"));

@@ -39,7 +39,12 @@ public final class Reconcilers {
             ClusterLookup clusters,
             Function<OperationRequest, CompletionStage<OperationReport>> operationRunner) {
         return new Reconciler(
-                services, new Reconciler.Settings(ONE_DAY, /* isObserveOnly= */ false), clusters, operationRunner, keys -> {}, keys -> {});
+                services,
+                new Reconciler.Settings(ONE_DAY, /* isObserveOnly= */ false),
+                clusters,
+                operationRunner,
+                keys -> {},
+                keys -> {});
     }
 
     static OperationReport refusedReport(OperationRequest request) {

@@ -2,7 +2,7 @@ package io.quorate.reconcile;
 
 import static io.quorate.model.Topologies.NOW;
 import static io.quorate.model.Topologies.key;
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailuresPolicy;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withWritableReplicaRecovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -34,14 +34,14 @@ class WritableReplicaRepairTest {
 
     private final FakeLog log = new FakeLog();
 
-    private List<OperationRequest> requests(boolean isEnabled, String topologyText) {
+    private List<OperationRequest> requestedRepairs(boolean isEnabled, String topologyText) {
         Topology topology = Topologies.parse(topologyText);
         RecoveryServices services = new RecoveryServices(
                 "n1",
                 log,
                 FakeServers.of(topology),
                 (point, values, listener) -> HookResult.of(point, List.of()),
-                PoliciesFixtures.uniform(withOtherFailures(
+                PoliciesFixtures.uniform(withOtherFailuresPolicy(
                         RecoveryPolicy.DEFAULT,
                         withWritableReplicaRecovery(RecoveryPolicy.OtherFailures.DEFAULT, isEnabled))),
                 "",
@@ -57,12 +57,12 @@ class WritableReplicaRepairTest {
 
     @Test
     void repairsOnlyIfTheSettingIsOnAndRecoveriesAreEnabled() {
-        assertThat(requests(/* isEnabled= */ false, WRITABLE_REPLICA)).isEmpty();
-        assertThat(requests(/* isEnabled= */ true, WRITABLE_REPLICA))
+        assertThat(requestedRepairs(/* isEnabled= */ false, WRITABLE_REPLICA)).isEmpty();
+        assertThat(requestedRepairs(/* isEnabled= */ true, WRITABLE_REPLICA))
                 .flatExtracting(request -> request.operation().namedServers())
                 .containsExactly(key("db2"));
         log.propose(new RecoveryChange.SetRecoveriesDisabled(true));
-        assertThat(requests(/* isEnabled= */ true, WRITABLE_REPLICA)).isEmpty();
+        assertThat(requestedRepairs(/* isEnabled= */ true, WRITABLE_REPLICA)).isEmpty();
     }
 
     @ParameterizedTest
@@ -76,14 +76,17 @@ class WritableReplicaRepairTest {
                 "db1 co-primary=db2 writable\n+ db2 writable"
             })
     void aServerThatMayBeWritableOnPurposeIsLeftAlone(String topologyText) {
-        assertThat(requests(/* isEnabled= */ true, topologyText)).isEmpty();
+        assertThat(requestedRepairs(/* isEnabled= */ true, topologyText)).isEmpty();
     }
 
     @Test
     void aReplicaThatWasPromotedMeanwhileIsLeftAlone() {
         PlanContext contextAfterPromotion =
                 new PlanContext(Topologies.parse("db2 primary\n+ db1"), OperationPolicy.DEFAULTS, NOW);
-        assertThat(requests(/* isEnabled= */ true, WRITABLE_REPLICA).get(0).operation().plan(contextAfterPromotion))
+        assertThat(requestedRepairs(/* isEnabled= */ true, WRITABLE_REPLICA)
+                        .get(0)
+                        .operation()
+                        .plan(contextAfterPromotion))
                 .isInstanceOf(PlanningResult.Refusal.class);
     }
 }

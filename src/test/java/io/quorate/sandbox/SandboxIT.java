@@ -142,7 +142,7 @@ class SandboxIT {
             SandboxServer primary = topology.primary();
             StallableLink link = primary.link().orElseThrow();
             try (Connection openedBeforeStall = connectAsMonitor(primary)) {
-                link.stallAllBut(SandboxAccounts.REPLICATION);
+                link.stallAllExceptAccount(SandboxAccounts.REPLICATION);
                 primary.execute("CREATE DATABASE shop");
                 topology.awaitCaughtUp(TIMEOUT);
                 openedBeforeStall.setNetworkTimeout(Runnable::run, 300);

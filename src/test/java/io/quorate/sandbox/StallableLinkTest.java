@@ -81,7 +81,7 @@ class StallableLinkTest {
     void stallsAccountsOtherThanTheGivenOne() throws IOException {
         try (Socket quorate = connect();
                 Socket server = target.accept()) {
-            link.stallAllBut("repl");
+            link.stallAllExceptAccount("repl");
             send(quorate, loginPacket("quorate"));
 
             server.setSoTimeout(STALLED_READ_TIMEOUT_MILLIS);

@@ -38,7 +38,7 @@ public final class UnusualGlobals {
      * Like {@link #apply}, but adds two settings that keep the server's replication threads from starting.
      * {@link #undo} does not revert those two.
      */
-    public static void applyAll(SandboxServer server) {
+    public static void applyWithReplicationBlockingSettings(SandboxServer server) {
         apply(server);
         server.execute("SET GLOBAL max_join_size = 1", "SET GLOBAL TRANSACTION READ ONLY");
     }

@@ -70,7 +70,7 @@ class CompoundFaultTest {
     }
 
     @Test
-    void theReplicasOfALostCandidateAreReported() {
+    void reportsTheReplicasOfACandidateThatDiesDuringItsPromotion() {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3");
             sim.addReplica("db4", "db2");
@@ -92,7 +92,7 @@ class CompoundFaultTest {
 
     /** Once its replication is reset, a candidate with replicas looks like the read-only primary of another cluster. */
     @Test
-    void noOtherRecoveryMakesTheCandidateOfARunningFailoverWritable() {
+    void whileAFailoverRunsNoOtherRecoveryMakesItsCandidateWritable() {
         Simulation.run(sim -> {
             sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
             sim.addCluster("db1", "db2", "db3");
@@ -198,7 +198,7 @@ class CompoundFaultTest {
     }
 
     @Test
-    void aPendingReplicaIsStartedAgainAfterAnInterruptedReconnect() {
+    void aReplicaThatBecameUnreachableDuringAForcedReconnectIsStartedWhenItReturns() {
         Simulation.run(sim -> {
             startCluster(sim, "db1", "db2", "db3");
             sim.faults()
@@ -302,7 +302,7 @@ class CompoundFaultTest {
     }
 
     @Test
-    void aResumedFailoverReportsACandidateResetByThePreviousLeader() {
+    void aResumedFailoverReportsTheFirstCandidateAsLostIfItsReplicationWasReset() {
         Simulation.run(sim -> {
             sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
             sim.addCluster("db1", "db2", "db3");
@@ -353,7 +353,8 @@ class CompoundFaultTest {
                 sim.faults().slowApplier("db2", SECOND);
                 sim.network().addClient("app").write(sim.server("db1"));
                 sim.faults().runAfter(Duration.ofMillis(200), () -> sim.faults().kill("db1"));
-                sim.faults().runAfter(Duration.ofMillis(500), () -> sim.faults().restart("db1", /* isWritable= */ true, 0));
+                sim.faults()
+                        .runAfter(Duration.ofMillis(500), () -> sim.faults().restart("db1", /* isWritable= */ true, 0));
             });
 
             var unused = sim.takeOver("db1", Optional.of("db2"));

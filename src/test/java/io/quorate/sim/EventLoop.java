@@ -45,7 +45,7 @@ public final class EventLoop implements AutoCloseable {
     private final Task driver;
     private final Trace trace = new Trace(this::now);
     private Task runningTask;
-    private SimTasks inlineOwner;
+    private SimTasks inlineEventOwner;
     private boolean isClosing;
     private long now;
     private int eventsThisSecond;
@@ -143,7 +143,7 @@ public final class EventLoop implements AutoCloseable {
 
     /** The process whose code is running. */
     SimTasks currentProcess() {
-        return inlineOwner != null ? inlineOwner : runningTask.owner;
+        return inlineEventOwner != null ? inlineEventOwner : runningTask.owner;
     }
 
     /**
@@ -201,8 +201,8 @@ public final class EventLoop implements AutoCloseable {
         if (caller.isCrashed()) {
             throw new Crash();
         }
-        if (inlineOwner != null) {
-            throw new IllegalStateException("a mailbox, timer or log callback of " + inlineOwner + " blocked");
+        if (inlineEventOwner != null) {
+            throw new IllegalStateException("a mailbox, timer or log callback of " + inlineEventOwner + " blocked");
         }
         Task currentTask = runningTask;
         long generation = ++currentTask.waitGeneration;
@@ -216,7 +216,7 @@ public final class EventLoop implements AutoCloseable {
                 }
             });
         }
-        switchTo(advance(), currentTask);
+        switchTo(runUntilATaskIsDue(), currentTask);
         currentTask.waitGeneration++;
         if (currentTask == driver) {
             throwIfFailed();
@@ -235,7 +235,7 @@ public final class EventLoop implements AutoCloseable {
     /** Wakes the blocked tasks of a crashed process, so that they unwind. */
     void unwind(SimTasks crashedProcess) {
         for (Task task : startedTasks) {
-            if (task.owner == crashedProcess && (task != runningTask || inlineOwner != null)) {
+            if (task.owner == crashedProcess && (task != runningTask || inlineEventOwner != null)) {
                 task.waitGeneration++;
                 wake(task, 0);
             }
@@ -243,7 +243,7 @@ public final class EventLoop implements AutoCloseable {
     }
 
     /** Runs inline events until a task is due, and returns that task. */
-    private Task advance() {
+    private Task runUntilATaskIsDue() {
         while (violation == null) {
             Event event = events.poll();
             if (event == null) {
@@ -266,9 +266,9 @@ public final class EventLoop implements AutoCloseable {
             } else if (event.task != null) {
                 return event.task;
             } else {
-                inlineOwner = event.owner;
+                inlineEventOwner = event.owner;
                 runGuarded(event.owner, event.action);
-                inlineOwner = null;
+                inlineEventOwner = null;
             }
         }
         return driver;
@@ -339,7 +339,7 @@ public final class EventLoop implements AutoCloseable {
             startedTasks.add(task);
             runGuarded(task.owner, task.body);
             startedTasks.remove(task);
-            task = isClosing ? driver : advance();
+            task = isClosing ? driver : runUntilATaskIsDue();
         }
         CURRENT.remove();
         transferControl(task);

@@ -317,7 +317,7 @@ public final class Faults {
         statementTriggers.clear();
     }
 
-    void countStep() {
+    void countStepAndInjectDueFaults() {
         stepCount++;
         for (StepTrigger trigger : List.copyOf(stepTriggers)) {
             if (trigger.step() <= stepCount && stepTriggers.remove(trigger)) {
@@ -328,7 +328,7 @@ public final class Faults {
     }
 
     StatementOutcome applyStatementTriggers(Statement statement) {
-        countStep();
+        countStepAndInjectDueFaults();
         for (StatementTrigger trigger : List.copyOf(statementTriggers)) {
             if (trigger.condition().test(statement)) {
                 statementTriggers.remove(trigger);

@@ -76,7 +76,7 @@ final class FinalStateChecks implements SimRaft.Listener {
         }
         return findUnfinishedWork()
                 .or(this::findWrongPrimaryCount)
-                .or(this::findUnreportedNonReplicatingReplica)
+                .or(this::findUnreportedBrokenReplica)
                 .map(text -> new InvariantViolation(Invariant.CONVERGENCE, text))
                 .or(() -> findTableMismatch().map(text -> new InvariantViolation(Invariant.TABLES_AGREE, text)))
                 .or(() -> loop.stacksOfTasksWaitingSince(loop.now() - MAX_TASK_WAIT_NANOS).stream()
@@ -220,7 +220,7 @@ final class FinalStateChecks implements SimRaft.Listener {
     }
 
     /** A replica that had no fault must still replicate, unless a recovery reported it or its source is down. */
-    private Optional<String> findUnreportedNonReplicatingReplica() {
+    private Optional<String> findUnreportedBrokenReplica() {
         SimServer primary = primary().orElse(null);
         for (SimServer server : simulation.servers()) {
             if (server == primary
@@ -354,7 +354,7 @@ final class FinalStateChecks implements SimRaft.Listener {
         for (Write write : acknowledgedWrites) {
             if (!primary.hasRowOf(write)
                     && !isLossReported(write)
-                    && !hasLostEarlierPrimarysWriteInRestart(primary, write)
+                    && !hasLostReplicatedWriteInRestart(primary, write)
                     && !write.receivers().stream()
                             .allMatch(host -> faults.wasImpaired(simulation.server(host), write.loggedAtNanos()))) {
                 throw new InvariantViolation(
@@ -366,7 +366,7 @@ final class FinalStateChecks implements SimRaft.Listener {
     }
 
     /** No diagnosis detects that a restarted primary has lost transactions that it did not write itself. */
-    private boolean hasLostEarlierPrimarysWriteInRestart(SimServer primary, Write write) {
+    private boolean hasLostReplicatedWriteInRestart(SimServer primary, Write write) {
         long promotedAt = simulation.recoveries().stream()
                 .filter(recovery -> recovery.kind().replacesPrimary()
                         && recovery.successor().equals(Optional.of(primary.key())))

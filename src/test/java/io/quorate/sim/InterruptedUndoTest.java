@@ -23,11 +23,11 @@ class InterruptedUndoTest {
 
     @ParameterizedTest
     @EnumSource(names = {"STOP_REPLICATION", "CHANGE_SOURCE"})
-    void aResumedTakeoverRestartsASiblingWhoseMoveWasInterrupted(Kind lastStatement) {
+    void aResumedTakeoverRestartsASiblingWhoseMoveWasInterrupted(Kind interruptedStatement) {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3");
             sim.start();
-            sim.faults().beforeStatement(statementOn("db3", lastStatement), sim.faults()::transferLeadership);
+            sim.faults().beforeStatement(statementOn("db3", interruptedStatement), sim.faults()::transferLeadership);
 
             takeOver(sim);
 
@@ -93,7 +93,7 @@ class InterruptedUndoTest {
     /** The target restarts read-only, before or after its replication is reset, and may have writes that db1 lacks. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aTakeoverIsNotRolledBackOnceItsTargetHasBeenWritable(boolean isReset) {
+    void aTakeoverIsNotRolledBackOnceItsTargetHasBeenWritable(boolean crashesAfterReplicationReset) {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3");
             sim.start();
@@ -102,7 +102,7 @@ class InterruptedUndoTest {
                 sim.faults().kill("db2");
                 sim.faults().runAfter(Duration.ofMillis(100), () -> sim.faults().endOutage("db2"));
             };
-            if (isReset) {
+            if (crashesAfterReplicationReset) {
                 sim.faults().beforeStatement(statementOn("db1", Kind.CHANGE_SOURCE), crash);
             } else {
                 // The new primary is published while this statement is unanswered.

@@ -27,8 +27,8 @@ public enum Invariant {
     /**
      * Quorate does not make a server writable while it can reach another writable server. The other server is
      * ignored if it came back within the last second, or if a forced failover failed to set it read-only. It is also
-     * ignored if it is a former candidate that was fenced because its reply was lost. The check is skipped if the node was paused between its last lease
-     * check and the statement.
+     * ignored if it is a former candidate that was fenced because its reply was lost. The check is skipped if the node
+     * was paused between its last lease check and the statement.
      */
     SINGLE_WRITER,
 

@@ -38,7 +38,7 @@ final class Invariants {
         this.finalStateChecks = new FinalStateChecks(simulation, loop);
         simulation.raft().listen(statementChecks);
         simulation.raft().listen(promotionChecks);
-        loop.environmentTasks().every(CHECK_INTERVAL, this::checkFence);
+        loop.environmentTasks().every(CHECK_INTERVAL, this::checkSingleWritableServer);
     }
 
     void checkBeforeStatement(Statement statement, StatementOutcome outcome) {
@@ -53,7 +53,7 @@ final class Invariants {
         readinessCheck = Optional.of(new ReadinessCheck(simulation, primary));
     }
 
-    private void checkFence() {
+    private void checkSingleWritableServer() {
         Faults faults = simulation.faults();
         List<String> writableHosts = simulation.servers().stream()
                 .filter(server ->
@@ -82,7 +82,7 @@ final class Invariants {
     }
 
     /** Waits until the final state satisfies all invariants, and fails if the time limit expires first. */
-    void settle(Runnable stopClients) {
+    void awaitValidFinalState(Runnable stopClients) {
         long startNanos = loop.now();
         simulation.traceSetup("settling");
         stopClients.run();

@@ -13,7 +13,7 @@ record LogRecorder(Simulation simulation, Trace trace) implements SimRaft.Listen
 
     @Override
     public void proposed(String node, Change change) {
-        simulation.faults().countStep();
+        simulation.faults().countStepAndInjectDueFaults();
     }
 
     @Override

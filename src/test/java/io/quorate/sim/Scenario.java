@@ -196,7 +196,8 @@ final class Scenario {
         if (restoreChoice == 0) {
             faults.runAfter(randomMillis(100, 10_000), () -> restoreServer(PRIMARY, /* wasPrimary= */ true));
         } else if (restoreChoice == 1) {
-            faults.atStep(random.nextInt(1, TYPICAL_FAILOVER_STEPS), () -> restoreServer(PRIMARY, /* wasPrimary= */ true));
+            faults.atStep(
+                    random.nextInt(1, TYPICAL_FAILOVER_STEPS), () -> restoreServer(PRIMARY, /* wasPrimary= */ true));
         }
         awaitRecoveries();
         if (restoreChoice < 7) {
@@ -395,7 +396,8 @@ final class Scenario {
         Duration killDelay = Duration.ofMillis(rareFaultRandom.nextInt(300));
         Duration restartDelay = killDelay.plusMillis(rareFaultRandom.nextInt(100, 1_000));
         faults.runAfter(killDelay, () -> faults.kill(host));
-        faults.runAfter(restartDelay, () -> faults.restart(host, /* isWritable= */ false, rareFaultRandom.nextInt(1, 6)));
+        faults.runAfter(
+                restartDelay, () -> faults.restart(host, /* isWritable= */ false, rareFaultRandom.nextInt(1, 6)));
     }
 
     /** The leader crashes during the recovery, and so does the leader that resumes the recovery. */
@@ -417,7 +419,8 @@ final class Scenario {
         if (wasPrimary) {
             faults.restart(host, oneIn(2), oneIn(5) ? random.nextInt(1, 6) : 0);
         } else {
-            faults.restart(host, /* isWritable= */ false, rareFaultRandom.nextInt(3) == 0 ? rareFaultRandom.nextInt(1, 6) : 0);
+            faults.restart(
+                    host, /* isWritable= */ false, rareFaultRandom.nextInt(3) == 0 ? rareFaultRandom.nextInt(1, 6) : 0);
         }
     }
 

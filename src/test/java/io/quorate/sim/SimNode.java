@@ -8,8 +8,8 @@ import io.quorate.app.control.ControlPlane;
 import io.quorate.audit.Audit;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
-import io.quorate.config.mapping.ToPeers;
-import io.quorate.config.mapping.ToProbing;
+import io.quorate.config.mapping.PeerSettingsMapper;
+import io.quorate.config.mapping.ProbeSettingsMapper;
 import io.quorate.log.Leadership;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
@@ -62,7 +62,7 @@ public final class SimNode {
         this.tasks = tasks;
         this.gateways = gateways;
         this.log = environment.raft().join(name, tasks);
-        this.probers = new SimProbers(tasks, gateways, ToProbing.settings(configuration), this::observe);
+        this.probers = new SimProbers(tasks, gateways, ProbeSettingsMapper.settings(configuration), this::observe);
         NodeFacts facts = new NodeFacts(name, name, "simulated", "memory", tasks.instant(), Optional.empty());
         this.readModel = new LiveReadModel(
                 log, new ClusterNaming(new TreeMap<>()), () -> facts, new ProbeSamples(Duration.ZERO), tasks);
@@ -110,9 +110,9 @@ public final class SimNode {
         if (!environment.configuration().get(RecoveryKeys.FAILURE_AGREEMENT).equals("quorum")) {
             return Optional.empty();
         }
-        var settings = ToPeers.settings(environment.configuration());
+        var settings = PeerSettingsMapper.settings(environment.configuration());
         Peers peers = new Peers(environment.peers().join(name, tasks), new Voter(), () -> settings, Audit.NONE, tasks);
-        peers.serve();
+        peers.registerHandlers();
         tasks.every(Peers.TICK_INTERVAL, peers::tick);
         return Optional.of(peers);
     }
@@ -124,12 +124,12 @@ public final class SimNode {
         }
 
         @Override
-        public CompletionStage<Observation> check(InstanceKey server) {
+        public CompletionStage<Observation> probeServer(InstanceKey server) {
             return probers.probe(server);
         }
 
         @Override
-        public void offer(Observation result) {
+        public void acceptPeerResult(Observation result) {
             throw new IllegalStateException("the simulation does not share probes");
         }
 

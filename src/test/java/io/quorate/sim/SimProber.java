@@ -52,7 +52,7 @@ final class SimProber {
         startProbe();
     }
 
-    void setRole(boolean source, boolean awaitingReturn) {
+    void setSourceAndAwaitedFlags(boolean source, boolean awaitingReturn) {
         boolean isChanged = source != isSource || awaitingReturn != isAwaitingReturn;
         isSource = source;
         isAwaitingReturn = awaitingReturn;
@@ -102,7 +102,7 @@ final class SimProber {
         });
         // A probe that exceeds its timeout is interrupted only if the server is a replication source.
         Supplier<Duration> maxWait = () -> isSource ? settings.probeTimeout() : SimTasks.NO_LIMIT;
-        call(gateway::probeNow, startedAt, maxWait, reply -> {
+        call(gateway::probeWithoutBlocking, startedAt, maxWait, reply -> {
             timeoutTimer.cancel();
             onProbeEnded(reply, startedAt, resultCount);
         });
@@ -126,7 +126,7 @@ final class SimProber {
         phase = Phase.PINGING;
         Instant startedAt = tasks.instant();
         call(
-                () -> gateway.pingNow(settings.pingTimeout()),
+                () -> gateway.pingWithoutBlocking(settings.pingTimeout()),
                 startedAt,
                 settings::pingTimeout,
                 reply -> onPingEnded(reply, startedAt));

@@ -44,7 +44,7 @@ final class SimProbers implements Probers {
     private SimProber prober(InstanceKey server) {
         return probers.computeIfAbsent(server, key -> {
             SimProber prober = new SimProber(tasks, gateways.forProbing(key), settings, sink);
-            prober.setRole(sources.contains(key), serversAwaitingReturn.contains(key));
+            prober.setSourceAndAwaitedFlags(sources.contains(key), serversAwaitingReturn.contains(key));
             return prober;
         });
     }
@@ -72,16 +72,17 @@ final class SimProbers implements Probers {
         } else {
             sources.remove(server);
         }
-        updateRoles();
+        updateProberFlags();
     }
 
     @Override
     public void setAwaitedServers(Set<InstanceKey> servers) {
         serversAwaitingReturn = Set.copyOf(servers);
-        updateRoles();
+        updateProberFlags();
     }
 
-    private void updateRoles() {
-        probers.forEach((key, prober) -> prober.setRole(sources.contains(key), serversAwaitingReturn.contains(key)));
+    private void updateProberFlags() {
+        probers.forEach((key, prober) ->
+                prober.setSourceAndAwaitedFlags(sources.contains(key), serversAwaitingReturn.contains(key)));
     }
 }

@@ -94,7 +94,7 @@ public final class Simulation {
         this.raft = new SimRaft(loop, NODES.size());
         this.peers = new SimPeers(raft);
         this.faults = new Faults(this, loop);
-        this.hooks = new SimHooks(loop.trace(), faults::countStep);
+        this.hooks = new SimHooks(loop.trace(), faults::countStepAndInjectDueFaults);
         raft.listen(new LogRecorder(this, loop.trace()));
         this.invariants = new Invariants(this, loop);
         network.onStatement(this::beforeStatement);
@@ -304,7 +304,7 @@ public final class Simulation {
     /** Stops the clients, waits until the cluster is stable, and checks the invariants of the final state. */
     public void settle() {
         faults.cancelPendingFaults();
-        invariants.settle(() -> clients.forEach(SimClient::stop));
+        invariants.awaitValidFinalState(() -> clients.forEach(SimClient::stop));
     }
 
     // What can be observed

@@ -78,7 +78,7 @@ final class StatementChecks implements SimRaft.Listener {
         if (!hadLease(statement) && !isAllowedWithoutLease(statement, nodeAndServer)) {
             fail(Invariant.LEASE, statement, "without the lease");
         }
-        if (statement.kind() == Kind.STOP_REPLICATION && isFromDeposedPausedNode(statement)) {
+        if (statement.kind() == Kind.STOP_REPLICATION && isFromLeaderDeposedWhilePaused(statement)) {
             simulation.faults().recordStoppedByDeposedLeader(statement.server());
         }
         if (statement.kind() == Kind.SET_NET_TIMEOUT && hadLease(statement)) {
@@ -128,7 +128,7 @@ final class StatementChecks implements SimRaft.Listener {
         return node.log().hadLease(stepStart, sentAt);
     }
 
-    private boolean isFromDeposedPausedNode(Statement statement) {
+    private boolean isFromLeaderDeposedWhilePaused(Statement statement) {
         long pausedUntil = simulation.node(statement.node()).tasks().pausedUntil();
         return pausedUntil > 0
                 && pausedUntil >= statement.sentAtNanos() - MAX_STEP_NANOS
@@ -192,7 +192,7 @@ final class StatementChecks implements SimRaft.Listener {
         SimTasks node = simulation.node(statement.node()).tasks();
         long graceStart = statement.sentAtNanos() - RETURNED_SERVER_GRACE_NANOS;
         if (node.pausedUntil() > 0 && node.pausedUntil() >= statement.sentAtNanos() - MAX_STEP_NANOS) {
-            if (isFromDeposedPausedNode(statement)) {
+            if (isFromLeaderDeposedWhilePaused(statement)) {
                 faults.recordMadeWritableByDeposedLeader(statement.server());
             }
             return;
@@ -217,7 +217,9 @@ final class StatementChecks implements SimRaft.Listener {
         }
     }
 
-    /** A promotion candidate whose reply to a statement was lost counts as unreachable, and is fenced asynchronously. */
+    /**
+     * A promotion candidate whose reply to a statement was lost counts as unreachable, and is fenced asynchronously.
+     */
     private boolean isBeingFenced(SimServer server, Optional<RecoveryRecord> recovery) {
         return simulation.state().recoveries().serverStatuses().isFenced(server.key())
                 && recovery.filter(runningRecovery ->

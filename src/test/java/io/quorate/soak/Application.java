@@ -203,14 +203,14 @@ final class Application implements AutoCloseable {
 
     /** The given rows that the server lacks. */
     static List<Acknowledgement> rowsMissingOn(List<Acknowledgement> rows, SandboxServer server) {
-        Set<Long> existingRows = rows(server).keySet();
+        Set<Long> existingRows = revisionByRowId(server).keySet();
         return rows.stream()
                 .filter(acknowledgement -> !existingRows.contains(acknowledgement.row()))
                 .toList();
     }
 
     /** The contents of the table on this server: the revision of each row. */
-    static SortedMap<Long, Integer> rows(SandboxServer server) {
+    static SortedMap<Long, Integer> revisionByRowId(SandboxServer server) {
         SortedMap<Long, Integer> revisions = new TreeMap<>();
         Sql.query(server, "SELECT id, revision FROM " + TABLE, row -> Map.entry(row.getLong(1), row.getInt(2)))
                 .forEach(row -> revisions.put(row.getKey(), row.getValue()));

@@ -38,7 +38,7 @@ record Channel(String name, InstanceKey source, String account, boolean usesTls,
         return source.equals(server.key()) && ioThread.equals("Yes") && sqlThread.equals("Yes");
     }
 
-    boolean uses(ChannelSpec link) {
-        return name.equals(link.name()) && account.equals(link.account()) && usesTls == link.usesTls();
+    boolean matches(ChannelSpec spec) {
+        return name.equals(spec.name()) && account.equals(spec.account()) && usesTls == spec.usesTls();
     }
 }

@@ -21,8 +21,8 @@ final class CheckedTakeover {
         long startedAt = System.nanoTime();
         environment
                 .nodes()
-                .command("graceful-master-takeover-auto/" + SoakNodes.path(oldPrimary.key()) + "/"
-                        + SoakNodes.path(target.key()));
+                .command("graceful-master-takeover-auto/" + SoakNodes.hostAndPortPath(oldPrimary.key()) + "/"
+                        + SoakNodes.hostAndPortPath(target.key()));
         environment.awaitHealthyWithPrimary(target);
         for (SandboxServer replica : environment.replicas()) {
             require(replica.reportsReadOnly(), replica + " is writable after the takeover to " + target);

@@ -22,7 +22,7 @@ final class ConnectionRetries {
     }
 
     /** Suspends all nodes, injects the fault, and resumes the nodes when every I/O thread has stopped. */
-    static void exhaust(SoakEnvironment environment, String channel, Runnable fault) {
+    static void exhaustWhileNodesArePaused(SoakEnvironment environment, String channel, Runnable fault) {
         List<ClusterNode> nodes = environment.nodes().quorateCluster().nodes();
         nodes.forEach(ClusterNode::pause);
         try {

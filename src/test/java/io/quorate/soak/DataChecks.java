@@ -23,10 +23,10 @@ final class DataChecks {
         long lastRow = environment.awaitWrite(primary).row();
         // After one more row is written, all rows before lastRow have received their final update.
         environment.awaitWrite(primary);
-        Map<Long, Integer> expected = Application.rows(primary).headMap(lastRow);
+        Map<Long, Integer> expected = Application.revisionByRowId(primary).headMap(lastRow);
         for (SandboxServer replica : replicas) {
             SandboxTopology.awaitCaughtUp(replica, primary, SoakEnvironment.TIMEOUT.dividedBy(2));
-            Map<Long, Integer> actual = Application.rows(replica).headMap(lastRow);
+            Map<Long, Integer> actual = Application.revisionByRowId(replica).headMap(lastRow);
             require(
                     actual.equals(expected),
                     "tables differ (row=revision): only %s has %s, only %s has %s"

@@ -16,25 +16,27 @@ import java.util.stream.Collectors;
  *
  * @param executedGtids in the format of {@link GtidHistories#executedOn}
  * @param position the primary's GTID position; restored as {@code gtid_slave_pos} on MariaDB
- * @param rows the revision of each row
+ * @param revisionByRowId the revision of each row
  */
-record LogicalBackup(String executedGtids, String position, Map<Long, Integer> rows) {
+record LogicalBackup(String executedGtids, String position, Map<Long, Integer> revisionByRowId) {
 
     static LogicalBackup of(SandboxServer primary, GtidHistories gtidHistories) {
         try (Connection connection = primary.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("FLUSH TABLES WITH READ LOCK");
             return new LogicalBackup(
-                    gtidHistories.executedOn(primary), primary.replication().position(), Application.rows(primary));
+                    gtidHistories.executedOn(primary),
+                    primary.replication().position(),
+                    Application.revisionByRowId(primary));
         } catch (SQLException e) {
             throw new IllegalStateException(primary + " cannot be backed up: " + e.getMessage(), e);
         }
     }
 
     /** Replaces the server's data and GTID history, and makes it a replica of the source. */
-    void rebuildAsReplica(SandboxServer server, SandboxServer source, ChannelSpec link) {
+    void rebuildAsReplica(SandboxServer server, SandboxServer source, ChannelSpec channel) {
         restore(server);
-        server.replication().replaceChannel(source, link);
+        server.replication().replaceChannel(source, channel);
         SandboxTopology.awaitReplicating(server, SoakEnvironment.TIMEOUT);
     }
 
@@ -47,7 +49,7 @@ record LogicalBackup(String executedGtids, String position, Map<Long, Integer> r
             statements.add("SET GLOBAL super_read_only = 0");
         }
         statements.add("DELETE FROM " + Application.TABLE);
-        statements.add(rows.entrySet().stream()
+        statements.add(revisionByRowId.entrySet().stream()
                 .map(row -> row.getKey() + ", " + row.getValue())
                 .collect(Collectors.joining("), (", "INSERT INTO " + Application.TABLE + " VALUES (", ")")));
         statements.add(BinaryLogs.resetStatement(server));

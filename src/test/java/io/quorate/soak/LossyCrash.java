@@ -59,7 +59,7 @@ final class LossyCrash {
                         || (System.nanoTime() - observationEnd > 0 && nodes.areRecoveriesFinished()));
         requireNoWrite(environment, primary, killedAt);
         if (!isPrimaryReplaced(environment)) {
-            nodes.command("force-master-failover/" + SoakNodes.path(primary.key()));
+            nodes.command("force-master-failover/" + SoakNodes.hostAndPortPath(primary.key()));
         }
     }
 

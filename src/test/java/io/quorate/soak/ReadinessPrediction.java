@@ -27,7 +27,9 @@ record ReadinessPrediction(JsonNode summary) {
                 .anyMatch(warning -> warning.contains(server.key().toString()) && warning.contains(variable));
     }
 
-    /** {@code semi_sync_fallback} counts as no loss, because in this test semi-sync never times out before the fault. */
+    /**
+     * {@code semi_sync_fallback} counts as no loss, because in this test semi-sync never times out before the fault.
+     */
     boolean promisesNoLoss() {
         return Set.of("none", "semi_sync_fallback")
                 .contains(summary.path("maxLoss").asText());

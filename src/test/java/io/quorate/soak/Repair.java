@@ -45,14 +45,17 @@ final class Repair {
         otherServers().forEach(this::rejoinOrRebuild);
         environment
                 .servers()
-                .forEach(server -> environment.nodes().command("end-downtime/" + SoakNodes.path(server.key())));
+                .forEach(server ->
+                        environment.nodes().command("end-downtime/" + SoakNodes.hostAndPortPath(server.key())));
         environment.awaitHealthyWithPrimary(primary);
         setup.affectedServer(Circumstance.RESTORED_FROM_OLDER_COPY)
-                .ifPresent(server ->
-                        environment.nodes().command("register-candidate/" + SoakNodes.path(server.key()) + "/neutral"));
+                .ifPresent(server -> environment
+                        .nodes()
+                        .command("register-candidate/" + SoakNodes.hostAndPortPath(server.key()) + "/neutral"));
         setup.affectedServer(Circumstance.FILTER)
-                .ifPresent(server ->
-                        environment.nodes().command("untag/" + SoakNodes.path(server.key()) + "?tag=incomplete-data"));
+                .ifPresent(server -> environment
+                        .nodes()
+                        .command("untag/" + SoakNodes.hostAndPortPath(server.key()) + "?tag=incomplete-data"));
     }
 
     private List<SandboxServer> otherServers() {
@@ -78,7 +81,8 @@ final class Repair {
     }
 
     private void rejoinOrRebuild(SandboxServer server) {
-        String serverAndPrimaryPath = SoakNodes.path(server.key()) + "/" + SoakNodes.path(primary.key());
+        String serverAndPrimaryPath =
+                SoakNodes.hostAndPortPath(server.key()) + "/" + SoakNodes.hostAndPortPath(primary.key());
         GtidHistories gtidHistories = environment.gtidHistories();
         if (setup.isFiltered(server)) {
             setup.setFilter(server, "");
@@ -141,7 +145,7 @@ final class Repair {
      * event. The channel then fails with error 1872 until it is reset.
      */
     private void startReplication(SandboxServer replica) {
-        Optional<String> startRefusal = runAndGetRefusal("start-replica/" + SoakNodes.path(replica.key()));
+        Optional<String> startRefusal = runAndGetRefusal("start-replica/" + SoakNodes.hostAndPortPath(replica.key()));
         if (startRefusal.isPresent()) {
             SoakEnvironment.require(
                     replica.distribution() == ServerDistribution.MYSQL_5_7
@@ -152,8 +156,7 @@ final class Repair {
     }
 
     private void rebuild(SandboxServer server) {
-        LogicalBackup.of(primary, environment.gtidHistories())
-                .rebuildAsReplica(server, primary, setup.replicationLink());
+        LogicalBackup.of(primary, environment.gtidHistories()).rebuildAsReplica(server, primary, setup.channelSpec());
     }
 
     /** Runs the command. Returns the reason if the leader refused it, and empty if it succeeded. */

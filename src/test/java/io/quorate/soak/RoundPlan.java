@@ -22,17 +22,18 @@ import java.util.stream.Stream;
  *
  * @param circumstances the selected circumstances, each with the index of the replica that it affects; the index is
  *     ignored if the circumstance does not apply to a single replica
- * @param roundTrip the latency of a slow link
+ * @param slowLinkRoundTrip the latency of a slow link
  * @param faultSeed the seed for the fault's random choices
- * @param takeoverTarget the index of the replica that the first takeover promotes; empty for a round without takeovers
+ * @param takeoverTargetIndex the index of the replica that the first takeover promotes; empty for a round without
+ *     takeovers
  */
 record RoundPlan(
         int number,
         Fault fault,
         Map<Circumstance, Integer> circumstances,
-        Duration roundTrip,
+        Duration slowLinkRoundTrip,
         long faultSeed,
-        OptionalInt takeoverTarget) {
+        OptionalInt takeoverTargetIndex) {
 
     static final int REPLICAS = 4;
 
@@ -108,12 +109,12 @@ record RoundPlan(
                 selectedCircumstances.put(circumstance, replica);
             }
         }
-        Duration roundTrip = Duration.ofMillis(ROUND_TRIP_MILLIS.get(random.nextInt(ROUND_TRIP_MILLIS.size())));
+        Duration slowLinkRoundTrip = Duration.ofMillis(ROUND_TRIP_MILLIS.get(random.nextInt(ROUND_TRIP_MILLIS.size())));
         return new RoundPlan(
                 number,
                 fault,
                 selectedCircumstances,
-                roundTrip,
+                slowLinkRoundTrip,
                 random.nextLong(),
                 OptionalInt.of(random.nextInt(REPLICAS)));
     }
@@ -164,6 +165,6 @@ record RoundPlan(
         return circumstances.keySet().stream()
                         .map(circumstance -> "+" + circumstance)
                         .collect(Collectors.joining())
-                + (hasSlowLink ? " " + roundTrip.toMillis() + " ms" : "");
+                + (hasSlowLink ? " " + slowLinkRoundTrip.toMillis() + " ms" : "");
     }
 }

@@ -52,7 +52,7 @@ final class RoundSetup {
      */
     void beforeTakeovers(SandboxServer target) {
         environment.setBehindProxies(plan.has(Circumstance.PROXY));
-        applyReplicationLink();
+        applyChannelSpec();
         if (plan.has(Circumstance.SEVERAL_DOMAINS)) {
             Application.updateInIdleDomain(environment.primary(), plan.number());
         }
@@ -124,7 +124,7 @@ final class RoundSetup {
             environment
                     .replicas()
                     .forEach(replica ->
-                            ConnectionRetries.shorten(replica, replicationLink().name()));
+                            ConnectionRetries.shorten(replica, channelSpec().name()));
             awaitReplicas();
         }
         if (plan.restartsServers()) {
@@ -156,16 +156,16 @@ final class RoundSetup {
         }
         affectedServer(Circumstance.RESET_BINARY_LOGS)
                 .ifPresent(server -> LogicalBackup.of(primary, environment.gtidHistories())
-                        .rebuildAsReplica(server, primary, replicationLink()));
+                        .rebuildAsReplica(server, primary, channelSpec()));
         if (plan.has(Circumstance.EXHAUSTED_RETRIES)) {
-            environment.replicas().forEach(replica -> replica.replication().replaceChannel(primary, replicationLink()));
+            environment.replicas().forEach(replica -> replica.replication().replaceChannel(primary, channelSpec()));
         }
         awaitReplicas();
     }
 
     // ---- affected servers
 
-    ChannelSpec replicationLink() {
+    ChannelSpec channelSpec() {
         boolean usesTls = plan.has(Circumstance.TLS);
         return new ChannelSpec(
                 usesTls ? SoakEnvironment.TLS_ACCOUNT : ChannelSpec.standard().account(),
@@ -220,10 +220,10 @@ final class RoundSetup {
         awaitReplicatesFrom(replica, primary);
         List<Channel> channels = Channel.all(replica);
         require(
-                channels.stream().anyMatch(channel -> channel.uses(replicationLink())),
+                channels.stream().anyMatch(channel -> channel.matches(channelSpec())),
                 replica + " lost its channel name, account or TLS: " + channels);
         if (hasSecondChannel && isMultiSource(replica)) {
-            environment.secondSource().requireReplicatesTo(replica);
+            environment.secondSource().assertReplicatesTo(replica);
         }
     }
 
@@ -250,14 +250,14 @@ final class RoundSetup {
 
     // ---- individual circumstances
 
-    private void applyReplicationLink() {
+    private void applyChannelSpec() {
         SandboxServer primary = environment.primary();
         primary.execute("UPDATE " + SoakEnvironment.CREDENTIALS_TABLE + " SET account = '"
-                + replicationLink().account() + "'");
+                + channelSpec().account() + "'");
         environment.awaitCaughtUp(environment.replicas());
         for (SandboxServer replica : environment.replicas()) {
-            if (Channel.all(replica).stream().noneMatch(channel -> channel.uses(replicationLink()))) {
-                replica.replication().replaceChannel(primary, replicationLink());
+            if (Channel.all(replica).stream().noneMatch(channel -> channel.matches(channelSpec()))) {
+                replica.replication().replaceChannel(primary, channelSpec());
             }
         }
     }
@@ -316,17 +316,18 @@ final class RoundSetup {
      */
     private void restoreWithMissingTransactions(SandboxServer server) {
         SoakNodes nodes = environment.nodes();
-        String path = SoakNodes.path(server.key());
+        String path = SoakNodes.hostAndPortPath(server.key());
         server.replication().reset();
         setSemiSyncReplicaEnabled(server, false);
         olderBackup.orElseThrow().restore(server);
         environment.probeAll();
         require(
                 nodes.runAndGetRefusal("rejoin/" + path + "/"
-                                + SoakNodes.path(environment.primary().key()))
+                                + SoakNodes.hostAndPortPath(
+                                        environment.primary().key()))
                         .isPresent(),
                 server + " was rejoined although it cannot receive the transactions that it lacks");
-        server.replication().replaceChannel(environment.primary(), replicationLink());
+        server.replication().replaceChannel(environment.primary(), channelSpec());
         nodes.command("register-candidate/" + path + "/prefer");
         environment.awaitWrite(environment.primary());
         SoakEnvironment.await(server + " is diagnosed and tagged as incomplete", () -> {
@@ -362,7 +363,7 @@ final class RoundSetup {
 
     private void restartPrimary() {
         SandboxServer primary = environment.primary();
-        String path = SoakNodes.path(primary.key());
+        String path = SoakNodes.hostAndPortPath(primary.key());
         environment.nodes().command("begin-downtime/" + path + "/soak/restart/10m");
         primary.restart();
         primary.execute("SET GLOBAL read_only = OFF");
@@ -400,9 +401,9 @@ final class RoundSetup {
     private void applyNetworkConditions() {
         SandboxServer primary = environment.primary();
         chooseReplica(Circumstance.HIGH_LATENCY_REPLICA, anyReplica -> true)
-                .ifPresent(replica -> SoakEnvironment.link(replica).setRoundTrip(plan.roundTrip()));
+                .ifPresent(replica -> SoakEnvironment.link(replica).setRoundTrip(plan.slowLinkRoundTrip()));
         if (plan.has(Circumstance.HIGH_LATENCY_PRIMARY)) {
-            SoakEnvironment.link(primary).setRoundTrip(plan.roundTrip());
+            SoakEnvironment.link(primary).setRoundTrip(plan.slowLinkRoundTrip());
         }
         if (plan.has(Circumstance.RECENT_STALL)) {
             SoakEnvironment.link(primary).stall();

@@ -32,15 +32,19 @@ final class SecondSource implements AutoCloseable {
                 .replicateFrom(
                         server,
                         new ChannelSpec(
-                                ChannelSpec.standard().account(), Optional.empty(), Optional.empty(), CHANNEL, /* usesTls= */ false));
-        requireReplicatesTo(replica);
+                                ChannelSpec.standard().account(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                CHANNEL,
+                                /* usesTls= */ false));
+        assertReplicatesTo(replica);
     }
 
     /**
      * Requires that the channel still has this source and delivers a new transaction. The statement is idempotent
      * because replicas may apply it more than once.
      */
-    void requireReplicatesTo(SandboxServer replica) {
+    void assertReplicatesTo(SandboxServer replica) {
         writeCount++;
         String schema = "second" + writeCount;
         server.execute("CREATE DATABASE IF NOT EXISTS " + schema);

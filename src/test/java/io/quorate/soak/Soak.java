@@ -178,8 +178,11 @@ public final class Soak {
                 sandbox, distribution, 3, credentialSettings(distribution), List.of(), MEASURED_WRITE_INTERVAL)) {
             for (int number = 1; number <= roundCount; number++) {
                 environment.awaitAllHealthy();
-                onPassed.accept(
-                        new SoakRound(environment, RoundPlan.faultOnly(number, Fault.PRIMARY_KILLED), /* isRejoinAutomatic= */ false).run());
+                onPassed.accept(new SoakRound(
+                                environment,
+                                RoundPlan.faultOnly(number, Fault.PRIMARY_KILLED),
+                                /* isRejoinAutomatic= */ false)
+                        .run());
             }
         }
     }

@@ -92,7 +92,7 @@ final class SoakEnvironment implements AutoCloseable {
         SandboxTopology servers = sandbox.topology(distribution)
                 .with("read-only=ON")
                 .with(options.toArray(String[]::new))
-                .behindLinks()
+                .behindStallableLinks()
                 .replicas(replicas)
                 .start();
         servers.primary().execute("SET GLOBAL read_only = OFF");

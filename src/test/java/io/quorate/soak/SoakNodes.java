@@ -157,7 +157,7 @@ final class SoakNodes implements AutoCloseable {
     }
 
     boolean isTagged(InstanceKey server, String tag) {
-        return read(quorateCluster.leader(), "tags/" + path(server)).stream()
+        return read(quorateCluster.leader(), "tags/" + hostAndPortPath(server)).stream()
                 .flatMap(SoakNodes::elements)
                 .anyMatch(entry -> entry.asText().startsWith(tag + "="));
     }
@@ -171,7 +171,7 @@ final class SoakNodes implements AutoCloseable {
     /** Makes the leader probe a server, and returns whether the probe succeeded. */
     boolean probe(InstanceKey server) {
         try {
-            command("refresh/" + path(server));
+            command("refresh/" + hostAndPortPath(server));
             return true;
         } catch (CommandRefusedException e) {
             return false;
@@ -184,7 +184,7 @@ final class SoakNodes implements AutoCloseable {
                 .map(json -> new ReadinessPrediction(json.path("summary")));
     }
 
-    static String path(InstanceKey key) {
+    static String hostAndPortPath(InstanceKey key) {
         return key.host() + "/" + key.port();
     }
 

@@ -67,7 +67,7 @@ final class SoakRound {
     /** @throws AssertionError with the timeline if a check fails */
     RoundResult run() {
         try {
-            takeOverBeforeTheFault();
+            runTakeoversBeforeFault();
             setup.beforeFault();
             ReadinessPrediction prediction = awaitReadiness();
             endPhase("circumstances");
@@ -103,13 +103,14 @@ final class SoakRound {
         phaseStartedAt = now;
     }
 
-    private void takeOverBeforeTheFault() {
-        if (plan.takeoverTarget().isEmpty()) {
+    private void runTakeoversBeforeFault() {
+        if (plan.takeoverTargetIndex().isEmpty()) {
             environment.setBehindProxies(plan.has(Circumstance.PROXY));
             return;
         }
         SandboxServer originalPrimary = environment.primary();
-        SandboxServer target = environment.replicas().get(plan.takeoverTarget().getAsInt());
+        SandboxServer target =
+                environment.replicas().get(plan.takeoverTargetIndex().getAsInt());
         setup.beforeTakeovers(target);
         endPhase("setup");
         if (plan.has(Circumstance.TAKEOVER_AND_FAILBACK)) {
@@ -126,8 +127,8 @@ final class SoakRound {
      * Runs the final takeover, which promotes the old primary again if the fault replaced it, and otherwise another
      * replica. A server whose binary logs were reset is never the target, because it must still be rebuilt.
      */
-    private void takeOverAfterTheRepair() {
-        if (plan.takeoverTarget().isPresent()) {
+    private void runTakeoverAfterRepair() {
+        if (plan.takeoverTargetIndex().isPresent()) {
             List<SandboxServer> targets = environment.replicas().stream()
                     .filter(server -> !setup.isAffectedBy(server, Circumstance.RESET_BINARY_LOGS))
                     .toList();
@@ -167,12 +168,12 @@ final class SoakRound {
                     .filter(report -> report.isReady() || plan.has(Circumstance.STALE_IO_ERRORS))
                     .isPresent();
         });
-        Optional<String> expectedRecoveryTarget = setup.affectedServer(Circumstance.PERSISTED_SETTINGS)
+        Optional<String> serverAllowedToBeRecovered = setup.affectedServer(Circumstance.PERSISTED_SETTINGS)
                 .filter(server -> plan.has(Circumstance.LOSSLESS_SEMI_SYNC))
                 .map(server -> server.key().toString());
         for (JsonNode recovery : recoveriesSince(lastCheckedRecoveryId)) {
             require(
-                    expectedRecoveryTarget.equals(
+                    serverAllowedToBeRecovered.equals(
                             Optional.of(recovery.path("failed").asText())),
                     "a recovery ran before the fault");
             lastCheckedRecoveryId = recovery.path("id").asLong();
@@ -194,13 +195,14 @@ final class SoakRound {
                 new BackupLockMonitor(environment, setup, plan.requiredAcknowledgements())) {
             Runnable fault = () -> plan.fault().inject(environment, new Random(plan.faultSeed()));
             if (plan.has(Circumstance.EXHAUSTED_RETRIES)) {
-                ConnectionRetries.exhaust(environment, setup.replicationLink().name(), fault);
+                ConnectionRetries.exhaustWhileNodesArePaused(
+                        environment, setup.channelSpec().name(), fault);
             } else {
                 fault.run();
             }
             primary = plan.expectedOutcome() == Fault.ExpectedOutcome.FAILOVER
                     ? awaitSuccessor(faultAt)
-                    : observeAndReturnPrimary(faultAt);
+                    : waitAndFindCurrentPrimary(faultAt);
             wasUnlockedEarly = lockMonitor.wasUnlockedEarly(primary);
         }
         if (primary == oldPrimary) {
@@ -227,7 +229,7 @@ final class SoakRound {
         endPhase("fault");
         int rowsBeforeFencing = repair(primary);
         endPhase("repair");
-        takeOverAfterTheRepair();
+        runTakeoverAfterRepair();
         isRepaired = true;
         require(
                 !isSuccessorPredictable || prediction.listsAsSuccessor(primary),
@@ -254,7 +256,7 @@ final class SoakRound {
         return successor(faultAt).orElseThrow();
     }
 
-    private SandboxServer observeAndReturnPrimary(long faultAt) {
+    private SandboxServer waitAndFindCurrentPrimary(long faultAt) {
         SoakEnvironment.sleep(
                 plan.fault() == Fault.PRIMARY_UNREACHABLE_FROM_NODES
                         ? UNREACHABLE_OBSERVATION_PERIOD
@@ -316,7 +318,7 @@ final class SoakRound {
         List<SandboxServer> servers = new ArrayList<>(environment.reachableServers());
         servers.removeIf(server -> !setup.isPromotable(server)
                 && prediction.allowsLossOfNonDonorTransactions()
-                && !missingOn(
+                && !gtidsMissingOn(
                                 primary,
                                 TopologyCheck.of(List.of(server)).received().union(environment.receivedGtids(server)))
                         .isEmpty());
@@ -334,7 +336,7 @@ final class SoakRound {
         return servers;
     }
 
-    private String missingOn(SandboxServer primary, GtidSet received) {
+    private String gtidsMissingOn(SandboxServer primary, GtidSet received) {
         return environment
                 .gtidHistories()
                 .missingOn(
@@ -359,7 +361,7 @@ final class SoakRound {
     /** Returns the number of lost rows: acknowledged, but received by no reachable replica. */
     private int checkLoss(SandboxServer primary, List<SandboxServer> replicas, ReadinessPrediction prediction) {
         Stream.concat(Stream.of(primary), replicas.stream()).forEach(server -> {
-            String missingGtids = missingOn(primary, environment.receivedGtids(server));
+            String missingGtids = gtidsMissingOn(primary, environment.receivedGtids(server));
             require(
                     missingGtids.isEmpty(),
                     primary + " lacks transactions that " + server + " had received: " + missingGtids);

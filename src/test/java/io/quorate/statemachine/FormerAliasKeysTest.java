@@ -19,7 +19,7 @@ class FormerAliasKeysTest {
         state = change.applyTo(state).state();
     }
 
-    private void identifyCluster(String id, String primary, String alias) {
+    private void registerCluster(String id, String primary, String alias) {
         apply(new ClusterChange.RegisterCluster(
                 primary + ":3306", id, alias, new TreeSet<>(List.of(Topologies.key(primary)))));
     }
@@ -48,8 +48,8 @@ class FormerAliasKeysTest {
 
     @Test
     void skipsAnAliasThatAnotherClusterNowOwns() {
-        identifyCluster("c1", "db1", "shop");
-        identifyCluster("c2", "db9", "store");
+        registerCluster("c1", "db1", "shop");
+        registerCluster("c2", "db9", "store");
         apply(new KeyValueChange.PutKeyValues(new TreeMap<>(Map.of(PREFIX + "store", "db1:3306"))));
         assertThat(formerAliasKeys()).isEmpty();
     }

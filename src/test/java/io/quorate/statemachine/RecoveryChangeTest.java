@@ -32,11 +32,15 @@ class RecoveryChangeTest {
 
     @Test
     void oneRecoveryRunsOnAClusterAtATime() {
-        assertThat(registerRecovery("u1", DB1, "db1:3306", /* forced= */ false, NOW).isDone()).isTrue();
+        assertThat(registerRecovery("u1", DB1, "db1:3306", /* forced= */ false, NOW)
+                        .isDone())
+                .isTrue();
         assertThat(reason(registerRecovery("u2", DB2, "db1:3306", /* forced= */ false, NOW.plusSeconds(1))))
                 .contains("recovery 1 of db1:3306")
                 .contains("is running");
-        assertThat(registerRecovery("u3", DB2, "db2:3306", /* forced= */ false, NOW).isDone()).isTrue();
+        assertThat(registerRecovery("u3", DB2, "db2:3306", /* forced= */ false, NOW)
+                        .isDone())
+                .isTrue();
     }
 
     /** Two concurrent recoveries could promote two primaries. */

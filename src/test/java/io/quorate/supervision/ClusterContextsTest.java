@@ -80,12 +80,13 @@ class ClusterContextsTest {
 
     @Test
     void noticesAPrimaryThatWasReinitializedWhileTheNodeWasDown() {
-        Instance before =
+        Instance primaryBeforeReinitialization =
                 Topologies.parse("db1").member(DB1).flatMap(Member::instance).orElseThrow();
         state = new FleetChange.Discover(new TreeSet<>(Set.of(DB1)))
                 .applyTo(state)
                 .state();
-        state = new FleetChange.RecordServers(List.of(LastKnownServer.of(before, Instant.EPOCH, List.of(), List.of())))
+        state = new FleetChange.RecordServers(
+                        List.of(LastKnownServer.of(primaryBeforeReinitialization, Instant.EPOCH, List.of(), List.of())))
                 .applyTo(state)
                 .state();
 

@@ -117,7 +117,7 @@ class ClusterMatcherTest {
     void aManuallyPromotedPrimaryInheritsTheClusterId() {
         recordShopCluster();
         runMatcherFor(
-                ClusterMatcher.CONFIRMED_AFTER,
+                ClusterMatcher.NEW_PRIMARY_CONFIRMED_AFTER,
                 observedTopology("db1", UNREACHABLE, "-db1"),
                 topologyWithAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
         assertThat(clusterId("db2")).contains("id1");
@@ -129,7 +129,7 @@ class ClusterMatcherTest {
     void aNewPrimaryIsRecordedOnlyOnceItIsConfirmed() {
         recordShopCluster();
         runMatcherFor(
-                ClusterMatcher.CONFIRMED_AFTER.minusSeconds(1),
+                ClusterMatcher.NEW_PRIMARY_CONFIRMED_AFTER.minusSeconds(1),
                 observedTopology("db1", UNREACHABLE, "-db1"),
                 topologyWithAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
         assertThat(clusterId("db1")).contains("id1");
@@ -153,7 +153,7 @@ class ClusterMatcherTest {
     @Test
     void anAliasThatTheNewPrimaryDoesNotReportIsKept() {
         recordShopCluster();
-        runMatcherFor(ClusterMatcher.CONFIRMED_AFTER, observedTopology("db2", WRITABLE, "db1 db2 db3 db4"));
+        runMatcherFor(ClusterMatcher.NEW_PRIMARY_CONFIRMED_AFTER, observedTopology("db2", WRITABLE, "db1 db2 db3 db4"));
         assertThat(clusterId("db2")).contains("id1");
         assertThat(state.metadata().aliasOverrides()).isEqualTo(new TreeMap<>(java.util.Map.of("db2:3306", "shop")));
     }
@@ -167,7 +167,7 @@ class ClusterMatcherTest {
         state = new ClusterChange.SetPolicy("id1", true, new TreeMap<>(java.util.Map.of("recoverPrimary", "false")))
                 .applyTo(state)
                 .state();
-        runMatcherFor(ClusterMatcher.CONFIRMED_AFTER, observedTopology("db2", WRITABLE, "db1 db2 db3 db4"));
+        runMatcherFor(ClusterMatcher.NEW_PRIMARY_CONFIRMED_AFTER, observedTopology("db2", WRITABLE, "db1 db2 db3 db4"));
         assertThat(state.metadata().aliasOverrides()).isEqualTo(new TreeMap<>(java.util.Map.of("db2:3306", "store")));
         assertThat(state.clusters().findByName("db2:3306").orElseThrow().settings())
                 .containsEntry("recoverPrimary", "false");
@@ -198,7 +198,7 @@ class ClusterMatcherTest {
                 .as("db3 still belongs to its original cluster")
                 .contains("id1");
 
-        runMatcherFor(ClusterMatcher.STABLE_AFTER, remainingTopology, splitOffTopology);
+        runMatcherFor(ClusterMatcher.MEMBERS_STABLE_AFTER, remainingTopology, splitOffTopology);
         assertThat(clusterId("db3")).contains("id2");
         assertThat(state.clusters().findByName("db1:3306").orElseThrow().members())
                 .containsExactlyInAnyOrderElementsOf(keys("db1 db2"));
@@ -208,7 +208,7 @@ class ClusterMatcherTest {
     void aPrimaryLosesTheClusterIdWhenAllItsReplicasMoveToAnotherPrimary() {
         recordShopCluster();
         runMatcherFor(
-                ClusterMatcher.CONFIRMED_AFTER,
+                ClusterMatcher.NEW_PRIMARY_CONFIRMED_AFTER,
                 observedTopology("db1", WRITABLE, "db1"),
                 topologyWithAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
         assertThat(clusterId("db2")).contains("id1");
@@ -244,7 +244,7 @@ class ClusterMatcherTest {
         ClusterMatcher.ObservedTopology mergedTopology = observedTopology("db3", WRITABLE, "db1 db2 db3 db4 db5");
         runMatcherFor(Duration.ofMinutes(1), mergedTopology);
         assertThat(clusterId("db1")).contains("id1");
-        runMatcherFor(ClusterMatcher.STABLE_AFTER, mergedTopology);
+        runMatcherFor(ClusterMatcher.MEMBERS_STABLE_AFTER, mergedTopology);
         assertThat(clusterId("db1")).isEmpty();
         assertThat(clusterId("db3")).contains("id2");
         assertThat(state.clusters().findByName("db3:3306").orElseThrow().members())
@@ -264,7 +264,7 @@ class ClusterMatcherTest {
     void aFencedServerStaysAMemberButLosesTheClusterIdToTheNewPrimary() {
         recordShopCluster();
         runMatcherFor(
-                ClusterMatcher.STABLE_AFTER.multipliedBy(2),
+                ClusterMatcher.MEMBERS_STABLE_AFTER.multipliedBy(2),
                 observedTopology("db1", ClusterMatcher.PrimaryState.FENCED, "db1 db3 db4"),
                 topologyWithAlias("shop", "db2", WRITABLE, "db2"));
         assertThat(clusterId("db2")).contains("id1");
@@ -280,7 +280,9 @@ class ClusterMatcherTest {
                 observedTopology("db1", ClusterMatcher.PrimaryState.FENCED, "-db1");
         runMatcherFor(Duration.ZERO, topologyWithAlias("shop", "db1", WRITABLE, "db1 db2"));
         runMatcherFor(
-                ClusterMatcher.CONFIRMED_AFTER, fencedTopology, topologyWithAlias("shop", "db2", WRITABLE, "db2"));
+                ClusterMatcher.NEW_PRIMARY_CONFIRMED_AFTER,
+                fencedTopology,
+                topologyWithAlias("shop", "db2", WRITABLE, "db2"));
 
         runMatcherFor(Duration.ZERO, fencedTopology, topologyWithAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
         assertThat(state.clusters().findByName("db2:3306").orElseThrow().members())
@@ -291,7 +293,10 @@ class ClusterMatcherTest {
                 fencedTopology,
                 topologyWithAlias("shop", "db2", READ_ONLY, "db2"),
                 observedTopology("db3", WRITABLE, "db3 db4"));
-        runMatcherFor(ClusterMatcher.CONFIRMED_AFTER, fencedTopology, observedTopology("db3", WRITABLE, "db2 db3 db4"));
+        runMatcherFor(
+                ClusterMatcher.NEW_PRIMARY_CONFIRMED_AFTER,
+                fencedTopology,
+                observedTopology("db3", WRITABLE, "db2 db3 db4"));
         assertThat(clusterId("db3")).contains("id1");
     }
 
@@ -300,7 +305,9 @@ class ClusterMatcherTest {
         recordShopCluster();
         ClusterMatcher.ObservedTopology successor = topologyWithAlias("shop", "db2", WRITABLE, "db2");
         runMatcherFor(
-                ClusterMatcher.CONFIRMED_AFTER, observedTopology("db1", UNREACHABLE, "-db1 -db3 -db4"), successor);
+                ClusterMatcher.NEW_PRIMARY_CONFIRMED_AFTER,
+                observedTopology("db1", UNREACHABLE, "-db1 -db3 -db4"),
+                successor);
         runMatcherFor(Duration.ofMinutes(1), observedTopology("db1", WRITABLE, "db1 db3 db4"), successor);
         assertThat(clusterId("db2")).contains("id1");
     }
@@ -309,7 +316,7 @@ class ClusterMatcherTest {
     void aDetachedServerInheritsTheClusterIdOnlyIfTheReplicasMoveToIt() {
         recordShopCluster();
         runMatcherFor(
-                ClusterMatcher.CONFIRMED_AFTER,
+                ClusterMatcher.NEW_PRIMARY_CONFIRMED_AFTER,
                 topologyWithAlias("shop", "db1", WRITABLE, "db1 db2 db3"),
                 observedTopology("db4", WRITABLE, "db4"));
         runMatcherFor(
@@ -318,7 +325,7 @@ class ClusterMatcherTest {
                 observedTopology("db4", WRITABLE, "db4"));
         assertThat(clusterId("db1")).contains("id1");
         runMatcherFor(
-                ClusterMatcher.CONFIRMED_AFTER,
+                ClusterMatcher.NEW_PRIMARY_CONFIRMED_AFTER,
                 observedTopology("db1", UNREACHABLE, "-db1"),
                 observedTopology("db4", WRITABLE, "db2 db3 db4"));
         assertThat(clusterId("db4")).contains("id1");

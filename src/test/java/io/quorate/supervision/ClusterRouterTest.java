@@ -22,7 +22,7 @@ class ClusterRouterTest {
         Observation server = Observation.unprobed(Topologies.key("db1"));
         router.route(server, Optional.empty());
         router.remove(server.key());
-        router.findIdle(name -> {});
+        router.forEachIdleCluster(name -> {});
         if (serverReturns) {
             router.route(server, Optional.empty());
         }

@@ -27,7 +27,7 @@ class LastKnownTopologyTest {
             restoredServers::add);
 
     private Observation observe(String topologyText) {
-        return lastKnownTopology.observe(
+        return lastKnownTopology.recordOrFillIn(
                 Topologies.parse(topologyText).member(DB2).orElseThrow().observation());
     }
 

@@ -99,7 +99,7 @@ class MultiSourceRoutingTest {
     }
 
     @Test
-    void aPrimaryWithASourceKeepsItsOwnClusterOnlyIfItIsRegisteredInBothClusters() {
+    void aReplicaIsAlsoThePrimaryOfItsOwnClusterOnlyIfRegisteredInBothClusters() {
         String topologyText = "shop\n+ both\n  + users2";
         state = new ClusterChange.RegisterCluster("both:3306", "c1", "users", keys("both", "users2"))
                 .applyTo(state)

@@ -19,7 +19,7 @@ class PromotionsTest {
     private final PastRecoveries pastRecoveries = new PastRecoveries(log);
 
     /** The observation of db2, adjusted for recorded promotions. Promotions take place at {@link Topologies#NOW}. */
-    private Observation withoutReplacedSource(String flags) {
+    private Observation adjustedObservationOfDb2(String flags) {
         Observation observation = Topologies.parse("db1 timeout\n+ db2 " + flags)
                 .member(Topologies.key("db2"))
                 .map(Member::observation)
@@ -31,25 +31,25 @@ class PromotionsTest {
     @Test
     void aServerHasNoSourceIfItHasBeenUnreachableSinceItsPromotion() {
         pastRecoveries.addCompleted("db1", "db2");
-        assertThat(withoutReplacedSource("timeout seen=2s").upstream()).isEmpty();
+        assertThat(adjustedObservationOfDb2("timeout seen=2s").upstream()).isEmpty();
     }
 
     @Test
     void aServerPromotedByAPlannedTakeoverAlsoHasNoSource() {
         pastRecoveries.addCompleted(RecoveryKind.TAKEOVER, "db1", "db2");
-        assertThat(withoutReplacedSource("timeout seen=2s").upstream()).isEmpty();
+        assertThat(adjustedObservationOfDb2("timeout seen=2s").upstream()).isEmpty();
     }
 
     @Test
     void aReachablePromotedServerKeepsItsObservedSource() {
         pastRecoveries.addCompleted("db1", "db2");
-        assertThat(withoutReplacedSource("seen=2s").upstream()).contains(Topologies.key("db1"));
+        assertThat(adjustedObservationOfDb2("seen=2s").upstream()).contains(Topologies.key("db1"));
     }
 
     @Test
     void aServerProbedAfterItsPromotionKeepsItsObservedSource() {
         pastRecoveries.addCompleted("db1", "db2");
-        assertThat(withoutReplacedSource("timeout seen=0s").upstream()).contains(Topologies.key("db1"));
+        assertThat(adjustedObservationOfDb2("timeout seen=0s").upstream()).contains(Topologies.key("db1"));
     }
 
     @Test
@@ -57,7 +57,7 @@ class PromotionsTest {
         pastRecoveries.addCompleted("db1", "db3");
         pastRecoveries.addCompleted(RecoveryKind.INTERMEDIATE_SOURCE, "db5", "db2");
         pastRecoveries.addCompleted("db1", "");
-        assertThat(withoutReplacedSource("timeout seen=2s").upstream()).contains(Topologies.key("db1"));
+        assertThat(adjustedObservationOfDb2("timeout seen=2s").upstream()).contains(Topologies.key("db1"));
     }
 
     @Test

@@ -38,7 +38,7 @@ class RecentRearrangementTest {
     }
 
     @Test
-    void aMemberLastSeenInAnotherTopologyMustBeProbedBeforeTheFailover() {
+    void aMemberLastSeenInAnotherClusterMustBeProbedBeforeTheFailover() {
         assertThat(serversToProbe("db3 seen=4s", NOW, NOW)).containsExactly(key("db3"));
         assertThat(serversToProbe("db3 seen=1s", NOW, NOW)).isEmpty();
     }

@@ -24,7 +24,7 @@ class RestartedPrimaryTest {
 
     private static final InstanceKey DB1 = Topologies.key("db1");
     private static final String LOSSLESS_PRIMARY = "db1 semi-sync-active wait=1 semi-sync-timeout=1h";
-    private static final PrimaryRole ROLE =
+    private static final PrimaryRole PRIMARY_SETTINGS =
             new PrimaryRole(Optional.of(new SemiSyncSettings(Duration.ofHours(1), 1, true, true)), false);
 
     private final FakeLog log = new FakeLog();
@@ -44,51 +44,51 @@ class RestartedPrimaryTest {
                         log,
                         (server, seenAt) -> LastKnownServer.of(server, seenAt, List.of(), List.of()),
                         restoredServer -> {})
-                .observe(Topologies.parse(topologyText, NOW.plusSeconds(60L * elapsedMinutes++))
+                .recordOrFillIn(Topologies.parse(topologyText, NOW.plusSeconds(60L * elapsedMinutes++))
                         .member(DB1)
                         .orElseThrow()
                         .observation());
     }
 
-    private Optional<PrimaryRole> storedRole() {
+    private Optional<PrimaryRole> settingsInTag() {
         return Optional.ofNullable(log.state().metadata().tags().get(DB1))
                 .map(tags -> tags.get(PrimaryRole.TAG))
                 .flatMap(PrimaryRole::parse);
     }
 
     @Test
-    void keepsTheRoleTagAcrossRestartsUntilTheRoleIsRestored() {
+    void keepsTheTagAcrossRestartsUntilTheSettingsAreRestored() {
         observe("db1 read-only uptime=5s");
         observe("db1 read-only uptime=65s");
         observe("db1 uptime=5s");
-        assertThat(storedRole()).contains(ROLE);
+        assertThat(settingsInTag()).contains(PRIMARY_SETTINGS);
 
         observe(LOSSLESS_PRIMARY + " uptime=65s");
         observe(LOSSLESS_PRIMARY + " uptime=125s");
-        assertThat(storedRole()).isEmpty();
+        assertThat(settingsInTag()).isEmpty();
     }
 
     @Test
-    void retriesTheRoleTagIfItsCommitFails() {
+    void writesTheTagAgainIfItsCommitFails() {
         log.rejectNext(MetadataChange.PutTag.class);
         observe("db1 uptime=5s");
-        assertThat(storedRole()).isEmpty();
+        assertThat(settingsInTag()).isEmpty();
 
         observe("db1 uptime=65s");
-        assertThat(storedRole()).contains(ROLE);
+        assertThat(settingsInTag()).contains(PRIMARY_SETTINGS);
     }
 
     @Test
     void tagsThePrimaryIfItRestartsWithWeakerSemiSyncSettings() {
         observe(LOSSLESS_PRIMARY + " after-commit uptime=5s");
-        assertThat(storedRole()).contains(ROLE);
+        assertThat(settingsInTag()).contains(PRIMARY_SETTINGS);
     }
 
     @Test
     void doesNotTagThePrimaryIfSemiSyncIsDisabledWithoutARestart() {
         observe(LOSSLESS_PRIMARY + " uptime=10s");
         observe("db1 uptime=70s");
-        assertThat(storedRole()).isEmpty();
+        assertThat(settingsInTag()).isEmpty();
     }
 
     @Test
@@ -97,13 +97,13 @@ class RestartedPrimaryTest {
         observe("db1 uptime=65s");
         log.propose(new MetadataChange.DeleteTag(DB1, PrimaryRole.TAG));
         observe("db1 uptime=125s");
-        assertThat(storedRole()).isEmpty();
+        assertThat(settingsInTag()).isEmpty();
     }
 
     @Test
     void aServerThatBecomesAReplicaLosesTheTag() {
         observe("db1 uptime=5s");
         observe("db2\n+ db1 uptime=65s");
-        assertThat(storedRole()).isEmpty();
+        assertThat(settingsInTag()).isEmpty();
     }
 }

@@ -4,7 +4,7 @@ import static io.quorate.analysis.AnalysisSettingsFixtures.withExactSemiSync;
 import static io.quorate.policy.ClusterPolicyFixtures.withAnalysisSettings;
 import static io.quorate.policy.ClusterPolicyFixtures.withRecovery;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSourceFilter;
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailuresPolicy;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -113,7 +113,7 @@ class SupervisorTest {
                 ? withAnalysisSettings(
                         withRecovery(
                                 ClusterPolicy.DEFAULT,
-                                withOtherFailures(
+                                withOtherFailuresPolicy(
                                         recovery, new RecoveryPolicy.OtherFailures(true, false, exactSemiSync()))),
                         withExactSemiSync(AnalysisSettings.DEFAULT, true))
                 : withRecovery(ClusterPolicy.DEFAULT, recovery);
@@ -206,7 +206,8 @@ class SupervisorTest {
     }
 
     private static CompletableFuture<RecoveryOutcome> recoverDb1(Supervisor supervisor) {
-        RecoverCommand command = new RecoverCommand(DB1, Optional.empty(), /* skipsHooks= */ true, new CompletableFuture<>());
+        RecoverCommand command =
+                new RecoverCommand(DB1, Optional.empty(), /* skipsHooks= */ true, new CompletableFuture<>());
         supervisor.recover(command);
         return command.outcome();
     }
@@ -237,7 +238,7 @@ class SupervisorTest {
     }
 
     @Test
-    void aSuccessorThatHangsDuringItsPromotionIsNotDetectedAsAFailedIntermediateSource() {
+    void doesNotReportAHungSuccessorAsAFailedIntermediateSource() {
         hookReleaseLatch.countDown();
         String uid = new PastRecoveries(log).addRunning(RecoveryKind.PRIMARY, "db1");
         log.propose(new RecoveryChange.RecordIntent(
@@ -368,7 +369,7 @@ class SupervisorTest {
 
     /** The node must wait for the lease, because another node may have become the leader and resumed the recovery. */
     @Test
-    void aRecoveryThatExitedWithoutTheLeaderLeaseIsResumedWhenTheLeaseIsRegained() {
+    void resumesAnUnfinishedRecoveryOnceTheLeaderLeaseIsRegained() {
         Supervisors supervisors = supervisors(
                 Topologies.parse("db1 primary refused failing=10s\n+ db2 io-error\n+ db3 io-error", clock.instant()));
         log.rejectNext(RecoveryChange.ResolveRecovery.class);

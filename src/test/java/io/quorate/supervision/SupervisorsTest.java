@@ -232,7 +232,8 @@ class SupervisorsTest {
     }
 
     private void awaitEmptyMailbox() {
-        CompletableFuture.runAsync(() -> {}, supervisors::runAfterBacklog).join();
+        CompletableFuture.runAsync(() -> {}, supervisors::runAfterQueuedObservations)
+                .join();
     }
 
     private static Observation observation(InstanceKey key) {

@@ -34,7 +34,8 @@ class KeyStoresTest {
             store.store(out, new char[0]);
         }
 
-        assertThat(TlsContexts.trustManager(Optional.of(file), /* skipVerify= */ false).getAcceptedIssuers())
+        assertThat(TlsContexts.trustManager(Optional.of(file), /* skipVerify= */ false)
+                        .getAcceptedIssuers())
                 .isEqualTo(chain);
         assertThat(((X509KeyManager) TlsContexts.keyManager(file, file, noPassphrases)).getCertificateChain("client"))
                 .isEqualTo(chain);

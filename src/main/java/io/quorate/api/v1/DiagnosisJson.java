@@ -114,7 +114,7 @@ public final class DiagnosisJson {
     private static AnalysisJson.Gtids gtids(Facts facts) {
         ReplicaCounts counts = facts.replicaCounts();
         return new AnalysisJson.Gtids(
-                facts.gtidMode(), counts.minGtidMode(), counts.maxGtidMode(), counts.maxErrantGtidSet());
+                facts.gtidMode(), counts.minGtidMode(), counts.maxGtidMode(), counts.sampleErrantGtidSet());
     }
 
     private static List<String> warnings(Diagnosis diagnosis) {

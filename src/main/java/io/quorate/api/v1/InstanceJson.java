@@ -267,7 +267,7 @@ public final class InstanceJson {
     private void writeMetadata(JsonGenerator json, Member member) throws IOException {
         Optional<Downtime> downtime = member.downtimeAt(now);
         json.writeNumberField("CountMySQLSnapshots", 0);
-        json.writeBooleanField("IsCandidate", member.promotionRule().isCandidate());
+        json.writeBooleanField("IsCandidate", member.promotionRule().isMustOrPrefer());
         json.writeStringField("PromotionRule", member.promotionRule().apiName());
         json.writeBooleanField("IsDowntimed", downtime.isPresent());
         json.writeStringField("DowntimeReason", downtime.map(Downtime::reason).orElse(""));
@@ -279,7 +279,7 @@ public final class InstanceJson {
                 downtime.map(d -> Duration.ofSeconds(
                                 Duration.between(d.begins(), now).toSeconds()))
                         .orElse(Duration.ZERO));
-        json.writeStringField("UnresolvedHostname", member.annotations().unresolvedHost());
+        json.writeStringField("UnresolvedHostname", member.annotations().advertisedHost());
     }
 
     private static void writeGroup(JsonGenerator json, Optional<GroupMembership> group) throws IOException {

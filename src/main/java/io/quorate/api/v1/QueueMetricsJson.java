@@ -40,16 +40,16 @@ public final class QueueMetricsJson {
     private QueueMetricsJson() {}
 
     /** {@code {"Active":3,"Queued":0}}. */
-    public static void write(JsonGenerator json, ProbeConcurrency.Second sample) throws IOException {
+    public static void write(JsonGenerator json, ProbeConcurrency.ConcurrencySample sample) throws IOException {
         json.writeStartObject();
         json.writeNumberField("Active", sample.activeProbes());
         json.writeNumberField("Queued", 0);
         json.writeEndObject();
     }
 
-    public static Json.Body aggregatedQueueMetrics(List<ProbeConcurrency.Second> samples) {
+    public static Json.Body aggregatedQueueMetrics(List<ProbeConcurrency.ConcurrencySample> samples) {
         double[] activeProbeCounts = samples.stream()
-                .mapToDouble(ProbeConcurrency.Second::activeProbes)
+                .mapToDouble(ProbeConcurrency.ConcurrencySample::activeProbes)
                 .sorted()
                 .toArray();
         return json -> {

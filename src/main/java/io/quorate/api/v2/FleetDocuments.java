@@ -43,12 +43,12 @@ public final class FleetDocuments {
     private static final int RECENT_RECOVERIES = 10;
 
     private final Thresholds thresholds;
-    private final Predicate<ClusterView> recoversPrimary;
+    private final Predicate<ClusterView> isPrimaryRecoveryEnabled;
     private final Instant now;
 
-    public FleetDocuments(Thresholds thresholds, Predicate<ClusterView> recoversPrimary, Instant now) {
+    public FleetDocuments(Thresholds thresholds, Predicate<ClusterView> isPrimaryRecoveryEnabled, Instant now) {
         this.thresholds = thresholds;
-        this.recoversPrimary = recoversPrimary;
+        this.isPrimaryRecoveryEnabled = isPrimaryRecoveryEnabled;
         this.now = now;
     }
 
@@ -86,7 +86,7 @@ public final class FleetDocuments {
                 ClusterHealth.of(cluster, thresholds, now),
                 cluster.domain(),
                 cluster.topology().primary().map(primary -> primary.key().toString()),
-                recoversPrimary.test(cluster),
+                isPrimaryRecoveryEnabled.test(cluster),
                 cluster.leftBehindStatus().map(FleetDocuments::leftBehindServer),
                 cluster.diagnoses().stream()
                         .filter(diagnosis -> !diagnosis.isIgnored())

@@ -69,7 +69,7 @@ public record ReadinessDocument(
             List<ReadinessWarning> warnings) {
 
         public static ReadinessSummary of(Readiness readiness) {
-            Optional<Check> obstacle = readiness.primaryForecast().flatMap(ReadinessForecast::obstacle);
+            Optional<Check> obstacle = readiness.primaryForecast().flatMap(ReadinessForecast::blockingCheck);
             return new ReadinessSummary(
                     readiness.topology().name(),
                     readiness.alias(),
@@ -162,7 +162,7 @@ public record ReadinessDocument(
                             .map(ReadinessSummary::of)
                             .toList(),
                     unmatchedEntries.stream()
-                            .map(entry -> new UnmatchedFilterDocument(entry.key(), entry.entry(), entry.sentence()))
+                            .map(entry -> new UnmatchedFilterDocument(entry.key(), entry.entry(), entry.describe()))
                             .toList(),
                     Optional.empty());
         }

@@ -95,7 +95,7 @@ public record RecoveryForecastDocument(
                 readinessForecast.diagnosis().code(),
                 readinessForecast.isSimulated(),
                 readinessForecast.isRecoveredAutomatically(),
-                readinessForecast.obstacle().map(Check::gate),
+                readinessForecast.blockingCheck().map(Check::gate),
                 readinessForecast.checks().stream().map(CheckDocument::of).toList(),
                 successorForecast.successor().map(Object::toString),
                 successorForecast.candidates().stream().map(VerdictDocument::of).toList(),

@@ -34,7 +34,7 @@ public record ServerMetadataDocument(
                 annotations.maintenance().filter(m -> m.isActiveAt(now)).map(MaintenanceDocument::of),
                 annotations.registeredRule(),
                 annotations.tags(),
-                Optional.of(annotations.unresolvedHost()).filter(host -> !host.isEmpty()));
+                Optional.of(annotations.advertisedHost()).filter(host -> !host.isEmpty()));
     }
 
     @ApiDoc("A period during which a server's failures are not recovered automatically.")

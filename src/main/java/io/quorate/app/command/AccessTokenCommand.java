@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.app.process.ErrorText;
 import io.quorate.app.process.PeerHttpClient;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToHttp;
+import io.quorate.config.mapping.HttpSettingsMapper;
 import io.quorate.model.Printable;
 import io.quorate.settings.HttpSecurityKeys;
 import io.quorate.settings.ProcessKeys;
@@ -93,9 +93,9 @@ public final class AccessTokenCommand implements Callable<Integer> {
                     + configuration.get(ProcessKeys.LISTEN_SOCKET)
                     + " http://localhost/api/generate-access-token/NAME");
         }
-        String host = ToHttp.settings(configuration).listenHost();
+        String host = HttpSettingsMapper.settings(configuration).listenHost();
         boolean isWildcard = host.isEmpty() || host.equals("0.0.0.0") || host.equals("[::]");
         return (configuration.get(HttpSecurityKeys.USE_SSL) ? "https://" : "http://")
-                + (isWildcard ? "127.0.0.1" : host) + ":" + ToHttp.port(configuration);
+                + (isWildcard ? "127.0.0.1" : host) + ":" + HttpSettingsMapper.port(configuration);
     }
 }

@@ -25,7 +25,7 @@ final class ClockAlignment {
     private ClockAlignment() {}
 
     /** Waits until the node has stopped. Returns true if it stopped for a clock shift and must be restarted. */
-    static boolean awaitStopAndShiftClock(Node node) {
+    static boolean awaitStopThenShiftClockIfRequested(Node node) {
         CompletableFuture<Duration> requestedShift = new CompletableFuture<>();
         CompletableFuture<Boolean> nodeStopped = new CompletableFuture<>();
         ProcessClock.onShiftRequest(offset -> {

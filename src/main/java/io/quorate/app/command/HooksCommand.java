@@ -2,7 +2,7 @@ package io.quorate.app.command;
 
 import io.quorate.app.process.NodeIdentity;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToHooks;
+import io.quorate.config.mapping.HookSettingsMapper;
 import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookSettings;
 import io.quorate.hooks.SampleEvent;
@@ -96,9 +96,9 @@ public final class HooksCommand implements Runnable {
 
     private HookSettings hookSettings(Configuration configuration, Optional<String> hookSetName) {
         if (hookSetName.isEmpty()) {
-            return ToHooks.settings(configuration);
+            return HookSettingsMapper.settings(configuration);
         }
-        Map<String, HookSettings> hookSets = ToHooks.sets(configuration);
+        Map<String, HookSettings> hookSets = HookSettingsMapper.settingsByHookSet(configuration);
         return Optional.ofNullable(hookSets.get(hookSetName.get()))
                 .orElseThrow(() -> new ParameterException(
                         spec.commandLine(),

@@ -46,7 +46,7 @@ public final class KvCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        DnsCache.shorten();
+        DnsCache.lowerTtls();
         Configuration baseConfiguration = requireValid(load(options.configFiles()));
         List<String> joinAddresses = options.joinAddresses(new PeerCheck(baseConfiguration)::isInCluster);
         Path dataFolder = dataFolder();

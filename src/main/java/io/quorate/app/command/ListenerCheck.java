@@ -1,9 +1,9 @@
 package io.quorate.app.command;
 
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToHttp;
-import io.quorate.config.mapping.ToMonitoring;
-import io.quorate.config.mapping.ToRaft;
+import io.quorate.config.mapping.HttpSettingsMapper;
+import io.quorate.config.mapping.MonitoringSettingsMapper;
+import io.quorate.config.mapping.RaftSettingsMapper;
 import io.quorate.http.HttpSettings;
 import io.quorate.jmx.RemoteJmx;
 import io.quorate.raft.actor.RaftNodeSettings;
@@ -51,14 +51,14 @@ final class ListenerCheck {
         if (socket.isPresent()) {
             requireUnused(Path.of(socket.get()));
         } else {
-            HttpSettings http = ToHttp.settings(configuration);
+            HttpSettings http = HttpSettingsMapper.settings(configuration);
             bind("ListenAddress", http.listenHost(), http.listenPort());
         }
-        if (ToRaft.isRaftMode(configuration)) {
-            RaftNodeSettings raft = ToRaft.settings(configuration);
+        if (RaftSettingsMapper.isRaftMode(configuration)) {
+            RaftNodeSettings raft = RaftSettingsMapper.settings(configuration);
             bind("RaftBind", raft.bindHost(), raft.bindPort());
         }
-        Optional<RemoteJmx.Listener> jmx = ToMonitoring.remoteJmx(configuration);
+        Optional<RemoteJmx.Listener> jmx = MonitoringSettingsMapper.remoteJmx(configuration);
         if (jmx.isPresent()) {
             bind("JmxListenAddress", jmx.get().host(), jmx.get().port());
         }

@@ -7,7 +7,7 @@ import io.quorate.config.ConfigEnvironment;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import io.quorate.config.LoadResult;
-import io.quorate.config.mapping.ToHttp;
+import io.quorate.config.mapping.HttpSettingsMapper;
 import io.quorate.http.HttpSettings;
 import io.quorate.settings.HttpSecurityKeys;
 import io.quorate.settings.ProcessKeys;
@@ -57,7 +57,7 @@ public final class LocalCommand {
                             + " -ignore-raft-setup",
                     err);
         }
-        HttpSettings http = ToHttp.settings(configuration.get());
+        HttpSettings http = HttpSettingsMapper.settings(configuration.get());
         ServerKey localServer =
                 new ServerKey(NodeIdentity.hostname(), configuration.get().get(TopologyKeys.DEFAULT_INSTANCE_PORT));
         return commandLine.run(

@@ -2,7 +2,7 @@ package io.quorate.app.command;
 
 import io.quorate.cli.output.TerminalText;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToRaft;
+import io.quorate.config.mapping.RaftSettingsMapper;
 import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -40,7 +40,7 @@ final class RecoverCommand implements Callable<Integer> {
         if (configuration.isEmpty()) {
             return 1;
         }
-        if (!ToRaft.isRaftMode(configuration.get())) {
+        if (!RaftSettingsMapper.isRaftMode(configuration.get())) {
             spec.commandLine()
                     .getErr()
                     .println("quorate: RaftEnabled is false in the configuration that was read, so there"

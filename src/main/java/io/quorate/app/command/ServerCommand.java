@@ -59,7 +59,7 @@ public final class ServerCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         // Must come first: the JDK reads the DNS cache settings at its first lookup, and the checks below
         // perform lookups.
-        DnsCache.shorten();
+        DnsCache.lowerTtls();
         Optional<Configuration> configuration =
                 configFiles.load(spec.commandLine().getErr()).map(this::withCommandLineFlags);
         if (configuration.isEmpty()) {
@@ -91,7 +91,7 @@ public final class ServerCommand implements Callable<Integer> {
             if (grabsElection) {
                 node.grabElection();
             }
-            if (!ClockAlignment.awaitStopAndShiftClock(node)) {
+            if (!ClockAlignment.awaitStopThenShiftClockIfRequested(node)) {
                 return process.awaitExit(spec.commandLine().getErr());
             }
             current = liveConfiguration.current();

@@ -1,7 +1,7 @@
 package io.quorate.app.command;
 
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToRaft;
+import io.quorate.config.mapping.RaftSettingsMapper;
 import io.quorate.model.Printable;
 import java.io.PrintWriter;
 import java.util.List;
@@ -42,7 +42,7 @@ final class SkipEntryCommand implements Callable<Integer> {
         if (configuration.isEmpty()) {
             return 1;
         }
-        if (!ToRaft.isRaftMode(configuration.get())) {
+        if (!RaftSettingsMapper.isRaftMode(configuration.get())) {
             throw new IllegalArgumentException(
                     "RaftEnabled is false, so there is no Raft log. Pass the node's configuration file with --config");
         }

@@ -7,8 +7,8 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToJournal;
-import io.quorate.config.mapping.ToRaft;
+import io.quorate.config.mapping.JournalSettingsMapper;
+import io.quorate.config.mapping.RaftSettingsMapper;
 import io.quorate.raft.actor.RaftNodeSettings;
 import io.quorate.raft.actor.storage.LogWriter;
 import io.quorate.raft.actor.storage.SnapshotLoader;
@@ -49,13 +49,13 @@ final class StoppedNode implements AutoCloseable {
     private final CompletableFuture<SnapshotLoader.Answer> snapshotLoaded = new CompletableFuture<>();
 
     private StoppedNode(Configuration configuration) {
-        settings = ToRaft.settings(configuration);
+        settings = RaftSettingsMapper.settings(configuration);
         journalRecovered = new CompletableFuture<>();
         writeCompleted = new CompletableFuture<>();
         system = ActorSystem.create(
                 guardianBehavior(),
                 "quorate-recover",
-                ToJournal.config(configuration).withFallback(ConfigFactory.load()));
+                JournalSettingsMapper.config(configuration).withFallback(ConfigFactory.load()));
     }
 
     static StoppedNode open(Configuration configuration) {

@@ -4,8 +4,8 @@ import io.quorate.concurrent.Mailbox;
 import io.quorate.concurrent.Scheduler;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
-import io.quorate.config.mapping.ToSupervision;
-import io.quorate.discovery.ClusterIdentifier;
+import io.quorate.config.mapping.SupervisionSettingsMapper;
+import io.quorate.discovery.ClusterIdAssigner;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -123,8 +123,8 @@ public final class ControlPlane {
                 supervisionServices,
                 dependencies.scheduler().newMailbox("supervisors"),
                 new Supervisors.Options(
-                        liveConfiguration.derive(ToSupervision::discovery),
-                        liveConfiguration.derive(ToSupervision::housekeeping),
+                        liveConfiguration.derive(SupervisionSettingsMapper::discovery),
+                        liveConfiguration.derive(SupervisionSettingsMapper::housekeeping),
                         dependencies.isNodeAlive(),
                         observation -> reconcilerMailbox.execute(() -> reconciler.observe(observation))));
     }
@@ -143,7 +143,7 @@ public final class ControlPlane {
         dependencies.configuration().onChange(supervisors::stateChanged);
         supervisors.stateChanged();
         reconcilerMailbox.repeat(Reconciler.TICK_INTERVAL, reconciler::tick);
-        ClusterIdentifier.start(
+        ClusterIdAssigner.start(
                 scheduler,
                 log,
                 dependencies.readModel(),
@@ -158,7 +158,7 @@ public final class ControlPlane {
      *     known topology.
      */
     public Observation observe(Observation result) {
-        Observation enrichedObservation = lastKnownTopology.observe(result);
+        Observation enrichedObservation = lastKnownTopology.recordOrFillIn(result);
         supervisors.observe(enrichedObservation);
         return enrichedObservation;
     }

@@ -50,8 +50,9 @@ final class OperationSetup {
                         services.gateways(),
                         key -> readModel.view().clusterOf(key).map(ClusterView::topology),
                         refresher,
-                        liveConfiguration.derive(
-                                c -> OperationPolicy.of(c).withRanking(ranking).withMovesEvents(movesScheduledEvents)),
+                        liveConfiguration.derive(c -> OperationPolicy.of(c)
+                                .withRanking(ranking)
+                                .withMovesScheduledEvents(movesScheduledEvents)),
                         services.tasks())
                 .withRoleSwapListener(takeMasterHooks(services));
     }
@@ -63,7 +64,7 @@ final class OperationSetup {
     private static OperationServices.RoleSwapListener takeMasterHooks(RecoveryServices services) {
         return (promoted, demoted) -> CompletableFuture.supplyAsync(
                 () -> services.hooks()
-                        .ofSet(services.policies().of(demoted.toString()).hookSet())
+                        .forHookSet(services.policies().of(demoted.toString()).hookSet())
                         .run(
                                 HookPoint.POST_TAKE_PRIMARY,
                                 new RoleSwap(newUid(services.tasks().random()), promoted, demoted),

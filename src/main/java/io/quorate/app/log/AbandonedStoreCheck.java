@@ -28,7 +28,7 @@ public final class AbandonedStoreCheck {
      */
     private final Map<String, Optional<Set<String>>> streamsByDatabase = new HashMap<>();
 
-    private final List<Finding> unreadableWarnings = new ArrayList<>();
+    private final List<Finding> unreadableDatabaseWarnings = new ArrayList<>();
 
     private AbandonedStoreCheck() {}
 
@@ -54,7 +54,7 @@ public final class AbandonedStoreCheck {
         boolean isNewStoreAllowed = configuration.get(BackendKeys.START_WITH_NEW_STORE);
         List<Finding> findings = new ArrayList<>();
         if (!configuredStoreHasData.get()) {
-            findings.addAll(unreadableWarnings);
+            findings.addAll(unreadableDatabaseWarnings);
             findings.add(newStoreFinding(configuredStore, otherStores, isNewStoreAllowed));
             return findings;
         }
@@ -94,7 +94,7 @@ public final class AbandonedStoreCheck {
             try {
                 return Optional.of(location.usedStreams());
             } catch (SQLException | IllegalArgumentException e) {
-                unreadableWarnings.add(finding(
+                unreadableDatabaseWarnings.add(finding(
                         Severity.WARNING,
                         "cannot check whether " + database + " holds earlier state of this node: "
                                 + ErrorText.of(e).lines().findFirst().orElse("")));

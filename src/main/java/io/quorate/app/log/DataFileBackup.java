@@ -64,11 +64,11 @@ final class DataFileBackup implements AutoCloseable {
         // Sync the marker only when the journal ID changes. After a power failure, an outdated time in the marker is
         // harmless, but an outdated ID would make the node's own backup look like a loaded dump and cause a restore.
         boolean isNewId = lastWrittenVersion
-                .filter(lastVersion -> lastVersion.journal().equals(version.journal()))
+                .filter(lastVersion -> lastVersion.journalId().equals(version.journalId()))
                 .isEmpty();
         Files.writeString(
                 markerFile,
-                version.journal() + "\n" + version.takenAtMillis() + "\n",
+                version.journalId() + "\n" + version.takenAtMillis() + "\n",
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,
                 isNewId ? StandardOpenOption.SYNC : StandardOpenOption.WRITE);
@@ -140,7 +140,7 @@ final class DataFileBackup implements AutoCloseable {
 
     private boolean wasWrittenByThisNode(BackupTable.Version storedVersion) {
         return lastWrittenVersion
-                .filter(lastVersion -> lastVersion.journal().equals(storedVersion.journal())
+                .filter(lastVersion -> lastVersion.journalId().equals(storedVersion.journalId())
                         && lastVersion.takenAtMillis() <= storedVersion.takenAtMillis())
                 .isPresent();
     }
@@ -156,8 +156,8 @@ final class DataFileBackup implements AutoCloseable {
         // node's own backup.
         BackupTable.Version nextVersion = lastWrittenVersion
                 .filter(lastVersion -> !isRestoring)
-                .map(lastVersion ->
-                        new BackupTable.Version(lastVersion.journal(), Math.max(lastVersion.takenAtMillis() + 1, now)))
+                .map(lastVersion -> new BackupTable.Version(
+                        lastVersion.journalId(), Math.max(lastVersion.takenAtMillis() + 1, now)))
                 .orElseGet(() -> new BackupTable.Version(UUID.randomUUID().toString(), now));
         int size = table.write(nextVersion, backup::writeTo);
         writeMarker(nextVersion);

@@ -6,8 +6,8 @@ import akka.actor.typed.javadsl.ActorContext;
 import io.quorate.app.process.NodeMode;
 import io.quorate.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToJournal;
-import io.quorate.config.mapping.ToRaft;
+import io.quorate.config.mapping.JournalSettingsMapper;
+import io.quorate.config.mapping.RaftSettingsMapper;
 import io.quorate.log.LogProgress;
 import io.quorate.log.NodeCluster;
 import io.quorate.log.ReplicatedLog;
@@ -62,7 +62,7 @@ public final class DataFileLogProvider implements LogProvider {
     private final String primaryKeyPrefix;
     private final InstantSource clock;
     private final ScheduledExecutorService executor = PeriodicTask.newDaemonScheduler("data-file-backup");
-    private final CompletableFuture<Restore> restore = new CompletableFuture<>();
+    private final CompletableFuture<Restore> restoreService = new CompletableFuture<>();
     private final CompletableFuture<String> failed = new CompletableFuture<>();
     private volatile boolean mayOverwriteBackup;
     private CompletableFuture<Void> catchUp =
@@ -74,7 +74,8 @@ public final class DataFileLogProvider implements LogProvider {
 
     private DataFileLogProvider(LogProvider delegate, Path file, Configuration configuration, InstantSource clock) {
         this.delegate = delegate;
-        this.backup = new DataFileBackup(file, ToJournal.file(configuration), ToRaft.isRaftMode(configuration));
+        this.backup = new DataFileBackup(
+                file, JournalSettingsMapper.file(configuration), RaftSettingsMapper.isRaftMode(configuration));
         this.primaryKeyPrefix = configuration.get(PublishingKeys.KV_CLUSTER_MASTER_PREFIX);
         this.clock = clock;
     }
@@ -82,7 +83,7 @@ public final class DataFileLogProvider implements LogProvider {
     /** Returns the given provider unchanged if the node has no data file or must not write to it. */
     public static LogProvider wrap(
             LogProvider delegate, Configuration configuration, NodeMode mode, InstantSource clock) {
-        return ToJournal.dataFile(configuration)
+        return JournalSettingsMapper.separateSqliteDataFile(configuration)
                 .filter(file -> mode == NodeMode.ALL && !configuration.get(RecoveryKeys.OBSERVE_ONLY))
                 .<LogProvider>map(file -> new DataFileLogProvider(delegate, file, configuration, clock))
                 .orElse(delegate);
@@ -101,7 +102,7 @@ public final class DataFileLogProvider implements LogProvider {
 
     @Override
     public void onProbingStarted(ServerQueries servers) {
-        restore.complete(new Restore(log(), servers::probe, primaryKeyPrefix, clock));
+        restoreService.complete(new Restore(log(), servers::probe, primaryKeyPrefix, clock));
         var unused =
                 executor.scheduleWithFixedDelay(this::restoreOrBackUp, 0, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -110,12 +111,12 @@ public final class DataFileLogProvider implements LogProvider {
     public CompletionStage<Void> caughtUp() {
         return mayOverwriteBackup
                 ? delegate.caughtUp()
-                : delegate.caughtUp().runAfterBothAsync(restore, this::restoreIfNeeded, executor);
+                : delegate.caughtUp().runAfterBothAsync(restoreService, this::restoreIfNeeded, executor);
     }
 
     private void restoreIfNeeded() {
         try {
-            mayOverwriteBackup = mayOverwriteBackup || backup.restoreIfNeeded(restore.join());
+            mayOverwriteBackup = mayOverwriteBackup || backup.restoreIfNeeded(restoreService.join());
         } catch (Backup.UnreadableException e) {
             failed.complete("cannot restore from " + backup + ": " + e.getMessage()
                     + ". To start without the backup, drop the table quorate_backup");
@@ -149,7 +150,7 @@ public final class DataFileLogProvider implements LogProvider {
     private boolean shouldWriteBackup() {
         return mayOverwriteBackup
                 && log().state() != lastBackedUpState.get()
-                && problem().isEmpty();
+                && unavailabilityReason().isEmpty();
     }
 
     private boolean tryDeferForRecovery() {
@@ -200,8 +201,8 @@ public final class DataFileLogProvider implements LogProvider {
     }
 
     @Override
-    public Optional<String> problem() {
-        return delegate.problem();
+    public Optional<String> unavailabilityReason() {
+        return delegate.unavailabilityReason();
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.quorate.app.log;
 
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToRaft;
+import io.quorate.config.mapping.RaftSettingsMapper;
 import io.quorate.raft.actor.Peer;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +21,7 @@ public final class JoinFailure {
             Configuration configuration, String selfId, Duration timeout, Optional<Joiner> joiner) {
         String prefix = "found no leader within " + timeout.toSeconds() + " s (RaftJoinTimeoutSeconds); this node is "
                 + selfId + ". ";
-        List<String> otherNodes = ToRaft.settings(configuration).nodes().stream()
+        List<String> otherNodes = RaftSettingsMapper.settings(configuration).nodes().stream()
                 .filter(peer -> !peer.id().text().equals(selfId))
                 .map(Peer::toString)
                 .toList();
@@ -32,7 +32,7 @@ public final class JoinFailure {
                 .orElse("");
         return prefix + configuredNodesText + joinAttempts
                 + "Check that those nodes are running and can reach this node at "
-                + ToRaft.advertisedAddress(configuration) + "." + remedy(joiner);
+                + RaftSettingsMapper.advertisedAddress(configuration) + "." + remedy(joiner);
     }
 
     private static String remedy(Optional<Joiner> joiner) {

@@ -8,7 +8,7 @@ import io.quorate.app.process.NodeMode;
 import io.quorate.app.process.PeerHttpClient;
 import io.quorate.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToRaft;
+import io.quorate.config.mapping.RaftSettingsMapper;
 import io.quorate.log.NodeCluster;
 import io.quorate.raft.actor.RaftNodeSettings;
 import io.quorate.settings.RaftKeys;
@@ -40,7 +40,7 @@ public final class Joiner implements Runnable {
      * After a node has accepted the join request, the joiner waits this many rounds for the membership to appear in the
      * Raft log. It does not repeat the request meanwhile, because a repeated request would be refused.
      */
-    private static final int ROUNDS_AFTER_ACCEPTANCE = 15;
+    private static final int ROUNDS_TO_WAIT_AFTER_ACCEPTANCE = 15;
 
     /** Limits how much of another node's response is quoted in a message. */
     private static final int MAX_RESPONSE_CHARS = 200;
@@ -59,7 +59,7 @@ public final class Joiner implements Runnable {
 
     private Joiner(Configuration c, NodeCluster nodeCluster, NodeMode mode) {
         this.joinAddresses = c.get(RaftKeys.RAFT_JOIN);
-        this.nodeSettings = ToRaft.settings(c);
+        this.nodeSettings = RaftSettingsMapper.settings(c);
         this.nodeCluster = nodeCluster;
         this.mode = mode;
         this.client = new PeerHttpClient(c, REQUEST_TIMEOUT);
@@ -93,7 +93,7 @@ public final class Joiner implements Runnable {
             } else if (roundsToWait > 0) {
                 roundsToWait--;
             } else if (requestJoinFromAny()) {
-                roundsToWait = ROUNDS_AFTER_ACCEPTANCE;
+                roundsToWait = ROUNDS_TO_WAIT_AFTER_ACCEPTANCE;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -25,7 +25,7 @@ public interface LogProvider {
     CompletionStage<String> failed();
 
     /** The reason why the log is temporarily unavailable; empty if it is available. */
-    Optional<String> problem();
+    Optional<String> unavailabilityReason();
 
     ReplicatedLog log();
 

@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import io.quorate.app.process.ErrorText;
 import io.quorate.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToJournal;
+import io.quorate.config.mapping.JournalSettingsMapper;
 import io.quorate.journal.mysql.MysqlConnections;
 import io.quorate.journal.mysql.OtherWriters;
 import io.quorate.journal.sqlite.DataFile;
@@ -46,8 +46,9 @@ final class OrchestratorWatch {
      */
     OrchestratorWatch(Configuration configuration, Config akkaConfig, SingleNodeLog log) {
         this.log = log;
-        this.sqlite = ToJournal.dataFile(configuration).map(DataFile::new);
-        this.mysql = ToJournal.isMysql(configuration)
+        this.sqlite =
+                JournalSettingsMapper.separateSqliteDataFile(configuration).map(DataFile::new);
+        this.mysql = JournalSettingsMapper.isMysql(configuration)
                 ? Optional.of(new MysqlConnections(StoreSettings.from(akkaConfig.getConfig("quorate.journal.store"))
                         .mysql()))
                 : Optional.empty();

@@ -6,8 +6,8 @@ import akka.actor.typed.javadsl.Adapter;
 import io.quorate.app.process.NodeIdentity;
 import io.quorate.app.process.Version;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToHttp;
-import io.quorate.config.mapping.ToRaft;
+import io.quorate.config.mapping.HttpSettingsMapper;
+import io.quorate.config.mapping.RaftSettingsMapper;
 import io.quorate.http.server.Certificates;
 import io.quorate.journal.JournalCheck;
 import io.quorate.log.LeasedLog;
@@ -42,7 +42,9 @@ public final class RaftLogProvider implements LogProvider {
     private volatile Optional<String> problem = Optional.empty();
 
     public RaftLogProvider(Configuration configuration) {
-        settings = ToRaft.settings(configuration).withVersion(Version.text()).withHostname(NodeIdentity.hostname());
+        settings = RaftSettingsMapper.settings(configuration)
+                .withVersion(Version.text())
+                .withHostname(NodeIdentity.hostname());
         outageTimeout = configuration.duration(RaftKeys.RAFT_BACKEND_UNWRITABLE_SECONDS);
         log = new RaftLog(
                 settings.withRaft(
@@ -52,9 +54,9 @@ public final class RaftLogProvider implements LogProvider {
         localMember = new LocalMember(
                 log,
                 configuration.get(RaftKeys.RAFT_BIND),
-                ToRaft.advertisedAddress(configuration).toString(),
+                RaftSettingsMapper.advertisedAddress(configuration).toString(),
                 configuration.get(RaftKeys.DEFAULT_RAFT_PORT),
-                ToHttp.httpsSettings(configuration).map(Certificates::clientContext));
+                HttpSettingsMapper.httpsSettings(configuration).map(Certificates::clientContext));
     }
 
     @Override
@@ -102,7 +104,7 @@ public final class RaftLogProvider implements LogProvider {
     }
 
     @Override
-    public Optional<String> problem() {
+    public Optional<String> unavailabilityReason() {
         return problem.or(() -> log.status().removalMessage());
     }
 

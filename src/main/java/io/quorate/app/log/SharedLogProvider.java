@@ -7,7 +7,7 @@ import com.typesafe.config.Config;
 import io.quorate.app.process.ErrorText;
 import io.quorate.app.process.NodeIdentity;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToHttp;
+import io.quorate.config.mapping.HttpSettingsMapper;
 import io.quorate.http.server.Certificates;
 import io.quorate.journal.shared.NodeTable;
 import io.quorate.journal.store.StoreSettings;
@@ -77,7 +77,7 @@ public final class SharedLogProvider implements LogProvider {
                 "",
                 nodeName,
                 0,
-                ToHttp.httpsSettings(configuration).map(Certificates::clientContext));
+                HttpSettingsMapper.httpsSettings(configuration).map(Certificates::clientContext));
     }
 
     /**
@@ -85,13 +85,13 @@ public final class SharedLogProvider implements LogProvider {
      * TCP port.
      */
     private static String listenUri(Configuration c) {
-        if (!c.get(ProcessKeys.LISTEN_SOCKET).isEmpty() || ToHttp.port(c) == 0) {
+        if (!c.get(ProcessKeys.LISTEN_SOCKET).isEmpty() || HttpSettingsMapper.port(c) == 0) {
             return "";
         }
         String host = c.get(ProcessKeys.LISTEN_ADDRESS).replaceFirst(":\\d*$", "");
         return (c.get(HttpSecurityKeys.USE_SSL) ? "https://" : "http://")
                 + (Set.of("", "0.0.0.0", "[::]").contains(host) ? NodeIdentity.hostname() : host) + ":"
-                + ToHttp.port(c);
+                + HttpSettingsMapper.port(c);
     }
 
     @Override
@@ -157,7 +157,7 @@ public final class SharedLogProvider implements LogProvider {
     }
 
     @Override
-    public Optional<String> problem() {
+    public Optional<String> unavailabilityReason() {
         return log.problem();
     }
 

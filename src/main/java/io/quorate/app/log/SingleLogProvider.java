@@ -3,7 +3,7 @@ package io.quorate.app.log;
 import akka.actor.typed.javadsl.ActorContext;
 import io.quorate.app.process.NodeIdentity;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToJournal;
+import io.quorate.config.mapping.JournalSettingsMapper;
 import io.quorate.log.LogProgress;
 import io.quorate.log.NodeCluster;
 import io.quorate.log.ReplicatedLog;
@@ -30,7 +30,7 @@ public final class SingleLogProvider implements LogProvider {
     private volatile Optional<OrchestratorWatch> orchestratorWatch = Optional.empty();
 
     public SingleLogProvider(Configuration configuration, InstantSource clock) {
-        ToJournal.legacyJournalFile(configuration)
+        JournalSettingsMapper.legacyJournalFile(configuration)
                 .ifPresent(file -> LOG.warn(
                         "SQLite3DataFile is :memory:, but the existing journal {} is used; delete it to run in memory",
                         file));
@@ -65,7 +65,7 @@ public final class SingleLogProvider implements LogProvider {
     }
 
     @Override
-    public Optional<String> problem() {
+    public Optional<String> unavailabilityReason() {
         return orchestratorWatch.flatMap(OrchestratorWatch::blockReason);
     }
 

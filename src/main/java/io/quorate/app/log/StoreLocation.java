@@ -3,8 +3,8 @@ package io.quorate.app.log;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToJournal;
-import io.quorate.config.mapping.ToRaft;
+import io.quorate.config.mapping.JournalSettingsMapper;
+import io.quorate.config.mapping.RaftSettingsMapper;
 import io.quorate.journal.mysql.MysqlConnections;
 import io.quorate.journal.mysql.MysqlTables;
 import io.quorate.journal.shared.SharedJournal;
@@ -41,8 +41,8 @@ record StoreLocation(Configuration configuration) {
             // An earlier configuration may have set RaftDataDir to the directory of the data file. In that case the
             // Raft log and the non-Raft log are in the same SQLite file.
             locations.add(withBackend("sqlite", "raft")
-                    .withRaftDataDir(
-                            ToJournal.file(singleNodeLocation.configuration).resolveSibling(".")));
+                    .withRaftDataDir(JournalSettingsMapper.file(singleNodeLocation.configuration)
+                            .resolveSibling(".")));
         }
         if (isSet(RaftKeys.RAFT_DATA_DIR)) {
             locations.add(withBackend("sqlite", "raft"));
@@ -72,18 +72,18 @@ record StoreLocation(Configuration configuration) {
 
     /** Names the database, for messages and as a map key. Locations in the same database have the same name. */
     String database() {
-        return ToJournal.isMysql(configuration)
-                ? "the MySQL schema " + ToJournal.description(configuration)
-                : ToJournal.file(configuration).normalize().toString();
+        return JournalSettingsMapper.isMysql(configuration)
+                ? "the MySQL schema " + JournalSettingsMapper.description(configuration)
+                : JournalSettingsMapper.file(configuration).normalize().toString();
     }
 
     /** Returns the journal streams in the database that contain data. Connects to the database, and changes nothing. */
     Set<String> usedStreams() throws SQLException {
-        if (!ToJournal.isMysql(configuration)) {
-            return JournalFile.usedStreams(ToJournal.file(configuration));
+        if (!JournalSettingsMapper.isMysql(configuration)) {
+            return JournalFile.usedPersistenceIds(JournalSettingsMapper.file(configuration));
         }
         // Use a short read timeout: a backend that the node no longer uses may hang, and must not delay the start.
-        Config journalConfig = ToJournal.config(
+        Config journalConfig = JournalSettingsMapper.config(
                         configuration.with(BackendKeys.MYSQL_ORCHESTRATOR_READ_TIMEOUT_SECONDS, 5))
                 .withFallback(ConfigFactory.load());
         StoreSettings settings = StoreSettings.from(journalConfig.getConfig("quorate.journal.store"));
@@ -99,13 +99,13 @@ record StoreLocation(Configuration configuration) {
     }
 
     boolean hasStreamIn(Set<String> streams) {
-        return ToRaft.isRaftMode(configuration)
+        return RaftSettingsMapper.isRaftMode(configuration)
                 ? streams.stream().anyMatch(stream -> stream.startsWith(RAFT_STREAM_PREFIX))
                 : streams.contains(SharedJournal.PERSISTENCE_ID);
     }
 
     @Override
     public String toString() {
-        return database() + (ToRaft.isRaftMode(configuration) ? " (with Raft)" : " (without Raft)");
+        return database() + (RaftSettingsMapper.isRaftMode(configuration) ? " (with Raft)" : " (without Raft)");
     }
 }

@@ -29,7 +29,7 @@ public record WarmUpLogProvider(String node, SingleNodeLog log) implements LogPr
     }
 
     @Override
-    public Optional<String> problem() {
+    public Optional<String> unavailabilityReason() {
         return Optional.empty();
     }
 

@@ -3,7 +3,7 @@ package io.quorate.app.migration;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.api.v2.ImportRequest;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToJournal;
+import io.quorate.config.mapping.JournalSettingsMapper;
 import io.quorate.journal.mysql.MysqlConnections;
 import io.quorate.journal.store.StoreSettings;
 import io.quorate.settings.BackendKeys;
@@ -111,8 +111,9 @@ public final class BackendSource {
     }
 
     private static Optional<ImportRequest> readMysql(Configuration c) {
-        MysqlConnections backend = new MysqlConnections(StoreSettings.from(
-                        ToJournal.config(c).withFallback(ConfigFactory.load()).getConfig("quorate.journal.store"))
+        MysqlConnections backend = new MysqlConnections(StoreSettings.from(JournalSettingsMapper.config(c)
+                        .withFallback(ConfigFactory.load())
+                        .getConfig("quorate.journal.store"))
                 .mysql());
         boolean wereTablesListed = false;
         try (Connection connection = backend.open();

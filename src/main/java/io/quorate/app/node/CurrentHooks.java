@@ -17,7 +17,7 @@ record CurrentHooks(Supplier<HookSets> sets) implements RecoveryServices.Hooks {
     }
 
     @Override
-    public RecoveryServices.Hooks ofSet(String name) {
-        return sets.get().ofSet(name);
+    public RecoveryServices.Hooks forHookSet(String name) {
+        return sets.get().forHookSet(name);
     }
 }

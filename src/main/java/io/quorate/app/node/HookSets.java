@@ -1,7 +1,7 @@
 package io.quorate.app.node;
 
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToHooks;
+import io.quorate.config.mapping.HookSettingsMapper;
 import io.quorate.hooks.HookEvent;
 import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookResult;
@@ -32,7 +32,8 @@ record HookSets(HookRunner defaultHooks, Map<String, HookRunner> sets, Optional<
     /** @param defaultHooks the default hooks, already parsed from the configuration */
     static HookSets of(HookSettings defaultHooks, Configuration configuration) {
         Map<String, HookRunner> sets = new TreeMap<>();
-        ToHooks.sets(configuration).forEach((name, settings) -> sets.put(name, HookRunner.of(settings)));
+        HookSettingsMapper.settingsByHookSet(configuration)
+                .forEach((name, settings) -> sets.put(name, HookRunner.of(settings)));
         return new HookSets(HookRunner.of(defaultHooks), sets, defaultHooks.missingShellWarning());
     }
 
@@ -42,7 +43,7 @@ record HookSets(HookRunner defaultHooks, Map<String, HookRunner> sets, Optional<
     }
 
     @Override
-    public RecoveryServices.Hooks ofSet(String name) {
+    public RecoveryServices.Hooks forHookSet(String name) {
         HookRunner runner = sets.get(name);
         if (runner == null && !name.isEmpty()) {
             LOG.warn(

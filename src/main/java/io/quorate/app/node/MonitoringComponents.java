@@ -18,10 +18,10 @@ import io.quorate.concurrent.ThreadTasks;
 import io.quorate.config.Configuration;
 import io.quorate.config.CredentialSets;
 import io.quorate.config.LiveConfiguration;
-import io.quorate.config.mapping.ToHooks;
-import io.quorate.config.mapping.ToMysql;
-import io.quorate.config.mapping.ToRaft;
-import io.quorate.config.mapping.ToSupervision;
+import io.quorate.config.mapping.HookSettingsMapper;
+import io.quorate.config.mapping.MySqlSettingsMapper;
+import io.quorate.config.mapping.RaftSettingsMapper;
+import io.quorate.config.mapping.SupervisionSettingsMapper;
 import io.quorate.hooks.HookResult;
 import io.quorate.hooks.HookSettings;
 import io.quorate.log.ReplicatedLog;
@@ -126,7 +126,7 @@ public final class MonitoringComponents {
                 liveConfiguration.derive(c -> new ConfiguredPolicy(c, c.explicitKeyNames(), NodeIdentity.hostname())),
                 () -> log.state().clusters());
         this.gateways = new JdbcServerGateways(
-                ToMysql.settings(configuration),
+                MySqlSettingsMapper.settings(configuration),
                 new PolicyAccounts(
                         liveConfiguration.derive(c -> new Accounts.Account(
                                 c.get(TopologyKeys.MYSQL_TOPOLOGY_USER), c.get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD))),
@@ -136,7 +136,7 @@ public final class MonitoringComponents {
                 () -> log.state().metadata().hostnameOverrides(),
                 nameService,
                 clock);
-        Supplier<MySqlSettings> mysql = liveConfiguration.derive(ToMysql::settings);
+        Supplier<MySqlSettings> mysql = liveConfiguration.derive(MySqlSettingsMapper::settings);
         liveConfiguration.onChange(() -> gateways.configure(mysql.get()));
         this.hostNames = new ResolverHostNames(gateways.resolver(), executor("quorate.probe-io"));
         this.audit = NodeAudit.of(configuration, log, readModel, clock, executor("quorate.hook-io"));
@@ -146,11 +146,11 @@ public final class MonitoringComponents {
 
     /** Starts the components, and returns the interfaces ({@code Ports}) through which HTTP and JMX use them. */
     public Ports start() {
-        Supplier<HookSets> hooks = liveConfiguration.derive(this::hooks);
+        Supplier<HookSets> hooks = liveConfiguration.derive(this::loadHookSets);
         RecoveryServices recoveryServices = recoveryServices(new CurrentHooks(hooks));
         ControlPlane newControlPlane = startControlPlane(recoveryServices);
         Supervisors supervisors = newControlPlane.supervisors();
-        peerWiring.startMeasuringDelay(supervisors::runAfterBacklog);
+        peerWiring.startMeasuringProbeDelay(supervisors::runAfterQueuedObservations);
         WriteProbeSchedule.start(
                 liveConfiguration,
                 context.getSystem(),
@@ -163,7 +163,7 @@ public final class MonitoringComponents {
         PseudoGtidSchedule.start(configuration, context.getSystem(), newControlPlane.operationServices(), readModel);
         Executor pingExecutor = executor("quorate.ping-io");
         healthChecks.addAll(MonitoringHealthChecks.ofProbes(
-                task -> pingExecutor.execute(() -> supervisors.runAfterBacklog(task)), peerWiring));
+                task -> pingExecutor.execute(() -> supervisors.runAfterQueuedObservations(task)), peerWiring));
         healthChecks.add(MonitoringHealthChecks.ofClocks(peerWiring.peers()::report));
         LiveReadiness readiness = startReadiness(recoveryServices, hooks);
         if (isObserveOnly()) {
@@ -188,7 +188,7 @@ public final class MonitoringComponents {
                 new LimitedDiscovery(
                         new FleetDiscovery(
                                 supervisors,
-                                liveConfiguration.derive(ToSupervision::discovery),
+                                liveConfiguration.derive(SupervisionSettingsMapper::discovery),
                                 executor("quorate.http")),
                         executor("quorate.http")),
                 new OperatorRecovery(
@@ -222,7 +222,7 @@ public final class MonitoringComponents {
     }
 
     /** Starts the node's health checks, including those of these components. Call after {@link #start}. */
-    void startChecks(NodeHealth health) {
+    void startHealthChecks(NodeHealth health) {
         health.start(context.getSystem(), Optional.of(peerWiring.channel()), healthChecks);
     }
 
@@ -295,15 +295,15 @@ public final class MonitoringComponents {
                                     .isEmpty(),
                             IsolationFencing.of(
                                     policy.values().get(RecoveryKeys.FENCE_ISOLATED_PRIMARY),
-                                    ToRaft.isRaftMode(liveConfiguration.current())));
+                                    RaftSettingsMapper.isRaftMode(liveConfiguration.current())));
                 },
                 filters,
                 peerWiring.peers()::report,
                 clock);
     }
 
-    private HookSets hooks(Configuration c) {
-        HookSettings defaultHooks = ToHooks.settings(c);
+    private HookSets loadHookSets(Configuration c) {
+        HookSettings defaultHooks = HookSettingsMapper.settings(c);
         // Log only a missing shell. Errors in the hook commands were already reported when the configuration was read.
         defaultHooks.warnings().stream()
                 .filter(finding -> finding.startsWith("ProcessesShellCommand"))

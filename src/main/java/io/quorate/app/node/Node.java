@@ -10,9 +10,9 @@ import io.quorate.app.process.NodeMode;
 import io.quorate.app.process.SyslogAppender;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
-import io.quorate.config.mapping.ToDispatchers;
-import io.quorate.config.mapping.ToJournal;
-import io.quorate.config.mapping.ToRaft;
+import io.quorate.config.mapping.DispatcherSettingsMapper;
+import io.quorate.config.mapping.JournalSettingsMapper;
+import io.quorate.config.mapping.RaftSettingsMapper;
 import io.quorate.dns.DnsCache;
 import io.quorate.log.NodeCluster;
 import io.quorate.raft.actor.AkkaSettings;
@@ -53,15 +53,15 @@ public final class Node implements AutoCloseable {
     }
 
     public static Node start(LiveConfiguration liveConfiguration, NodeMode mode) {
-        DnsCache.shorten();
+        DnsCache.lowerTtls();
         Configuration configuration = liveConfiguration.current();
         NodeGuardian.Lifecycle lifecycle = new NodeGuardian.Lifecycle();
         if (configuration.get(ProcessKeys.DEBUG)) {
             LogLevel.set(Level.DEBUG);
         }
         Runnable stopSyslog = configuration.get(ProcessKeys.ENABLE_SYSLOG) ? SyslogAppender.install() : () -> {};
-        Config config = ToJournal.config(configuration)
-                .withFallback(ToDispatchers.config(configuration))
+        Config config = JournalSettingsMapper.config(configuration)
+                .withFallback(DispatcherSettingsMapper.config(configuration))
                 .withFallback(remotingConfig(configuration))
                 .withFallback(ConfigFactory.load());
         ActorSystem<NodeGuardian.Command> system = ActorSystem.create(
@@ -72,10 +72,10 @@ public final class Node implements AutoCloseable {
 
     /** Returns the Akka remoting configuration. It is empty without Raft, because only Raft needs remoting. */
     private static Config remotingConfig(Configuration configuration) {
-        if (!ToRaft.isRaftMode(configuration)) {
+        if (!RaftSettingsMapper.isRaftMode(configuration)) {
             return ConfigFactory.empty();
         }
-        return AkkaSettings.of(ToRaft.settings(configuration));
+        return AkkaSettings.of(RaftSettingsMapper.settings(configuration));
     }
 
     /**

@@ -3,7 +3,7 @@ package io.quorate.app.node;
 import io.quorate.audit.Audit;
 import io.quorate.audit.AuditTrail;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToAudit;
+import io.quorate.config.mapping.AuditSettingsMapper;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;
@@ -23,7 +23,7 @@ final class NodeAudit {
             InstantSource clock,
             Executor blockingExecutor) {
         return AuditTrail.of(
-                ToAudit.settings(configuration),
+                AuditSettingsMapper.settings(configuration),
                 log,
                 key -> readModel.view().clusterOf(key).map(ClusterView::name).orElse(""),
                 clock,

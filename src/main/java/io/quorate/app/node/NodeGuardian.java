@@ -23,7 +23,7 @@ import io.quorate.app.process.ProcessClock;
 import io.quorate.audit.Audit;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
-import io.quorate.config.mapping.ToHttp;
+import io.quorate.config.mapping.HttpSettingsMapper;
 import io.quorate.discovery.DiscoverySeeds;
 import io.quorate.http.server.HttpServer;
 import io.quorate.log.Leadership;
@@ -228,7 +228,7 @@ final class NodeGuardian {
     }
 
     private Ports startMonitoring(LiveReadModel readModel) {
-        List<ActorRef<Void>> logActors = context.getChildren();
+        List<ActorRef<Void>> replicatedLogActors = context.getChildren();
         MonitoringComponents monitoringComponents = new MonitoringComponents(
                 context,
                 liveConfiguration,
@@ -241,11 +241,11 @@ final class NodeGuardian {
                 clock);
         Ports ports = monitoringComponents.start();
         recoveryRunner = Optional.of(monitoringComponents.controlPlane().runner());
-        monitoringComponents.startChecks(health);
+        monitoringComponents.startHealthChecks(health);
         // Stop the node if any monitoring actor stops. The node would otherwise keep answering requests, but never fail
         // over a primary.
         context.getChildren().stream()
-                .filter(child -> !logActors.contains(child))
+                .filter(child -> !replicatedLogActors.contains(child))
                 .forEach(child -> context.watchWith(
                         child,
                         new Failed("the component '" + child.path().name()
@@ -323,16 +323,17 @@ final class NodeGuardian {
             return;
         }
         context.pipeToSelf(
-                HttpServer.start(context.getSystem(), ToHttp.settings(configuration), ports, telemetry),
+                HttpServer.start(context.getSystem(), HttpSettingsMapper.settings(configuration), ports, telemetry),
                 (server, e) -> e == null
                         ? new Listening(server)
-                        : new Failed("cannot listen on " + ToHttp.describeListenAddress(configuration) + ": "
-                                + ErrorText.of(e)));
+                        : new Failed("cannot listen on " + HttpSettingsMapper.describeListenAddress(configuration)
+                                + ": " + ErrorText.of(e)));
     }
 
     private Behavior<Command> onListening(Listening listening) {
         HttpServer server = listening.server();
-        liveConfiguration.onChange(() -> server.updateSettings(ToHttp.settings(liveConfiguration.current())));
+        liveConfiguration.onChange(
+                () -> server.updateSettings(HttpSettingsMapper.settings(liveConfiguration.current())));
         CoordinatedShutdown.get(context.getSystem())
                 .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "leadership", this::transferLeadership);
         CoordinatedShutdown.get(context.getSystem())

@@ -15,7 +15,7 @@ import io.quorate.readmodel.NodeFacts;
 import io.quorate.service.port.LocalMember;
 import io.quorate.supervision.health.HealthCheck;
 import io.quorate.supervision.health.HealthMonitor;
-import io.quorate.supervision.health.LabelReports;
+import io.quorate.supervision.health.HeartbeatHealthReports;
 import io.quorate.supervision.health.LogProgressCheck;
 import io.quorate.supervision.health.MemberReports;
 import io.quorate.supervision.health.PeerReports;
@@ -63,7 +63,7 @@ final class NodeHealth implements HealthMonitor.Host {
         }
         MemberReports reports = channel.filter(unusedChannel -> isRaft())
                 .<MemberReports>map(PeerReports::serve)
-                .orElseGet(() -> new LabelReports(logProvider::reportProblems));
+                .orElseGet(() -> new HeartbeatHealthReports(logProvider::reportProblems));
         HealthMonitor startedMonitor = new HealthMonitor(this, nodeCluster, reports, checks);
         monitor = startedMonitor;
         ScheduledExecutorService executor = PeriodicTask.newDaemonScheduler("health");
@@ -124,7 +124,7 @@ final class NodeHealth implements HealthMonitor.Host {
     public Optional<HealthProblem> failure() {
         return Optional.ofNullable(stopReason.getNow(null))
                 .map(reason -> new HealthProblem(Code.STOPPING, reason))
-                .or(() -> logProvider.problem().map(this::toHealthProblem))
+                .or(() -> logProvider.unavailabilityReason().map(this::toHealthProblem))
                 .or(this::catchUpProblem);
     }
 

@@ -10,8 +10,8 @@ import io.quorate.app.process.ProcessClock;
 import io.quorate.audit.Audit;
 import io.quorate.concurrent.PeriodicTask;
 import io.quorate.config.LiveConfiguration;
-import io.quorate.config.mapping.ToPeers;
-import io.quorate.config.mapping.ToProbing;
+import io.quorate.config.mapping.PeerSettingsMapper;
+import io.quorate.config.mapping.ProbeSettingsMapper;
 import io.quorate.log.Leadership;
 import io.quorate.log.peer.PeerChannel;
 import io.quorate.model.InstanceKey;
@@ -19,12 +19,12 @@ import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.mysql.ServerGateways;
 import io.quorate.probing.ActorProbers;
-import io.quorate.probing.LagMeter;
 import io.quorate.probing.ProbeQueue;
 import io.quorate.probing.ProbeServices;
 import io.quorate.probing.ProbeSettings;
 import io.quorate.probing.ProberManager;
 import io.quorate.probing.Probers;
+import io.quorate.probing.QueueDelayMeter;
 import io.quorate.statemachine.ClusterRegistry;
 import io.quorate.supervision.peers.Peers;
 import java.time.Duration;
@@ -62,11 +62,11 @@ final class PeerWiring implements Peers.Host {
         this.logProvider = logProvider;
         this.clock = clock;
         this.proberManager = system.ignoreRef();
-        this.settings = liveConfiguration.derive(ToProbing::settings);
+        this.settings = liveConfiguration.derive(ProbeSettingsMapper::settings);
         this.queue =
                 new ProbeQueue(settings, executor("quorate.probe-io"), executor("quorate.ping-io"), System::nanoTime);
         this.channel = logProvider.startPeerChannel(guardian);
-        this.peers = new Peers(channel, this, liveConfiguration.derive(ToPeers::settings), audit, clock);
+        this.peers = new Peers(channel, this, liveConfiguration.derive(PeerSettingsMapper::settings), audit, clock);
     }
 
     PeerChannel channel() {
@@ -83,12 +83,12 @@ final class PeerWiring implements Peers.Host {
                 sink,
                 settings,
                 queue,
-                peers.sharing(),
+                peers.probeSharing(),
                 key -> logProvider.log().state().clusters().findByMember(key).map(ClusterRegistry.Entry::id),
                 clock);
         proberManager = guardian.spawn(ProberManager.create(gateways, services), "fleet", SUPERVISION);
         liveConfiguration.onChange(() -> proberManager.tell(ProberManager.SettingsChanged.INSTANCE));
-        peers.serve();
+        peers.registerHandlers();
         PeriodicTask.schedule(Peers.TICK_INTERVAL, system, "The exchange with other nodes failed", peers::tick);
         return new ActorProbers(proberManager, system.scheduler());
     }
@@ -99,12 +99,12 @@ final class PeerWiring implements Peers.Host {
      * @param routingExecutor runs a task after the probe results that are already waiting to be routed to their
      *     supervisors
      */
-    void startMeasuringDelay(Executor routingExecutor) {
+    void startMeasuringProbeDelay(Executor routingExecutor) {
         Executor pingExecutor = executor("quorate.ping-io");
-        LagMeter lagMeter =
-                new LagMeter(task -> pingExecutor.execute(() -> routingExecutor.execute(task)), System::nanoTime);
+        QueueDelayMeter delayMeter = new QueueDelayMeter(
+                task -> pingExecutor.execute(() -> routingExecutor.execute(task)), System::nanoTime);
         PeriodicTask.schedule(
-                ProbeQueue.TICK, system, "Failed to start queued probes", () -> queue.tick(lagMeter.measure()));
+                ProbeQueue.TICK, system, "Failed to start queued probes", () -> queue.tick(delayMeter.measure()));
     }
 
     @Override
@@ -122,7 +122,7 @@ final class PeerWiring implements Peers.Host {
     }
 
     @Override
-    public CompletionStage<Observation> check(InstanceKey server) {
+    public CompletionStage<Observation> probeServer(InstanceKey server) {
         return AskPattern.ask(
                 proberManager,
                 replyTo -> new ProberManager.ProbeIfWatched(server, replyTo),
@@ -131,7 +131,7 @@ final class PeerWiring implements Peers.Host {
     }
 
     @Override
-    public void offer(Observation result) {
+    public void acceptPeerResult(Observation result) {
         proberManager.tell(new ProberManager.PeerResult(result));
     }
 

@@ -5,8 +5,8 @@ import akka.actor.typed.DispatcherSelector;
 import io.quorate.app.process.NodeIdentity;
 import io.quorate.concurrent.PeriodicTask;
 import io.quorate.config.LiveConfiguration;
-import io.quorate.config.mapping.ToHttp;
-import io.quorate.config.mapping.ToMonitoring;
+import io.quorate.config.mapping.HttpSettingsMapper;
+import io.quorate.config.mapping.MonitoringSettingsMapper;
 import io.quorate.jmx.JmxAgent;
 import io.quorate.jmx.JmxOperations;
 import io.quorate.jmx.RemoteJmx;
@@ -33,10 +33,10 @@ final class TelemetrySetup {
     static Telemetry start(ActorSystem<?> system, LiveConfiguration liveConfiguration, Ports ports, Samples samples)
             throws IOException {
         Executor blockingExecutor = system.dispatchers().lookup(DispatcherSelector.fromConfig("quorate.http-io"));
-        MetricsSettings settings = ToMonitoring.metrics(
+        MetricsSettings settings = MonitoringSettingsMapper.metrics(
                 liveConfiguration.current(), liveConfiguration.derive(OperationPolicy::thresholds));
         NodeMetrics metrics = new NodeMetrics(settings, ports, samples, blockingExecutor);
-        ToMonitoring.graphite(liveConfiguration.current(), NodeIdentity.hostname())
+        MonitoringSettingsMapper.graphite(liveConfiguration.current(), NodeIdentity.hostname())
                 .ifPresent(target -> PeriodicTask.schedule(
                         target.interval(),
                         system,
@@ -45,12 +45,13 @@ final class TelemetrySetup {
 
         JmxOperations operations = new JmxOperations(
                 () -> new Services(
-                        ports, ToHttp.settings(liveConfiguration.current()).serviceOptions()),
+                        ports,
+                        HttpSettingsMapper.settings(liveConfiguration.current()).serviceOptions()),
                 () -> liveConfiguration.current().get(HttpSecurityKeys.READ_ONLY));
         JmxAgent agent =
                 new JmxAgent(ManagementFactory::getPlatformMBeanServer, ports, settings.thresholds(), operations);
         system.classicSystem().registerOnTermination((Runnable) agent::close);
-        Optional<RemoteJmx.Listener> listener = ToMonitoring.remoteJmx(liveConfiguration.current());
+        Optional<RemoteJmx.Listener> listener = MonitoringSettingsMapper.remoteJmx(liveConfiguration.current());
         if (listener.isPresent()) {
             RemoteJmx remoteJmx = new RemoteJmx(listener.get(), ManagementFactory.getPlatformMBeanServer());
             system.classicSystem().registerOnTermination((Runnable) remoteJmx::close);

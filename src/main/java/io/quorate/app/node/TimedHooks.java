@@ -27,7 +27,7 @@ record TimedHooks(RecoveryServices.Hooks hooks, Samples samples) implements Reco
     }
 
     @Override
-    public RecoveryServices.Hooks ofSet(String name) {
-        return new TimedHooks(hooks.ofSet(name), samples);
+    public RecoveryServices.Hooks forHookSet(String name) {
+        return new TimedHooks(hooks.forHookSet(name), samples);
     }
 }

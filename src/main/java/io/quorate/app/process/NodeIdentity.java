@@ -1,7 +1,7 @@
 package io.quorate.app.process;
 
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToJournal;
+import io.quorate.config.mapping.JournalSettingsMapper;
 import io.quorate.dns.LocalHostName;
 import io.quorate.readmodel.NodeFacts;
 import io.quorate.settings.RecoveryKeys;
@@ -25,7 +25,7 @@ public final class NodeIdentity {
                 hostname(),
                 randomToken(),
                 Version.text(),
-                ToJournal.description(configuration),
+                JournalSettingsMapper.description(configuration),
                 now,
                 Optional.empty(),
                 List.of(),
@@ -49,7 +49,7 @@ public final class NodeIdentity {
 
     /** This machine's host name, or {@code localhost} if that name cannot be resolved. */
     public static String hostname() {
-        return LocalHostName.plain().orElse("localhost");
+        return LocalHostName.fromOperatingSystem().orElse("localhost");
     }
 
     private static String randomToken() {

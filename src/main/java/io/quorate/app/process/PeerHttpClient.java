@@ -2,7 +2,7 @@ package io.quorate.app.process;
 
 import io.quorate.client.Credentials;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToHttp;
+import io.quorate.config.mapping.HttpSettingsMapper;
 import io.quorate.http.server.Certificates;
 import io.quorate.settings.HttpSecurityKeys;
 import java.io.IOException;
@@ -21,14 +21,18 @@ public final class PeerHttpClient {
     private final String scheme;
     private final Duration timeout;
 
-    public PeerHttpClient(Configuration c, Duration timeout) {
+    public PeerHttpClient(Configuration configuration, Duration timeout) {
         HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5));
-        ToHttp.httpsSettings(c).map(Certificates::clientContext).ifPresent(builder::sslContext);
+        HttpSettingsMapper.httpsSettings(configuration)
+                .map(Certificates::clientContext)
+                .ifPresent(builder::sslContext);
         this.client = builder.build();
-        this.credentials = c.optionalText(HttpSecurityKeys.HTTP_AUTH_USER)
+        this.credentials = configuration
+                .optionalText(HttpSecurityKeys.HTTP_AUTH_USER)
                 .map(user -> Credentials.basic(
-                        user, c.get(HttpSecurityKeys.HTTP_AUTH_PASSWORD).reveal()));
-        this.scheme = c.get(HttpSecurityKeys.USE_SSL) ? "https://" : "http://";
+                        user,
+                        configuration.get(HttpSecurityKeys.HTTP_AUTH_PASSWORD).reveal()));
+        this.scheme = configuration.get(HttpSecurityKeys.USE_SSL) ? "https://" : "http://";
         this.timeout = timeout;
     }
 

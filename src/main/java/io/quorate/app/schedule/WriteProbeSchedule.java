@@ -5,7 +5,7 @@ import io.quorate.analysis.WriteTarget;
 import io.quorate.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
-import io.quorate.config.mapping.ToProbing;
+import io.quorate.config.mapping.ProbeSettingsMapper;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
@@ -39,7 +39,7 @@ public final class WriteProbeSchedule {
 
     private record WriteProbeSettings(WriteProbeTable table, int intervalSeconds, Duration timeout) {
         static Optional<WriteProbeSettings> of(Configuration c) {
-            return ToProbing.writeProbeTable(c)
+            return ProbeSettingsMapper.writeProbeTable(c)
                     .map(table -> new WriteProbeSettings(
                             table,
                             c.get(TopologyKeys.WRITE_PROBE_SECONDS),

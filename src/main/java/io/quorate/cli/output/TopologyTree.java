@@ -18,7 +18,7 @@ public final class TopologyTree {
     /** A replica's lag is highlighted as a warning if it exceeds the configured replication delay by more than this. */
     private static final long HIGH_LAG_SECONDS = 10;
 
-    private record Row(String label, Member member, String margin) {}
+    private record Row(String label, Member member, String errorIndent) {}
 
     private final ClusterTree cluster;
     private final Style style;
@@ -44,7 +44,7 @@ public final class TopologyTree {
         for (Row row : rows) {
             lines.add(row.label() + " ".repeat(width - row.label().length()) + "  " + describe(row.member()));
             for (String errorLine : errors(row.member())) {
-                lines.add(row.margin() + style.paint(errorLine, Tone.BAD));
+                lines.add(row.errorIndent() + style.paint(errorLine, Tone.BAD));
             }
         }
         for (ClusterTree.Finding finding : cluster.findings()) {

@@ -5,7 +5,7 @@
  * <p>These classes contain no defaults and no validation. The defaults are declared in {@code io.quorate.settings}, and
  * validation happens when the files are read.
  *
- * <p>Read {@link io.quorate.config.mapping.ToProbing} first.
+ * <p>Read {@link io.quorate.config.mapping.ProbeSettingsMapper} first.
  */
 @NullMarked
 package io.quorate.config.mapping;

@@ -67,7 +67,9 @@ public final class Authenticator {
                 && credentials(request).filter(this::matchesConfiguredAccount).isPresent();
         return isConfiguredAccount
                 ? new Caller(authentication.user(), /* mayWrite= */ true)
-                : tokens.owner(request).map(owner -> new Caller(owner, /* mayWrite= */ true)).orElse(new Caller("", /* mayWrite= */ false));
+                : tokens.owner(request)
+                        .map(owner -> new Caller(owner, /* mayWrite= */ true))
+                        .orElse(new Caller("", /* mayWrite= */ false));
     }
 
     private Caller proxyCaller(HttpRequest request) {

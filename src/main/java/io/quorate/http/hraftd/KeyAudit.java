@@ -37,7 +37,7 @@ final class KeyAudit {
     }
 
     void record(String type, Collection<String> keys, String caller, String result) {
-        if (keys.stream().anyMatch(this::isPublicationKey) || countWriteAndCheckRate(caller)) {
+        if (keys.stream().anyMatch(this::isPublicationKey) || countWriteAndCheckWithinLimit(caller)) {
             String listedKeys = keys.stream()
                     .sorted(Comparator.comparing(key -> !isPublicationKey(key)))
                     .limit(MAX_LISTED_KEYS)
@@ -53,7 +53,7 @@ final class KeyAudit {
     }
 
     /** Counts the write, and returns whether it gets its own audit record. */
-    private boolean countWriteAndCheckRate(String caller) {
+    private boolean countWriteAndCheckWithinLimit(String caller) {
         if (writesByCaller.size() >= MAX_CALLERS && !writesByCaller.containsKey(caller)) {
             return true;
         }

@@ -137,7 +137,9 @@ final class KeyRoutes {
         if (log.leadership().isLeader()) {
             throw new LogUnavailable("this node cannot confirm its leadership; retry");
         }
-        return leaderProxy.map(proxy -> proxy.forward(request, /* isChange= */ false)).orElseGet(localRead::execute);
+        return leaderProxy
+                .map(proxy -> proxy.forward(request, /* isChange= */ false))
+                .orElseGet(localRead::execute);
     }
 
     private CompletionStage<HttpResponse> readKey(String key) {

@@ -31,7 +31,7 @@ final class KeyWatch {
     private static final int BUFFER_BYTES = 16 * 1024 * 1024;
 
     private static final int MAX_WATCHERS = 1_000;
-    private static final int MAX_REVISIONS_WITHOUT_ID = 500;
+    private static final int MAX_REVISIONS_BETWEEN_EVENT_IDS = 500;
 
     private static final ByteString HEARTBEAT = ByteString.fromString(": still here\n\n");
 
@@ -122,7 +122,7 @@ final class KeyWatch {
                 }
                 lastSentId = isLastOfItsRevision ? matchingWrites.get(i).revision() : lastSentId;
             }
-            if (processedRevision - lastSentId > MAX_REVISIONS_WITHOUT_ID) {
+            if (processedRevision - lastSentId > MAX_REVISIONS_BETWEEN_EVENT_IDS) {
                 // Send the current revision as an ID even to a client whose keys have not changed. Otherwise, when the
                 // client reconnects, its last ID may be older than the history of writes.
                 lastSentId = client.offer("id: " + processedRevision + "\n\n") ? processedRevision : lastSentId;

@@ -85,7 +85,8 @@ public final class Certificates {
         List<FileTime> modifiedTimes = modifiedTimes();
         KeyManager keyManager = TlsContexts.keyManager(settings.certificate(), settings.privateKey(), passphrases);
         return new LoadedContext(
-                TlsContexts.of(Optional.of(keyManager), TlsContexts.trustManager(settings.caFile(), /* skipVerify= */ false)),
+                TlsContexts.of(
+                        Optional.of(keyManager), TlsContexts.trustManager(settings.caFile(), /* skipVerify= */ false)),
                 modifiedTimes);
     }
 

@@ -29,7 +29,7 @@ record MetricsPages(Telemetry telemetry, String urlPrefix) {
                             HttpResponse.create().withEntity(ContentTypes.parse(PROMETHEUS_TEXT), text))));
         }
         return path.equals(urlPrefix + "/debug/metrics")
-                ? Optional.of(telemetry.legacyValues().thenApply(MetricsPages::flatJsonResponse))
+                ? Optional.of(telemetry.orchestratorMetrics().thenApply(MetricsPages::flatJsonResponse))
                 : Optional.empty();
     }
 

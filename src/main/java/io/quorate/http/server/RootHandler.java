@@ -170,7 +170,7 @@ public final class RootHandler {
                 ? signIn(request, caller)
                 : metrics.serve(request, path)
                         .filter(metricsResponse -> !isCustomStatusPath(path))
-                        .orElseGet(() -> CompletableFuture.completedFuture(servePage(request, path)));
+                        .orElseGet(() -> CompletableFuture.completedFuture(serveNonApiPath(request, path)));
     }
 
     private CompletionStage<ApiResponse> signIn(HttpRequest request, Caller caller) {
@@ -179,7 +179,7 @@ public final class RootHandler {
                 : tokens.acquire(request, caller);
     }
 
-    private ApiResponse servePage(HttpRequest request, String path) {
+    private ApiResponse serveNonApiPath(HttpRequest request, String path) {
         if (isCustomStatusPath(path)) {
             return healthRoutes.health();
         }

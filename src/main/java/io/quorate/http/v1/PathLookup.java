@@ -143,17 +143,18 @@ public record PathLookup(FleetLookup fleet) {
     }
 
     public CompletionStage<InstanceAndTarget> instanceAndTarget(ApiRequest request) {
-        String role = request.hasPathParameter("siblingHost") ? "sibling" : "below";
-        return key(request).thenCombine(optionalKey(request, role), InstanceAndTarget::new);
+        String parameterPrefix = request.hasPathParameter("siblingHost") ? "sibling" : "below";
+        return key(request).thenCombine(optionalKey(request, parameterPrefix), InstanceAndTarget::new);
     }
 
     /**
-     * Resolves a second server in the path, if there is one. For the prefix {@code below}, for example, the server is in
-     * the parameters {@code belowHost} and {@code belowPort}.
+     * Resolves a second server in the path, if there is one. For the prefix {@code below}, for example, the server is
+     * in the parameters {@code belowHost} and {@code belowPort}.
      */
-    public CompletionStage<Optional<InstanceKey>> optionalKey(ApiRequest request, String role) {
-        return request.hasPathParameter(role + "Host")
-                ? key(request, role + "Host", role + "Port").thenApply(Optional::of)
+    public CompletionStage<Optional<InstanceKey>> optionalKey(ApiRequest request, String parameterPrefix) {
+        return request.hasPathParameter(parameterPrefix + "Host")
+                ? key(request, parameterPrefix + "Host", parameterPrefix + "Port")
+                        .thenApply(Optional::of)
                 : CompletableFuture.completedFuture(Optional.empty());
     }
 }

@@ -184,7 +184,7 @@ public final class TopologyRenderer {
     }
 
     private long maxControlReplicaLag(ClusterView cluster) {
-        return new ControlReplicas(cluster.topology(), settings.filters().hidesControlReplica())
+        return new ControlReplicas(cluster.topology(), settings.filters().isExcludedFromControlReplicas())
                 .selectedReplicas().stream()
                         .flatMap(member -> member.lag().seconds().stream())
                         .mapToLong(Long::longValue)

@@ -123,11 +123,11 @@ public final class Call implements Requester {
                 .findFirst();
     }
 
-    public Optional<Long> number(String name) {
+    public Optional<Long> numberParameter(String name) {
         return query(name).map(Long::parseLong);
     }
 
-    public boolean isSet(String name) {
+    public boolean isFlagSet(String name) {
         return query(name).filter("true"::equals).isPresent();
     }
 

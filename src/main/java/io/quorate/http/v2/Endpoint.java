@@ -176,7 +176,7 @@ public record Endpoint(
     }
 
     /** Accepts {@code If-Match} and {@code If-None-Match: *}. */
-    public Endpoint conditional() {
+    public Endpoint supportsConditionalRequests() {
         return withTraits(new Traits(traits.isLocal(), traits.supportsDryRun(), true, traits.readRequiresWriteAccess()))
                 .mayFailWith(ProblemCode.CHANGED_MEANWHILE);
     }

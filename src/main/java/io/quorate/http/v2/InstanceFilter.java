@@ -115,7 +115,7 @@ public final class InstanceFilter {
             case ERRANT -> hasProblem(member, Problem.ERRANT_GTID);
             case TROUBLED ->
                 ClusterDocument.hasProblem(member, settings.thresholds(), now)
-                        && !settings.filters().hidesProblem().test(member.key());
+                        && !settings.filters().isExcludedFromProblems().test(member.key());
         };
     }
 

@@ -123,7 +123,7 @@ public final class Paging {
     }
 
     public static int limit(Call call) {
-        return call.number(LIMIT.name()).map(Math::toIntExact).orElse(DEFAULT_LIMIT);
+        return call.numberParameter(LIMIT.name()).map(Math::toIntExact).orElse(DEFAULT_LIMIT);
     }
 
     private static <T, K> List<T> itemsAfter(

@@ -28,7 +28,7 @@ final class BackendHandshake {
     private final StoreSettings.Mysql settings;
     private final BackendAddress address;
     private final TlsBackoff tlsBackoff = new TlsBackoff(System::nanoTime);
-    private final AtomicReference<List<Long>> tlsFileTimes = new AtomicReference<>(List.of());
+    private final AtomicReference<List<Long>> tlsFileModifiedTimes = new AtomicReference<>(List.of());
 
     BackendHandshake(StoreSettings.Mysql settings, BackendAddress address) {
         this.settings = settings;
@@ -58,8 +58,8 @@ final class BackendHandshake {
     }
 
     private BackendConnection logIn(Route route, Properties properties) throws SQLException {
-        List<Long> fileTimes = readTlsFileTimes();
-        if (!fileTimes.equals(tlsFileTimes.getAndSet(fileTimes))) {
+        List<Long> fileTimes = readTlsFileModifiedTimes();
+        if (!fileTimes.equals(tlsFileModifiedTimes.getAndSet(fileTimes))) {
             tlsBackoff.reset();
         }
         try {
@@ -75,7 +75,7 @@ final class BackendHandshake {
         }
     }
 
-    private List<Long> readTlsFileTimes() {
+    private List<Long> readTlsFileModifiedTimes() {
         StoreSettings.Tls tls = settings.tls();
         return Stream.of(tls.ca(), tls.certificate(), tls.privateKey())
                 .filter(name -> !name.isEmpty())

@@ -35,7 +35,7 @@ final class BackendLogins {
      */
     private static final int RETRIES_BEFORE_BACKOFF = 6;
 
-    private static final Duration UNCLAIMED_LIFETIME = Duration.ofSeconds(2);
+    private static final Duration UNCLAIMED_LOGIN_LIFETIME = Duration.ofSeconds(2);
 
     private record Login(Route route, long startedAt, CompletableFuture<BackendConnection> result) {}
 
@@ -131,7 +131,7 @@ final class BackendLogins {
             synchronized (this) {
                 notifyAll();
             }
-            CompletableFuture.delayedExecutor(UNCLAIMED_LIFETIME.toMillis(), TimeUnit.MILLISECONDS, executor)
+            CompletableFuture.delayedExecutor(UNCLAIMED_LOGIN_LIFETIME.toMillis(), TimeUnit.MILLISECONDS, executor)
                     .execute(() -> discard(login));
         });
     }

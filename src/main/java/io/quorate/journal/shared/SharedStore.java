@@ -43,7 +43,7 @@ public final class SharedStore implements JournalStore {
     private final long idleTimeoutSeconds;
     private @Nullable Session session;
     private long lastUsedAt;
-    private String server = "";
+    private String serverIdentity = "";
     private boolean usesStatementBasedBinlog;
     private boolean mayHaveCommitted;
     private volatile int maxPayloadBytes = Integer.MAX_VALUE;
@@ -109,7 +109,7 @@ public final class SharedStore implements JournalStore {
                                 + " 'wsrep_on', 'group_replication_group_name', 'group_replication_consistency')",
                         row -> Map.entry(row.getString(1), Objects.toString(row.getString(2), "")))
                 .forEach(variable -> variables.put(variable.getKey(), variable.getValue()));
-        server = variables.get("hostname") + ":" + variables.get("port") + "/" + variables.get("server_id");
+        serverIdentity = variables.get("hostname") + ":" + variables.get("port") + "/" + variables.get("server_id");
         usesStatementBasedBinlog =
                 "ON".equals(variables.get("log_bin")) && !"ROW".equals(variables.get("binlog_format"));
         // On Galera and Group Replication, make reads include the transactions that were committed on other members.
@@ -145,8 +145,8 @@ public final class SharedStore implements JournalStore {
     }
 
     /** Identifies the server behind the backend's address. */
-    public String server() {
-        return server;
+    public String serverIdentity() {
+        return serverIdentity;
     }
 
     /** Whether replicas execute this connection's statements again, instead of copying its rows. */

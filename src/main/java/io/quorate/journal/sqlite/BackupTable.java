@@ -22,7 +22,7 @@ public final class BackupTable implements AutoCloseable {
     private static final int CHUNK_BYTES = 256 * 1024;
 
     /** Identifies a backup by the journal that it was taken from and the time at which it was taken. */
-    public record Version(String journal, long takenAtMillis) {}
+    public record Version(String journalId, long takenAtMillis) {}
 
     /** Writes a backup and closes the stream. {@link BackupTable#write} passes the return value on to its caller. */
     public interface ContentWriter {
@@ -143,7 +143,7 @@ public final class BackupTable implements AutoCloseable {
             try {
                 session.update(
                         "INSERT INTO quorate_backup (journal, written_at, bytes) VALUES (?, ?, ?)",
-                        version.journal(),
+                        version.journalId(),
                         version.takenAtMillis(),
                         Arrays.copyOfRange(bytes, offset, offset + length));
             } catch (SQLException e) {

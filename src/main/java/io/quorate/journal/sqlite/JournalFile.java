@@ -19,7 +19,7 @@ public final class JournalFile {
      * The persistence IDs that are in use, as {@link UsedStreams} determines them; empty if there is no journal at this
      * absolute path.
      */
-    public static Set<String> usedStreams(Path file) throws SQLException {
+    public static Set<String> usedPersistenceIds(Path file) throws SQLException {
         if (!Files.exists(file)) {
             return Set.of();
         }

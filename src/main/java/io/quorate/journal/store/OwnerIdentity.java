@@ -13,7 +13,7 @@ public final class OwnerIdentity {
         Instant startedAt =
                 ProcessHandle.current().info().startInstant().orElseGet(() -> Instant.ofEpochMilli(nowMillis()));
         return "process " + ProcessHandle.current().pid() + " on host "
-                + LocalHostName.plain().orElse("unknown") + ", started " + startedAt;
+                + LocalHostName.fromOperatingSystem().orElse("unknown") + ", started " + startedAt;
     }
 
     public static long nowMillis() {

@@ -132,10 +132,10 @@ final class BackendLoop implements Runnable {
     }
 
     private void attemptRound() {
-        CompletableFuture<Void> barrier = nextRead.getAndSet(new CompletableFuture<>());
+        CompletableFuture<Void> readCompleted = nextRead.getAndSet(new CompletableFuture<>());
         try {
             readBackend();
-            barrier.complete(null);
+            readCompleted.complete(null);
             actOnLease();
             failure.ifPresent(previousFailure -> LOG.info("The backend is available again [{}]", store.name()));
             failure = Optional.empty();
@@ -145,7 +145,7 @@ final class BackendLoop implements Runnable {
                 throw e;
             }
             String reason = String.valueOf(e.getMessage());
-            barrier.completeExceptionally(new LogUnavailable(reason));
+            readCompleted.completeExceptionally(new LogUnavailable(reason));
             forwarder.abandon(e);
             // A single failure is routine: a lost race for the lease on Galera, or a connection that a proxy closed.
             if (++consecutiveFailures == 2) {
@@ -170,7 +170,7 @@ final class BackendLoop implements Runnable {
         if (lease.epoch() != election.lease().epoch()) {
             nodes.refresh(store);
         }
-        election.observe(lease, store.server(), System.nanoTime());
+        election.observe(lease, store.serverIdentity(), System.nanoTime());
         if (!lease.logEnd().equals(appliedLog.position())) {
             catchUp();
         }
@@ -199,7 +199,7 @@ final class BackendLoop implements Runnable {
     private void catchUp() {
         LogPosition previousPosition = appliedLog.position();
         SharedJournal.Tail tail = journal.readAfter(previousPosition);
-        election.observe(tail.lease(), store.server(), System.nanoTime());
+        election.observe(tail.lease(), store.serverIdentity(), System.nanoTime());
         if (tail.isDiverged()) {
             writer.resign();
         }
@@ -280,9 +280,10 @@ final class BackendLoop implements Runnable {
 
     /** Completes after the next read of the backend that begins after this call. */
     CompletableFuture<Void> nextRead() {
-        CompletableFuture<Void> barrier = Objects.requireNonNull(nextRead.get()).copy();
+        CompletableFuture<Void> readCompleted =
+                Objects.requireNonNull(nextRead.get()).copy();
         wake();
-        return barrier;
+        return readCompleted;
     }
 
     CompletableFuture<Void> transferTo(String token) {

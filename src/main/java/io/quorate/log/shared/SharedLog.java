@@ -180,11 +180,11 @@ public final class SharedLog implements ReplicatedLog {
     @Override
     public Subscription onCurrentAndFutureLeadership(Consumer<Leadership> listener) {
         Subscription subscription = onLeadership(listener);
-        listener.accept(electionResult());
+        listener.accept(leadershipIgnoringLateRenewal());
         return subscription;
     }
 
-    private Leadership electionResult() {
+    private Leadership leadershipIgnoringLateRenewal() {
         Leadership currentLeadership = leadership();
         return new Leadership(
                 loop.election.holdsEpoch(System.nanoTime()), currentLeadership.epoch(), currentLeadership.leader());
@@ -214,7 +214,7 @@ public final class SharedLog implements ReplicatedLog {
          */
         @Override
         public void onRoundEnded() {
-            Leadership currentLeadership = electionResult();
+            Leadership currentLeadership = leadershipIgnoringLateRenewal();
             if (!currentLeadership.equals(announcedLeadership)) {
                 announcedLeadership = currentLeadership;
                 LOG.info(

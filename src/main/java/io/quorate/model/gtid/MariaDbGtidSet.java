@@ -102,7 +102,7 @@ public final class MariaDbGtidSet implements GtidSet {
      * {@link #subtract}: only an equal or later GTID with the same domain and server ID is proof, because a higher
      * position proves nothing after a split brain. Both sets must be binary log states.
      */
-    public MariaDbGtidSet missingByServerId(MariaDbGtidSet other) {
+    public MariaDbGtidSet notProvablyContained(MariaDbGtidSet other) {
         return of(other.lastGtids().stream()
                 .filter(gtid -> lastGtids().stream()
                         .noneMatch(ownGtid -> ownGtid.domain() == gtid.domain()

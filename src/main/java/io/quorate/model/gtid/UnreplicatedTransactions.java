@@ -14,6 +14,6 @@ public final class UnreplicatedTransactions {
         return executed.fold(
                 oracleSet -> oracleSet.subtract(otherExecuted),
                 mariaDbState -> otherExecuted.fold(
-                        oracleSet -> mariaDbState, otherState -> otherState.missingByServerId(mariaDbState)));
+                        oracleSet -> mariaDbState, otherState -> otherState.notProvablyContained(mariaDbState)));
     }
 }

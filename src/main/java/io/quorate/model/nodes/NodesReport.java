@@ -84,7 +84,7 @@ public record NodesReport(
      * unreachable, even if other nodes reach it.
      */
     public Topology fromLeaderPerspective(Topology topology, Instant now) {
-        if (topology.members().stream().noneMatch(this::isReachedOnlyByOthers)) {
+        if (topology.members().stream().noneMatch(this::isReplicaReachedOnlyByOtherNodes)) {
             return topology;
         }
         ProbeFailure failure = new ProbeFailure(
@@ -92,14 +92,14 @@ public record NodesReport(
         return Topology.of(
                 topology.name(),
                 topology.members().stream()
-                        .map(member -> isReachedOnlyByOthers(member)
+                        .map(member -> isReplicaReachedOnlyByOtherNodes(member)
                                 ? member.observation().failed(failure, now, now)
                                 : member.observation())
                         .toList(),
                 key -> topology.member(key).orElseThrow().annotations());
     }
 
-    private boolean isReachedOnlyByOthers(Member member) {
+    private boolean isReplicaReachedOnlyByOtherNodes(Member member) {
         return member.isLastCheckValid() && member.depth() > 0 && unreachableFromLeader.contains(member.key());
     }
 

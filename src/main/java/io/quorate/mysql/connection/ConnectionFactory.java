@@ -119,8 +119,14 @@ public final class ConnectionFactory {
         List<Accounts.Account> candidates = accounts.forServer(key);
         for (Accounts.Account account : candidates.subList(0, candidates.size() - 1)) {
             try {
-                return openWithAdminFallback(
-                        new Attempt(key, account, resolvedAddresses, readTimeout, deadline, pendingIoListener, /* isAdminInterface= */ false));
+                return openWithAdminFallback(new Attempt(
+                        key,
+                        account,
+                        resolvedAddresses,
+                        readTimeout,
+                        deadline,
+                        pendingIoListener,
+                        /* isAdminInterface= */ false));
             } catch (SQLException e) {
                 if (!SqlErrors.isAccessDenied(e)) {
                     throw e;
@@ -133,7 +139,8 @@ public final class ConnectionFactory {
                 resolvedAddresses,
                 readTimeout,
                 deadline,
-                pendingIoListener, /* isAdminInterface= */ false));
+                pendingIoListener,
+                /* isAdminInterface= */ false));
     }
 
     private ServerConnection openWithAdminFallback(Attempt attempt) throws SQLException, IOException {
@@ -160,7 +167,8 @@ public final class ConnectionFactory {
             Duration timeout = original.deadline().limit();
             List<InetAddress> addresses = admin.host().isEmpty()
                     ? original.addresses()
-                    : withoutRemoteLoopback(nameService.addresses(admin.host(), timeout), original.addresses());
+                    : withoutLoopbackIfServerIsRemote(
+                            nameService.addresses(admin.host(), timeout), original.addresses());
             return open(new Attempt(
                     new InstanceKey(original.key().host(), admin.port()),
                     original.account(),
@@ -176,7 +184,7 @@ public final class ConnectionFactory {
     }
 
     /** Drops loopback addresses if the server is remote, because they would connect to Quorate's own host. */
-    private static List<InetAddress> withoutRemoteLoopback(
+    private static List<InetAddress> withoutLoopbackIfServerIsRemote(
             List<InetAddress> adminAddresses, List<InetAddress> serverAddresses) {
         boolean isServerLocal = serverAddresses.stream().anyMatch(InetAddress::isLoopbackAddress);
         return adminAddresses.stream()
@@ -207,7 +215,7 @@ public final class ConnectionFactory {
      */
     private ServerConnection openWithTlsFallback(Attempt attempt) throws SQLException, IOException {
         if (tlsRequirements.contains(attempt.key(), settings.options().tlsRequirementTtl())) {
-            return openWithKnownTls(attempt);
+            return openWithCachedTlsRequirement(attempt);
         }
         try {
             return connect(attempt, /* encrypted= */ false);
@@ -229,7 +237,7 @@ public final class ConnectionFactory {
         }
     }
 
-    private ServerConnection openWithKnownTls(Attempt attempt) throws SQLException, IOException {
+    private ServerConnection openWithCachedTlsRequirement(Attempt attempt) throws SQLException, IOException {
         try {
             return connect(attempt, /* encrypted= */ true);
         } catch (SQLException e) {

@@ -173,7 +173,7 @@ public final class ServerConnection implements Session {
 
     /** If the reader stops early, the connection is aborted and the next call reconnects. */
     @Override
-    public void dump(String file, long position, Predicate<RawEvent> reader) throws SQLException {
+    public void streamBinlogEvents(String file, long position, Predicate<RawEvent> reader) throws SQLException {
         setSocketTimeout(readTimeout);
         if (!BinlogDump.run(connection, file, position, reader)) {
             abort();

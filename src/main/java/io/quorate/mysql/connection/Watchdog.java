@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class Watchdog {
 
     private final ScheduledThreadPoolExecutor timer;
-    private final AtomicBoolean hasEarlyTask = new AtomicBoolean();
+    private final AtomicBoolean isPlaceholderTaskScheduled = new AtomicBoolean();
 
     public Watchdog() {
         timer = new ScheduledThreadPoolExecutor(1, task -> {
@@ -25,10 +25,10 @@ public final class Watchdog {
 
     /** Runs {@code onTimeout} once, unless the guard is closed before the timeout. */
     Guard guard(Duration timeout, Runnable onTimeout) {
-        if (hasEarlyTask.compareAndSet(false, true)) {
+        if (isPlaceholderTaskScheduled.compareAndSet(false, true)) {
             // The timer thread is woken whenever a new task becomes the earliest one. This placeholder task is due
             // before most timeouts, which makes such wake-ups rare.
-            var unused = timer.schedule(() -> hasEarlyTask.set(false), 1, TimeUnit.SECONDS);
+            var unused = timer.schedule(() -> isPlaceholderTaskScheduled.set(false), 1, TimeUnit.SECONDS);
         }
         AtomicBoolean fired = new AtomicBoolean();
         Future<?> timeoutTask = timer.schedule(

@@ -90,7 +90,9 @@ public sealed interface Dialect permits MySqlDialect, MariaDbDialect {
     /** A query that waits for the GTID set, and returns 0 if the set was executed in time. */
     String awaitExecuted(GtidSet set, Duration timeout);
 
-    /** A query that waits for the source's coordinates, and returns a non-negative number if they are reached in time. */
+    /**
+     * A query that waits for the source's coordinates, and returns a non-negative number if they are reached in time.
+     */
     String awaitPosition(String channel, String file, long position, Duration timeout);
 
     /** The dialect to try if the server rejects this dialect's syntax; empty if there is none. */
@@ -127,7 +129,7 @@ public sealed interface Dialect permits MySqlDialect, MariaDbDialect {
 
     private static void appendAssignment(StringBuilder text, String name, String value) {
         if (!value.isEmpty()) {
-            text.append(text.isEmpty() ? "" : ", ").append(name).append(" = ").append(SqlText.escaped(value));
+            text.append(text.isEmpty() ? "" : ", ").append(name).append(" = ").append(SqlText.quoteWithEscapes(value));
         }
     }
 

@@ -8,10 +8,10 @@ import io.quorate.mysql.BinaryLogs;
 import io.quorate.mysql.BinlogEvent;
 import io.quorate.mysql.binlog.RawEvent;
 import io.quorate.mysql.probe.ReplicaFinder;
-import io.quorate.mysql.sql.Calls;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.Session;
+import io.quorate.mysql.sql.SessionRunner;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -32,10 +32,10 @@ final class JdbcBinaryLogs implements BinaryLogs {
 
     private static final int LOCK_WAIT_SECONDS = 3;
 
-    private final Calls calls;
+    private final SessionRunner calls;
     private final ReplicationCommands commands;
 
-    JdbcBinaryLogs(Calls calls, ReplicationCommands commands) {
+    JdbcBinaryLogs(SessionRunner calls, ReplicationCommands commands) {
         this.calls = calls;
         this.commands = commands;
     }
@@ -84,7 +84,7 @@ final class JdbcBinaryLogs implements BinaryLogs {
         calls.call(session -> {
             // Declares, under the old and the new variable name, that this client handles checksums itself.
             session.query("SET @master_binlog_checksum = 'NONE', @source_binlog_checksum = 'NONE'");
-            session.dump(from.file(), from.position(), reader);
+            session.streamBinlogEvents(from.file(), from.position(), reader);
             return true;
         });
     }

@@ -5,10 +5,10 @@ import io.quorate.model.ServerVersion;
 import io.quorate.mysql.ChannelOption;
 import io.quorate.mysql.ChannelSettings;
 import io.quorate.mysql.ReplicationCredentials;
-import io.quorate.mysql.sql.Calls;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.Session;
+import io.quorate.mysql.sql.SessionRunner;
 import io.quorate.mysql.sql.SqlErrors;
 import io.quorate.mysql.sql.SqlText;
 import java.sql.SQLException;
@@ -38,12 +38,12 @@ final class JdbcChannelSettings implements ChannelSettings {
     /** The host name that stands for no source; see {@link io.quorate.model.Instance#channel()}. */
     private static final String NO_SOURCE = "_";
 
-    private final Calls calls;
+    private final SessionRunner calls;
     private final ReplicationCommands commands;
     private final String credentialsQuery;
 
     /** @param credentialsQuery {@code ReplicationCredentialsQuery}; empty when not configured */
-    JdbcChannelSettings(Calls calls, ReplicationCommands commands, String credentialsQuery) {
+    JdbcChannelSettings(SessionRunner calls, ReplicationCommands commands, String credentialsQuery) {
         this.calls = calls;
         this.commands = commands;
         this.credentialsQuery = SqlText.withoutTerminator(credentialsQuery);

@@ -4,10 +4,10 @@ import io.quorate.model.Blockage;
 import io.quorate.model.BusyClient;
 import io.quorate.mysql.Clients;
 import io.quorate.mysql.probe.BlockageReader;
-import io.quorate.mysql.sql.Calls;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.Session;
+import io.quorate.mysql.sql.SessionRunner;
 import io.quorate.mysql.sql.SqlErrors;
 import io.quorate.mysql.sql.SqlText;
 import java.sql.SQLException;
@@ -65,10 +65,10 @@ final class JdbcClients implements Clients {
     private static final String PENDING_SET_READ_ONLY = "SELECT id FROM information_schema.processlist"
             + " WHERE info LIKE 'SET GLOBAL %read_only = 1%' AND state LIKE 'Waiting for % lock'";
 
-    private final Calls calls;
+    private final SessionRunner calls;
     private final BlockageReader blockageReader;
 
-    JdbcClients(Calls calls, BlockageReader blockageReader) {
+    JdbcClients(SessionRunner calls, BlockageReader blockageReader) {
         this.calls = calls;
         this.blockageReader = blockageReader;
     }

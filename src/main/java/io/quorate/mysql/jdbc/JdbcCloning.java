@@ -3,10 +3,10 @@ package io.quorate.mysql.jdbc;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.Accounts;
 import io.quorate.mysql.Cloning;
-import io.quorate.mysql.sql.Calls;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.Session;
+import io.quorate.mysql.sql.SessionRunner;
 import io.quorate.mysql.sql.SqlErrors;
 import java.sql.SQLException;
 import java.util.List;
@@ -52,12 +52,12 @@ final class JdbcCloning implements Cloning {
             "GRANT (.*, )?(ALL PRIVILEGES|SELECT|INSERT|UPDATE|DELETE|CREATE|DROP|REFERENCES|INDEX|ALTER|SHOW VIEW|TRIGGER)"
                     + "(, .*)? ON \\*\\.\\* TO .*");
 
-    private final Calls calls;
-    private final Calls nonRetryingCalls;
+    private final SessionRunner calls;
+    private final SessionRunner nonRetryingCalls;
     private final Accounts accounts;
 
     /** @param nonRetryingCalls runs statements that must not be retried if the connection breaks */
-    JdbcCloning(Calls calls, Calls nonRetryingCalls, Accounts accounts) {
+    JdbcCloning(SessionRunner calls, SessionRunner nonRetryingCalls, Accounts accounts) {
         this.calls = calls;
         this.nonRetryingCalls = nonRetryingCalls;
         this.accounts = accounts;

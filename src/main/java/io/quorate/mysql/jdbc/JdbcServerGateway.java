@@ -32,10 +32,10 @@ import io.quorate.mysql.probe.ServerProfile;
 import io.quorate.mysql.probe.ServerUptime;
 import io.quorate.mysql.resolve.KnownPeers;
 import io.quorate.mysql.resolve.RegisteredNames;
-import io.quorate.mysql.sql.Calls;
 import io.quorate.mysql.sql.Deadline;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.Session;
+import io.quorate.mysql.sql.SessionRunner;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -99,7 +99,7 @@ final class JdbcServerGateway implements ServerGateway {
         String credentialsQuery = settings.probing().queries().getOrDefault(UserQuery.REPLICATION_CREDENTIALS, "");
         this.commands = new ReplicationCommands(script, credentialsQuery);
         this.reader = new InstanceReader(settings.probing(), peers);
-        Calls calls = new TimedCalls();
+        SessionRunner calls = new TimedCalls();
         this.binaryLogs = new JdbcBinaryLogs(calls, commands);
         this.history = new JdbcTransactionHistory(calls, commands, this::readStatus);
         this.clients = new JdbcClients(calls, new BlockageReader(calls, script, guard::close));
@@ -149,7 +149,7 @@ final class JdbcServerGateway implements ServerGateway {
                 return script.hasResponded();
             }
         });
-        if (script.hasRoles()
+        if (script.accountHasRoles()
                 && instance.impairments().missingPrivileges().stream()
                         .anyMatch(privilege -> Privileges.isRequired(privilege, /* makesWritable= */ true))) {
             // Reconnect for the next probe. Default roles are activated at login, so only a new connection sees a
@@ -161,10 +161,11 @@ final class JdbcServerGateway implements ServerGateway {
 
     private Instance probe(ServerConnection connection, Deadline deadline) throws SQLException, ServerException {
         applyReload();
-        netTimeoutOverride.restoreLeftover(connection);
+        netTimeoutOverride.restoreAfterInterruptedCall(connection);
         ProbeRows rows = script.run(connection);
         script.adminInterface().ifPresent(guard::setAdminInterface);
-        InstanceKey ownKey = ServerKeyResolver.of(key(), settings.names().ownName(), rows);
+        InstanceKey ownKey =
+                ServerKeyResolver.of(key(), settings.nameResolution().ownName(), rows);
         peers.recordOwnName(key(), ownKey);
         Instance instance = reader.read(ownKey, rows);
         // A binlog server may report its source's UUID as its own.
@@ -397,7 +398,7 @@ final class JdbcServerGateway implements ServerGateway {
     }
 
     /** Runs calls with the gateway's timeout. */
-    private final class TimedCalls implements Calls {
+    private final class TimedCalls implements SessionRunner {
         @Override
         public <T> T call(SessionCallback<T> call) throws ServerException {
             return JdbcServerGateway.this.call(callTimeout, call::run);
@@ -408,7 +409,7 @@ final class JdbcServerGateway implements ServerGateway {
      * Runs calls that must not be retried. It closes the connection before each call, because only a call on a reused
      * connection is ever retried.
      */
-    private final class NonRetryingCalls implements Calls {
+    private final class NonRetryingCalls implements SessionRunner {
         @Override
         public <T> T call(SessionCallback<T> call) throws ServerException {
             guard.close();

@@ -63,7 +63,7 @@ public final class JdbcServerGateways implements ServerGateways {
         this.settings = settings;
         this.accounts = accounts;
 
-        this.resolver = new HostnameResolver(settings.names(), nameService, clock);
+        this.resolver = new HostnameResolver(settings.nameResolution(), nameService, clock);
         this.peers = new KnownPeers(resolver, registeredNames, new SourceIdentifier(this::readOwnKey, clock));
         this.registeredNames = new RegisteredNames(
                 registeredNames,
@@ -76,7 +76,7 @@ public final class JdbcServerGateways implements ServerGateways {
     public void configure(MySqlSettings newSettings) {
         settings = newSettings;
         factory.configure(newSettings);
-        resolver.configure(newSettings.names());
+        resolver.configure(newSettings.nameResolution());
     }
 
     public HostnameResolver resolver() {
@@ -134,7 +134,7 @@ public final class JdbcServerGateways implements ServerGateways {
 
     /** Returns the same key as {@link io.quorate.mysql.probe.ServerKeyResolver}, without a full probe. */
     private InstanceKey readOwnKey(InstanceKey connectedKey) throws ServerException {
-        String name = switch (settings.names().ownName()) {
+        String name = switch (settings.nameResolution().ownName()) {
             case AS_CONNECTED -> "";
             case HOSTNAME -> selectValue(connectedKey, "@@hostname");
             case REPORT_HOST -> selectValue(connectedKey, "@@report_host");

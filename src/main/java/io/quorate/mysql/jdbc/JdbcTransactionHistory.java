@@ -10,10 +10,10 @@ import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.mysql.FailingTransaction;
 import io.quorate.mysql.TransactionHistory;
 import io.quorate.mysql.dialect.Dialect;
-import io.quorate.mysql.sql.Calls;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.Session;
+import io.quorate.mysql.sql.SessionRunner;
 import io.quorate.mysql.sql.SqlErrors;
 import io.quorate.mysql.sql.SqlText;
 import java.sql.SQLException;
@@ -30,20 +30,21 @@ public final class JdbcTransactionHistory implements TransactionHistory {
     /** Finds the GTID in the text of an event such as "SET @@SESSION.GTID_NEXT= '…:5'". */
     private static final Pattern GTID_IN_EVENT = Pattern.compile("GTID_NEXT\\s*=\\s*'([0-9a-fA-F-]{36}:[^']+)'");
 
-    private final Calls calls;
+    private final SessionRunner sessionRunner;
     private final ReplicationCommands commands;
     private final RelayLogDrain.StatusSource statusSource;
 
     /** @param statusSource reads the current replication status */
-    public JdbcTransactionHistory(Calls calls, ReplicationCommands commands, RelayLogDrain.StatusSource statusSource) {
-        this.calls = calls;
+    public JdbcTransactionHistory(
+            SessionRunner sessionRunner, ReplicationCommands commands, RelayLogDrain.StatusSource statusSource) {
+        this.sessionRunner = sessionRunner;
         this.commands = commands;
         this.statusSource = statusSource;
     }
 
     @Override
     public Optional<FailingTransaction> failingTransaction(String channel) throws ServerException {
-        return calls.call(session -> findFailingTransaction(session, channel));
+        return sessionRunner.call(session -> findFailingTransaction(session, channel));
     }
 
     private Optional<FailingTransaction> findFailingTransaction(Session session, String channel) throws SQLException {
@@ -107,7 +108,7 @@ public final class JdbcTransactionHistory implements TransactionHistory {
 
     @Override
     public void injectEmpty(Gtid gtid) throws ServerException {
-        calls.call(session -> injectEmpty(session, gtid));
+        sessionRunner.call(session -> injectEmpty(session, gtid));
     }
 
     private static boolean injectEmpty(Session session, Gtid gtid) throws SQLException {
@@ -149,7 +150,7 @@ public final class JdbcTransactionHistory implements TransactionHistory {
 
     @Override
     public void skipNext(String channel) throws ServerException {
-        calls.call(session -> {
+        sessionRunner.call(session -> {
             for (String statement : commands.dialect(session).skipNext(channel)) {
                 session.query(statement);
             }
@@ -159,17 +160,17 @@ public final class JdbcTransactionHistory implements TransactionHistory {
 
     @Override
     public void reset() throws ServerException {
-        calls.call(session -> commands.run(session, Dialect::resetBinaryLogs));
+        sessionRunner.call(session -> commands.run(session, Dialect::resetBinaryLogs));
     }
 
     @Override
     public void setPurged(GtidSet set) throws ServerException {
-        calls.call(session -> session.query(Statements.setGtidPurged(set.toLine())));
+        sessionRunner.call(session -> session.query(Statements.setGtidPurged(set.toLine())));
     }
 
     @Override
     public void mergeBinlogPosition() throws ServerException {
-        calls.call(session -> {
+        sessionRunner.call(session -> {
             mariaDbPosition(session).mergeBinaryLog();
             return true;
         });
@@ -177,7 +178,7 @@ public final class JdbcTransactionHistory implements TransactionHistory {
 
     @Override
     public Optional<MariaDbGtidSet> positionAt(BinlogCoordinates coordinates) throws ServerException {
-        return calls.call(session -> {
+        return sessionRunner.call(session -> {
             Optional<String> text = Row.firstOf(session.query("SELECT BINLOG_GTID_POS("
                     + SqlText.quote(coordinates.file()) + ", " + coordinates.position() + ")"));
             return text.isEmpty() ? Optional.empty() : Optional.of(MariaDbPosition.parse(text.get()));
@@ -186,7 +187,7 @@ public final class JdbcTransactionHistory implements TransactionHistory {
 
     @Override
     public void setReplicaPosition(MariaDbGtidSet position) throws ServerException {
-        calls.call(session -> {
+        sessionRunner.call(session -> {
             mariaDbPosition(session).setReplicaPosition(position);
             return true;
         });
@@ -194,7 +195,7 @@ public final class JdbcTransactionHistory implements TransactionHistory {
 
     @Override
     public void continueSequenceNumbers() throws ServerException {
-        calls.call(session -> {
+        sessionRunner.call(session -> {
             if (commands.isMariaDb(session)) {
                 mariaDbPosition(session).continueSequenceNumbers();
             }

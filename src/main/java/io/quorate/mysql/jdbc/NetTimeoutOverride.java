@@ -61,7 +61,7 @@ final class NetTimeoutOverride {
         }
         TimeoutChange change = new TimeoutChange(original, seconds);
         activeChange = change;
-        if (!assignOrRecordForUndo(session, Long.toString(seconds), change)) {
+        if (!assignAndRecordOnFailure(session, Long.toString(seconds), change)) {
             activeChange = null;
         }
         return isLowered();
@@ -81,7 +81,7 @@ final class NetTimeoutOverride {
     }
 
     /** Undoes a change that an interrupted call left behind, whether on this gateway or on a closed one. */
-    void restoreLeftover(Session session) throws SQLException {
+    void restoreAfterInterruptedCall(Session session) throws SQLException {
         TimeoutChange change = unrestoredChanges.get(server);
         if (change != null) {
             undo(session, change);
@@ -90,7 +90,7 @@ final class NetTimeoutOverride {
 
     void undo(Session session, TimeoutChange change) throws SQLException {
         String currentValueSql = "@@global." + TIMEOUT_VARIABLE;
-        assignOrRecordForUndo(
+        assignAndRecordOnFailure(
                 session,
                 "CAST(IF(" + currentValueSql + " = " + change.loweredSeconds() + ", " + change.originalSeconds() + ", "
                         + currentValueSql + ") AS UNSIGNED)",
@@ -98,7 +98,7 @@ final class NetTimeoutOverride {
         unrestoredChanges.remove(server, change);
     }
 
-    private boolean assignOrRecordForUndo(Session session, String value, TimeoutChange change) throws SQLException {
+    private boolean assignAndRecordOnFailure(Session session, String value, TimeoutChange change) throws SQLException {
         try {
             return assign(session, value);
         } catch (SQLException e) {

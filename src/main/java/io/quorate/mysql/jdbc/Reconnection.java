@@ -17,8 +17,8 @@ import java.util.Optional;
  * the thread connects, and always restored before returning.
  *
  * <p>An I/O thread that has connected keeps using the low timeout for its reads. A forced reconnect therefore restarts
- * the thread a second time, after the original timeout is restored. If Quorate's account may not lower the timeout, the thread starts with the normal value, and a
- * failed source is detected only by later probes.
+ * the thread a second time, after the original timeout is restored. If Quorate's account may not lower the timeout, the
+ * thread starts with the normal value, and a failed source is detected only by later probes.
  *
  * <p>Source: MySQL manual, {@code replica_net_timeout}: "the number of seconds to wait for more data or a heartbeat
  * signal". The server also uses that value as its connect timeout.

@@ -38,16 +38,16 @@ public final class ReplicationCommands {
     /** MariaDB's error for an unknown channel. */
     private static final int NO_SUCH_CONNECTION = 1617;
 
-    private final ProbeScript script;
+    private final ProbeScript probeScript;
     private final UnstoredAccounts unstoredAccounts;
     private @Nullable Dialect dialect;
 
     /**
-     * @param script supplies the server's profile
+     * @param probeScript supplies the server's profile
      * @param credentialsQuery {@code ReplicationCredentialsQuery}; empty when not configured
      */
-    public ReplicationCommands(ProbeScript script, String credentialsQuery) {
-        this.script = script;
+    public ReplicationCommands(ProbeScript probeScript, String credentialsQuery) {
+        this.probeScript = probeScript;
         this.unstoredAccounts = new UnstoredAccounts(this, credentialsQuery);
     }
 
@@ -63,23 +63,23 @@ public final class ReplicationCommands {
     Dialect dialect(Session session) throws SQLException {
         Dialect cachedDialect = dialect;
         if (cachedDialect == null) {
-            cachedDialect = Dialect.of(script.loadProfile(session).version());
+            cachedDialect = Dialect.of(probeScript.loadProfile(session).version());
             dialect = cachedDialect;
         }
         return cachedDialect;
     }
 
     ServerVersion version(Session session) throws SQLException {
-        return script.loadProfile(session).version();
+        return probeScript.loadProfile(session).version();
     }
 
     public boolean isMariaDb(Session session) throws SQLException {
-        return script.loadProfile(session).version().isMariaDb();
+        return probeScript.loadProfile(session).version().isMariaDb();
     }
 
     /** One row for each binlog dump thread. */
     List<Row> dumpThreads(Session session) throws SQLException {
-        boolean hasPerformanceSchema = script.loadProfile(session).hasPerformanceSchema();
+        boolean hasPerformanceSchema = probeScript.loadProfile(session).hasPerformanceSchema();
         return queryFirstSupported(session, dialect(session).dumpThreads(hasPerformanceSchema));
     }
 
@@ -136,7 +136,7 @@ public final class ReplicationCommands {
      * reset the period to its default.
      */
     void changeSource(Session session, String channel, SourceChange change) throws SQLException {
-        SourceChange changeWithHeartbeat = change.withHeartbeat(heartbeat(session, channel));
+        SourceChange changeWithHeartbeat = change.withHeartbeat(heartbeatPeriod(session, channel));
         run(session, dialect -> dialect.changeSource(channel, changeWithHeartbeat));
         if (change.source().isValid() && needsPublicKey(session, channel)) {
             run(session, dialect -> dialect.setOptions(channel, Map.of(ChannelOption.GET_PUBLIC_KEY, "1")));
@@ -147,7 +147,7 @@ public final class ReplicationCommands {
      * The channel's heartbeat period. Empty if the server rejects the query, because that must not prevent the change
      * of source.
      */
-    private Optional<String> heartbeat(Session session, String channel) throws SQLException {
+    private Optional<String> heartbeatPeriod(Session session, String channel) throws SQLException {
         try {
             return session.query(dialect(session).heartbeats()).stream()
                     .filter(row ->
@@ -220,7 +220,7 @@ public final class ReplicationCommands {
     }
 
     void configureSemiSync(Session session, SemiSyncSettings settings) throws SQLException {
-        ServerProfile profile = script.reloadProfile(session);
+        ServerProfile profile = probeScript.reloadProfile(session);
         session.queryAll(Statements.configureSemiSync(
                 settings,
                 profile.has("rpl_semi_sync_source_enabled"),
@@ -261,7 +261,7 @@ public final class ReplicationCommands {
      */
     void setReadOnly(Session session, boolean readOnly, boolean withSuperReadOnly, Duration lockWaitTimeout)
             throws SQLException {
-        ServerProfile profile = script.loadProfile(session);
+        ServerProfile profile = probeScript.loadProfile(session);
         boolean hasSuperReadOnly = profile.has("super_read_only");
         session.queryAll(Statements.of(profile.version())
                 .setReadOnly(readOnly, withSuperReadOnly, lockWaitTimeout, hasSuperReadOnly));
@@ -275,9 +275,9 @@ public final class ReplicationCommands {
      */
     void setSemiSyncEnabled(Session session, Function<ServerProfile, String> variable, boolean enabled)
             throws SQLException {
-        ServerProfile cachedProfile = script.loadProfile(session);
+        ServerProfile cachedProfile = probeScript.loadProfile(session);
         ServerProfile profile =
-                cachedProfile.has(variable.apply(cachedProfile)) ? cachedProfile : script.reloadProfile(session);
+                cachedProfile.has(variable.apply(cachedProfile)) ? cachedProfile : probeScript.reloadProfile(session);
         String name = variable.apply(profile);
         if (!profile.has(name)) {
             if (!enabled) {

@@ -38,15 +38,15 @@ final class ScheduledEventCommands {
 
     private final Session session;
     private final ServerProfile profile;
-    private final String disabledClause;
+    private final String disableClause;
 
     ScheduledEventCommands(Session session, ServerProfile profile) {
         this.session = session;
         this.profile = profile;
-        this.disabledClause = disabledStatus(profile.version());
+        this.disableClause = disableClauseFor(profile.version());
     }
 
-    static String disabledStatus(ServerVersion version) {
+    static String disableClauseFor(ServerVersion version) {
         return !version.isMariaDb() && version.isAtLeast(8, 2, 0) ? "DISABLE ON REPLICA" : "DISABLE ON SLAVE";
     }
 
@@ -58,7 +58,7 @@ final class ScheduledEventCommands {
         if (isOn("event_scheduler")) {
             alter(eventsToEnable, "ENABLE");
         } else {
-            alter(filterEvents(allEvents, /* isEnabled= */ true, name -> !wantedNames.contains(name)), disabledClause);
+            alter(filterEvents(allEvents, /* isEnabled= */ true, name -> !wantedNames.contains(name)), disableClause);
             Cleanup.runWithCleanup(session, Statements.START_SCHEDULER, unused -> alter(eventsToEnable, "ENABLE"));
         }
         Set<Name> existingNames = allEvents.stream().map(EventReader::name).collect(Collectors.toSet());
@@ -75,9 +75,10 @@ final class ScheduledEventCommands {
 
     /** See {@link io.quorate.mysql.ServerGateway#disableEvents}. */
     boolean disable(List<Name> names) throws SQLException {
-        List<Row> events = filterEvents(session.query(EVENTS_QUERY), /* isEnabled= */ true, Set.copyOf(names)::contains);
+        List<Row> events =
+                filterEvents(session.query(EVENTS_QUERY), /* isEnabled= */ true, Set.copyOf(names)::contains);
         if (events.isEmpty() || !profile.has("super_read_only") || !isOn("super_read_only")) {
-            return alter(events, disabledClause);
+            return alter(events, disableClause);
         }
         if (!isOn("event_scheduler")) {
             return disableDespiteSuperReadOnly(events);
@@ -91,7 +92,7 @@ final class ScheduledEventCommands {
     private boolean disableDespiteSuperReadOnly(List<Row> events) throws SQLException {
         session.query("SET GLOBAL super_read_only = 0");
         return Cleanup.runWithCleanup(
-                session, "SET GLOBAL super_read_only = 1", unused -> alter(events, disabledClause));
+                session, "SET GLOBAL super_read_only = 1", unused -> alter(events, disableClause));
     }
 
     private boolean isOn(String variable) throws SQLException {

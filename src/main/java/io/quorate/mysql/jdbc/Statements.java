@@ -116,7 +116,7 @@ public final class Statements {
     }
 
     public List<String> setEventsEnabled(List<ScheduledEvents.Name> events, boolean enable) {
-        String status = enable ? "ENABLE" : ScheduledEventCommands.disabledStatus(version);
+        String status = enable ? "ENABLE" : ScheduledEventCommands.disableClauseFor(version);
         List<String> statements = new ArrayList<>(List.of(ScheduledEventCommands.PREPARE_SESSION));
         events.forEach(event -> statements.add(ScheduledEventCommands.statement("<unchanged>", event, status)));
         statements.add(ScheduledEventCommands.RESTORE_SESSION);

@@ -9,11 +9,11 @@ import io.quorate.mysql.ReplicationCredentials;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.SourceChange;
-import io.quorate.mysql.sql.Calls;
 import io.quorate.mysql.sql.Deadline;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.Session;
+import io.quorate.mysql.sql.SessionRunner;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * requests a binary log that does not exist. The source first checks the account and its privilege, then answers with
  * error 1236 and sends no event.
  */
-record TrialChannel(ServerGateway server, Calls calls, ReplicationCommands commands, NetTimeoutOverride netTimeout) {
+record TrialChannel(
+        ServerGateway server, SessionRunner calls, ReplicationCommands commands, NetTimeoutOverride netTimeout) {
     private static final Logger LOG = LoggerFactory.getLogger(TrialChannel.class);
     private static final String CHANNEL_NAME = ChannelSettings.TRIAL_CHANNEL;
 

@@ -86,8 +86,8 @@ final class UnstoredAccounts {
     private static String withAccount(String startStatement, String channel, ReplicationCredentials account) {
         String forChannel = " FOR CHANNEL " + SqlText.quote(channel);
         return startStatement.substring(0, startStatement.lastIndexOf(forChannel)) + " USER = "
-                + SqlText.escaped(account.user()) + " PASSWORD = "
-                + SqlText.escaped(account.password().reveal()) + forChannel;
+                + SqlText.quoteWithEscapes(account.user()) + " PASSWORD = "
+                + SqlText.quoteWithEscapes(account.password().reveal()) + forChannel;
     }
 
     /**

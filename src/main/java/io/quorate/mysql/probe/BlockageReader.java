@@ -1,10 +1,10 @@
 package io.quorate.mysql.probe;
 
 import io.quorate.model.Blockage;
-import io.quorate.mysql.sql.Calls;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.Session;
+import io.quorate.mysql.sql.SessionRunner;
 import io.quorate.mysql.sql.SqlErrors;
 import io.quorate.mysql.sql.SqlText;
 import java.sql.SQLException;
@@ -52,12 +52,12 @@ public final class BlockageReader {
 
     private static final int LOCK_WAIT_TIMEOUT = 1205;
 
-    private final Calls calls;
+    private final SessionRunner calls;
     private final ProbeScript script;
     private final Runnable disconnect;
 
     /** @param disconnect closes the connection that {@code calls} uses */
-    public BlockageReader(Calls calls, ProbeScript script, Runnable disconnect) {
+    public BlockageReader(SessionRunner calls, ProbeScript script, Runnable disconnect) {
         this.calls = calls;
         this.script = script;
         this.disconnect = disconnect;

@@ -40,7 +40,7 @@ final class FailedQueries {
         return failure != null
                 && failure.pausesQuery()
                 && System.nanoTime() - failure.failedAtNanos()
-                        < ServerProfile.infrequentInterval().toNanos();
+                        < ServerProfile.infrequentQueryInterval().toNanos();
     }
 
     /** Adds each error message under the description of its query. */

@@ -57,14 +57,14 @@ public final class ProbeScript {
     private final BinlogStartReader binlogStartReader = new BinlogStartReader();
     private final ServerUptime uptime;
     private @Nullable ServerProfile profile;
-    private Map<ProbeQuery, List<String>> variants = Map.of();
+    private Map<ProbeQuery, List<String>> statementVariants = Map.of();
     private long infrequentQueriesReadAt;
     private long persistedVariablesReadAt;
     private int channelAccountsHash;
     private boolean hasResponded;
     private boolean hasBacklog;
     private boolean isReplica;
-    private volatile boolean hasRoles;
+    private volatile boolean accountHasRoles;
     private boolean refusesClients;
     private OptionalLong refusedConnectionCount = OptionalLong.empty();
 
@@ -139,7 +139,7 @@ public final class ProbeScript {
 
     private void setProfile(ServerProfile loadedProfile) {
         profile = loadedProfile;
-        variants = loadedProfile.statements(Dialect.of(loadedProfile.version()));
+        statementVariants = loadedProfile.statements(Dialect.of(loadedProfile.version()));
     }
 
     /** Whether the server responded during the last run, even if the run then failed. */
@@ -148,8 +148,8 @@ public final class ProbeScript {
     }
 
     /** Whether the last probe saw a role granted to the account. */
-    public boolean hasRoles() {
-        return hasRoles;
+    public boolean accountHasRoles() {
+        return accountHasRoles;
     }
 
     public ProbeRows run(Session session) throws SQLException {
@@ -167,7 +167,7 @@ public final class ProbeScript {
             isDue |= query == ProbeQuery.PERSISTED
                     && System.nanoTime() - persistedVariablesReadAt > PERSISTED_VARIABLES_INTERVAL.toNanos();
             isDue |= query.isInfrequent() && failedQueries.contains(query);
-            if (!variants.containsKey(query) || !isDue || (query == ProbeQuery.HELD_LOCKS && !isReplica)) {
+            if (!statementVariants.containsKey(query) || !isDue || (query == ProbeQuery.HELD_LOCKS && !isReplica)) {
                 failedQueries.remove(query);
             } else if (!failedQueries.isPaused(query)) {
                 queries.add(query);
@@ -188,7 +188,7 @@ public final class ProbeScript {
             throw SqlErrors.blocked(statement(ProbeQuery.BINLOG_POSITION)
                     + " is blocked although no commit is waiting for semi-sync; check the disk and the process list");
         }
-        if (haveAccountsChanged(results) && !queries.contains(ProbeQuery.CREDENTIALS)) {
+        if (mayReplicationAccountsHaveChanged(results) && !queries.contains(ProbeQuery.CREDENTIALS)) {
             results.putAll(executeNow(session, ProbeQuery.CREDENTIALS, blockedStatements));
         }
         if (areInfrequentQueriesDue) {
@@ -196,7 +196,7 @@ public final class ProbeScript {
         }
         cacheInfrequentResults(currentProfile, results);
         infrequentResults.forEach(results::putIfAbsent);
-        hasRoles = results.getOrDefault(ProbeQuery.GRANTS, List.of()).stream()
+        accountHasRoles = results.getOrDefault(ProbeQuery.GRANTS, List.of()).stream()
                 .flatMap(row -> row.first().stream())
                 .anyMatch(grant -> grant.startsWith("GRANT ") && !grant.contains(" ON "));
         isReplica = !results.getOrDefault(ProbeQuery.CHANNELS, List.of()).isEmpty();
@@ -236,7 +236,7 @@ public final class ProbeScript {
      * Whether a channel's source, user or I/O thread state has changed, so that the server's replication
      * credentials may have changed too.
      */
-    private boolean haveAccountsChanged(Map<ProbeQuery, List<Row>> results) {
+    private boolean mayReplicationAccountsHaveChanged(Map<ProbeQuery, List<Row>> results) {
         int previousHash = channelAccountsHash;
         channelAccountsHash = 0;
         for (Row channel : results.getOrDefault(ProbeQuery.CHANNELS, List.of())) {
@@ -252,7 +252,7 @@ public final class ProbeScript {
     /** Runs a query that this probe's other results have made necessary. */
     private Map<ProbeQuery, List<Row>> executeNow(Session session, ProbeQuery query, List<String> blockedStatements)
             throws SQLException {
-        return variants.containsKey(query)
+        return statementVariants.containsKey(query)
                         && !failedQueries.isPaused(query)
                         && !blockedStatements.contains(statement(query))
                 ? execute(session, List.of(query))
@@ -351,7 +351,7 @@ public final class ProbeScript {
             if (query == ProbeQuery.VARIABLES) {
                 setProfile(readProfile(session));
             } else if (chosenVariants.merge(query, 1, Integer::sum)
-                    >= variants.getOrDefault(query, List.of()).size()) {
+                    >= statementVariants.getOrDefault(query, List.of()).size()) {
                 chosenVariants.remove(query);
                 throw e;
             }
@@ -360,12 +360,12 @@ public final class ProbeScript {
     }
 
     private String statement(ProbeQuery query) {
-        return variants.getOrDefault(query, List.of()).get(chosenVariants.getOrDefault(query, 0));
+        return statementVariants.getOrDefault(query, List.of()).get(chosenVariants.getOrDefault(query, 0));
     }
 
     private static boolean hasInfrequentIntervalElapsed(long readAtNanos) {
         return System.nanoTime() - readAtNanos
-                > ServerProfile.infrequentInterval().toNanos();
+                > ServerProfile.infrequentQueryInterval().toNanos();
     }
 
     private void cacheInfrequentResults(ServerProfile currentProfile, Map<ProbeQuery, List<Row>> results) {

@@ -18,7 +18,7 @@ final class SemiSyncReader {
 
     /** @param status rows of {@code SHOW GLOBAL STATUS} */
     static SemiSync read(Row variables, List<Row> status, int priority) {
-        Row values = asRow(status);
+        Row statusValues = asRow(status);
         boolean hasSourcePlugin = variables
                 .text("rpl_semi_sync_source_enabled", "rpl_semi_sync_master_enabled")
                 .isPresent();
@@ -28,15 +28,16 @@ final class SemiSyncReader {
         return new SemiSync(
                 hasSourcePlugin && hasReplicaPlugin,
                 variables.isYes("rpl_semi_sync_source_enabled", "rpl_semi_sync_master_enabled"),
-                values.isYes("rpl_semi_sync_source_status", "rpl_semi_sync_master_status"),
+                statusValues.isYes("rpl_semi_sync_source_status", "rpl_semi_sync_master_status"),
                 Duration.ofMillis(
                         variables.numberOrZero("rpl_semi_sync_source_timeout", "rpl_semi_sync_master_timeout")),
                 requiredAckCount(variables, hasSourcePlugin),
                 waitsWithoutReplicas(variables),
-                (int) values.numberOrZero("rpl_semi_sync_source_clients", "rpl_semi_sync_master_clients"),
-                (int) values.numberOrZero("rpl_semi_sync_source_wait_sessions", "rpl_semi_sync_master_wait_sessions"),
+                (int) statusValues.numberOrZero("rpl_semi_sync_source_clients", "rpl_semi_sync_master_clients"),
+                (int) statusValues.numberOrZero(
+                        "rpl_semi_sync_source_wait_sessions", "rpl_semi_sync_master_wait_sessions"),
                 variables.isYes("rpl_semi_sync_replica_enabled", "rpl_semi_sync_slave_enabled"),
-                values.isYes("rpl_semi_sync_replica_status", "rpl_semi_sync_slave_status"),
+                statusValues.isYes("rpl_semi_sync_replica_status", "rpl_semi_sync_slave_status"),
                 priority,
                 variables
                         .textOrEmpty("rpl_semi_sync_source_wait_point", "rpl_semi_sync_master_wait_point")

@@ -105,7 +105,7 @@ public record ServerProfile(
     }
 
     /** How long the result of an {@linkplain ProbeQuery#isInfrequent() infrequent} query is cached. */
-    static Duration infrequentInterval() {
+    static Duration infrequentQueryInterval() {
         return Duration.ofMinutes(1);
     }
 }

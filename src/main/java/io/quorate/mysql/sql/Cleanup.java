@@ -8,7 +8,7 @@ import java.sql.SQLException;
  */
 public record Cleanup(Session session, String statement) implements AutoCloseable {
 
-    public static <T> T runWithCleanup(Session session, String statement, Calls.SessionCallback<T> work)
+    public static <T> T runWithCleanup(Session session, String statement, SessionRunner.SessionCallback<T> work)
             throws SQLException {
         try (Cleanup cleanup = new Cleanup(session, statement)) {
             return work.run(cleanup.session());

@@ -31,5 +31,5 @@ public interface Session {
     List<List<Row>> queryAll(List<String> statements) throws SQLException;
 
     /** Streams binary log events from the given position until the reader returns false or the log ends. */
-    void dump(String file, long position, Predicate<RawEvent> reader) throws SQLException;
+    void streamBinlogEvents(String file, long position, Predicate<RawEvent> reader) throws SQLException;
 }

@@ -29,7 +29,7 @@ public final class SqlText {
      * A string literal for passwords and paths. No content can end the literal early, in any {@code sql_mode}.
      * Backslashes keep their value because the session set-up turns {@code NO_BACKSLASH_ESCAPES} off.
      */
-    public static String escaped(String text) {
+    public static String quoteWithEscapes(String text) {
         return "'" + text.replace("\\", "\\\\").replace("'", "''") + "'";
     }
 

@@ -22,7 +22,7 @@ final class HistoryReset {
 
     private final InstanceKey key;
     private final StatusSource status;
-    private final TransactionHistory history;
+    private final TransactionHistory transactionHistory;
     private final Tasks tasks;
     private final StepStateStore stateStore;
 
@@ -32,10 +32,14 @@ final class HistoryReset {
     }
 
     HistoryReset(
-            InstanceKey key, StatusSource status, TransactionHistory history, Tasks tasks, StepStateStore stateStore) {
+            InstanceKey key,
+            StatusSource statusSource,
+            TransactionHistory transactionHistory,
+            Tasks tasks,
+            StepStateStore stateStore) {
         this.key = key;
-        this.status = status;
-        this.history = history;
+        this.status = statusSource;
+        this.transactionHistory = transactionHistory;
         this.tasks = tasks;
         this.stateStore = stateStore;
     }
@@ -66,7 +70,7 @@ final class HistoryReset {
     }
 
     private Optional<String> resetAndRestore(GtidSet retainedGtids) {
-        return runWithRetries(() -> history.reset())
+        return runWithRetries(() -> transactionHistory.reset())
                 .map(reason -> "its binary logs could not be reset: " + reason + "; if they were reset anyway, "
                         + manualRemedy(retainedGtids))
                 .or(() -> restoreOrDescribeFailure(retainedGtids));
@@ -86,7 +90,7 @@ final class HistoryReset {
         if (!currentGtids.isEmpty()) {
             return Optional.of("its gtid_executed is not empty: " + currentGtids.toLine());
         }
-        Optional<String> failure = runWithRetries(() -> history.setPurged(retainedGtids));
+        Optional<String> failure = runWithRetries(() -> transactionHistory.setPurged(retainedGtids));
         if (failure.isPresent()) {
             return failure;
         }

@@ -68,7 +68,7 @@ public final class PlanPreview {
      */
     private static InstanceKey registeredName(InstanceKey source, Topology topology) {
         return topology.member(source)
-                .map(member -> member.annotations().unresolvedHost())
+                .map(member -> member.annotations().advertisedHost())
                 .filter(name -> !name.isEmpty())
                 .map(name -> new InstanceKey(name, source.port()))
                 .orElse(source);

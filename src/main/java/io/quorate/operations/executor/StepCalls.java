@@ -219,7 +219,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     public Call changeSource(Step.ChangeSource step) {
         return () -> {
             boolean isMariaDbGtid = step.positioning() == ReplicationChannel.Positioning.MARIADB_GTID;
-            Positioning positioning = positioning(step, isMariaDbGtid ? channelsKeepingMode() : Set.of());
+            Positioning positioning = positioning(step, isMariaDbGtid ? channelsKeepingGtidMode() : Set.of());
             Optional<BinlogCoordinates> binlogCoordinates = step.position().flatMap(results::resolve);
             if (step.position().isPresent() && binlogCoordinates.isEmpty()) {
                 return unknownCoordinatesError(step.position().get());
@@ -228,12 +228,12 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
             connection.changeSource(step.channel(), new SourceChange(step.source(), positioning, binlogCoordinates));
             binlogCoordinates
                     .filter(coordinates -> hasVerifiedCoordinates(step))
-                    .ifPresent(coordinates -> recordEquivalence(step, coordinates));
+                    .ifPresent(coordinates -> recordEquivalentCoordinates(step, coordinates));
             return Optional.empty();
         };
     }
 
-    private Set<String> channelsKeepingMode() throws ServerException {
+    private Set<String> channelsKeepingGtidMode() throws ServerException {
         ReplicationStatus status = connection.readStatus();
         return GtidModes.channelsKeepingMode(status.channels(), status.executed());
     }
@@ -245,7 +245,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
                 .isPresent();
     }
 
-    private void recordEquivalence(Step.ChangeSource step, BinlogCoordinates coordinates) {
+    private void recordEquivalentCoordinates(Step.ChangeSource step, BinlogCoordinates coordinates) {
         Optional.ofNullable(results.statuses().get(step.key()))
                 .flatMap(status -> status.channel(step.channel()))
                 .filter(previousChannel ->

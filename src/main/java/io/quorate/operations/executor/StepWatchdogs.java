@@ -10,12 +10,12 @@ import java.util.concurrent.ConcurrentHashMap;
 final class StepWatchdogs implements AutoCloseable {
 
     private final ServerStepsRun.Context context;
-    private final Duration limit;
+    private final Duration callTimeout;
     private final Map<InstanceKey, CallWatchdog> watchdogs = new ConcurrentHashMap<>();
 
     StepWatchdogs(ServerStepsRun.Context context, Duration stepTimeout) {
         this.context = context;
-        this.limit = stepTimeout.plus(context.timeouts().grace());
+        this.callTimeout = stepTimeout.plus(context.timeouts().grace());
     }
 
     /** Watches the connection until {@link #close}, unless it is watched already. Does not block. */
@@ -27,7 +27,7 @@ final class StepWatchdogs implements AutoCloseable {
                         context.connections().openForPing(key),
                         context.tasks(),
                         context.timeouts().pingInterval(),
-                        limit));
+                        callTimeout));
     }
 
     @Override

@@ -44,11 +44,12 @@ public final class EventHandover {
         if (!shouldMove || events.isEmpty()) {
             return Optional.empty();
         }
-        return cause().map(cause ->
-                "scheduled events of " + oldPrimary.key() + " cannot move to " + newPrimary.key() + ": " + cause);
+        return blockingCause()
+                .map(cause -> "scheduled events of " + oldPrimary.key() + " cannot move to " + newPrimary.key() + ": "
+                        + cause);
     }
 
-    private Optional<String> cause() {
+    private Optional<String> blockingCause() {
         for (Instance server : List.of(newPrimary, oldPrimary)) {
             if (server.events().access() != Access.FULL) {
                 return Optional.of("the account needs " + requiredPrivileges(server) + " on " + server.key());

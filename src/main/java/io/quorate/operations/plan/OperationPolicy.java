@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  * @param isExcludedFromPromotion matches the servers that are never chosen as the source of their siblings
  *     ({@code PromotionIgnoreHostnameFilters})
  * @param ranking chooses the replica that becomes the source of its siblings
- * @param movesEvents given a primary's key, returns the {@code moveScheduledEvents} setting of its cluster
+ * @param movesScheduledEvents given a primary's key, returns the {@code moveScheduledEvents} setting of its cluster
  */
 public record OperationPolicy(
         ReplicationCompatibility compatibility,
@@ -42,7 +42,7 @@ public record OperationPolicy(
         Predicate<InstanceKey> isExcludedFromPromotion,
         PseudoGtidSettings pseudoGtidSettings,
         ReplicaRanking ranking,
-        Predicate<InstanceKey> movesEvents) {
+        Predicate<InstanceKey> movesScheduledEvents) {
 
     public static final OperationPolicy DEFAULTS = new OperationPolicy(
             ReplicationCompatibility.DEFAULT,
@@ -111,18 +111,18 @@ public record OperationPolicy(
     }
 
     public OperationPolicy withRanking(ReplicaRanking newRanking) {
-        return copy(semiSync, pseudoGtidSettings, newRanking, movesEvents);
+        return copy(semiSync, pseudoGtidSettings, newRanking, movesScheduledEvents);
     }
 
-    public OperationPolicy withMovesEvents(Predicate<InstanceKey> newMovesEvents) {
-        return copy(semiSync, pseudoGtidSettings, ranking, newMovesEvents);
+    public OperationPolicy withMovesScheduledEvents(Predicate<InstanceKey> newMovesScheduledEvents) {
+        return copy(semiSync, pseudoGtidSettings, ranking, newMovesScheduledEvents);
     }
 
     private OperationPolicy copy(
             SemiSyncRule newSemiSync,
-            PseudoGtidSettings newSettings,
+            PseudoGtidSettings newPseudoGtidSettings,
             ReplicaRanking newRanking,
-            Predicate<InstanceKey> newMovesEvents) {
+            Predicate<InstanceKey> newMovesScheduledEvents) {
         return new OperationPolicy(
                 compatibility,
                 thresholds,
@@ -132,8 +132,8 @@ public record OperationPolicy(
                 newSemiSync,
                 useSuperReadOnly,
                 isExcludedFromPromotion,
-                newSettings,
+                newPseudoGtidSettings,
                 newRanking,
-                newMovesEvents);
+                newMovesScheduledEvents);
     }
 }

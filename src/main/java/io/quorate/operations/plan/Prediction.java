@@ -15,13 +15,13 @@ import java.util.TreeMap;
  * @param sources maps each server whose source changes to its new source, or to an empty value if it will have none
  * @param skipped the requested servers that the plan does not move, each with the reason
  * @param risks one sentence for each thing that may go wrong or be lost
- * @param chosen the server that the planner selected, if the operation selects one
+ * @param selectedServer the server that the planner selected, if the operation selects one
  */
 public record Prediction(
         SortedMap<InstanceKey, Optional<InstanceKey>> sources,
         SortedMap<InstanceKey, String> skipped,
         List<String> risks,
-        Optional<InstanceKey> chosen) {
+        Optional<InstanceKey> selectedServer) {
 
     public static final Prediction UNCHANGED =
             new Prediction(new TreeMap<>(), new TreeMap<>(), List.of(), Optional.empty());
@@ -48,19 +48,19 @@ public record Prediction(
     private Prediction withEntry(InstanceKey replica, Optional<InstanceKey> source) {
         SortedMap<InstanceKey, Optional<InstanceKey>> newSources = new TreeMap<>(sources);
         newSources.put(replica, source);
-        return new Prediction(newSources, skipped, risks, chosen);
+        return new Prediction(newSources, skipped, risks, selectedServer);
     }
 
     public Prediction withSkipped(Map<InstanceKey, String> additionalServers) {
         SortedMap<InstanceKey, String> newSkipped = new TreeMap<>(skipped);
         newSkipped.putAll(additionalServers);
-        return new Prediction(sources, newSkipped, risks, chosen);
+        return new Prediction(sources, newSkipped, risks, selectedServer);
     }
 
     public Prediction withRisks(List<String> additionalRisks) {
         List<String> newRisks = new ArrayList<>(risks);
         newRisks.addAll(additionalRisks);
-        return new Prediction(sources, skipped, newRisks, chosen);
+        return new Prediction(sources, skipped, newRisks, selectedServer);
     }
 
     public Prediction withChosen(InstanceKey key) {

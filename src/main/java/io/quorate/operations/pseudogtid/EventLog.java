@@ -51,7 +51,7 @@ public record EventLog(BinaryLogs logs, Kind kind, String channel, int chunkSize
         Optional<String> currentFile = Optional.of(file);
         while (currentFile.isPresent() && exists(currentFile.get())) {
             files.addFirst(currentFile.get());
-            currentFile = FileNumber.previous(currentFile.get());
+            currentFile = LogFileNames.previous(currentFile.get());
         }
         return List.copyOf(files);
     }
@@ -64,7 +64,7 @@ public record EventLog(BinaryLogs logs, Kind kind, String channel, int chunkSize
     /** Returns the file after the given file; empty if the given file is the newest. */
     Optional<String> nextFile(String file) throws ServerException {
         if (kind == Kind.RELAY_LOG) {
-            Optional<String> next = FileNumber.next(file);
+            Optional<String> next = LogFileNames.next(file);
             return next.isPresent() && exists(next.get()) ? next : Optional.empty();
         }
         return files().stream()

@@ -86,7 +86,7 @@ public final class LiveServerQueries implements ServerQueries {
     }
 
     @Override
-    public CompletionStage<Checked<Scripts>> transactions(
+    public CompletionStage<Checked<ScriptPage>> transactions(
             InstanceKey key, OracleGtidSet gtids, Optional<BinlogCoordinates> from, int maxCount) {
         ServerConnections connections = new ServerConnections(services.gateways());
         return CompletableFuture.supplyAsync(
@@ -109,12 +109,12 @@ public final class LiveServerQueries implements ServerQueries {
                         : Checked.of(BinlogCoordinates.binary(files.get(0), 4)));
     }
 
-    private static Checked<Scripts> readTransactions(
+    private static Checked<ScriptPage> readTransactions(
             BinaryLogs logs, InstanceKey key, OracleGtidSet gtids, BinlogCoordinates from, int maxCount) {
         TransactionScriptCollector collector = new TransactionScriptCollector(gtids, from.file(), maxCount);
         try {
             logs.replay(from, collector::accept);
-            return Checked.of(new Scripts(collector.scripts(), collector.nextPageStart()));
+            return Checked.of(new ScriptPage(collector.scripts(), collector.nextPageStart()));
         } catch (ServerException e) {
             return Checked.refused(
                     RefusalCode.UNREACHABLE,

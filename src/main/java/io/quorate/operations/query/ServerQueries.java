@@ -29,7 +29,7 @@ public interface ServerQueries {
      * @param from the {@code next} value of the previous page; empty for the first page
      * @param maxCount the page size
      */
-    CompletionStage<Checked<Scripts>> transactions(
+    CompletionStage<Checked<ScriptPage>> transactions(
             InstanceKey key, OracleGtidSet gtids, Optional<BinlogCoordinates> from, int maxCount);
 
     /**
@@ -37,7 +37,7 @@ public interface ServerQueries {
      *
      * @param next the start of the next page; empty on the last page
      */
-    record Scripts(List<TransactionScript> scripts, Optional<BinlogCoordinates> next) {}
+    record ScriptPage(List<TransactionScript> scripts, Optional<BinlogCoordinates> next) {}
 
     /**
      * Returns statements that stop the running replication threads, execute the given statement and restart the

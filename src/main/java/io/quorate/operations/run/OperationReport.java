@@ -133,7 +133,7 @@ public sealed interface OperationReport {
 
         @Override
         public Optional<InstanceKey> selectedServer() {
-            return prediction.chosen();
+            return prediction.selectedServer();
         }
     }
 }

@@ -2,7 +2,7 @@ package io.quorate.publishing.external;
 
 import io.quorate.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToKeyValueStores;
+import io.quorate.config.mapping.KeyValueSettingsMapper;
 import io.quorate.kv.Publication;
 import io.quorate.kv.Publisher;
 import io.quorate.kv.StoreHealth;
@@ -49,12 +49,12 @@ public final class PrimaryPublisher implements AutoCloseable {
     private static final Duration CHANGE_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration INITIAL_DELAY = Duration.ofSeconds(15);
     private static final Duration LEADERSHIP_POLL_INTERVAL = Duration.ofMillis(50);
-    private static final int SERIES_ID_BYTES = 4;
+    private static final int STORE_ID_BYTES = 4;
 
     private final ReplicatedLog log;
     private final StoredPrimaries primaries;
     private final Publisher publisher;
-    private final PrimarySubmission submission;
+    private final StoredPrimaryUpdater storedPrimaryUpdater;
     private final ScheduledExecutorService timer = PeriodicTask.newDaemonScheduler("kv-primaries");
 
     private final List<ReplicatedLog.Subscription> subscriptions = new ArrayList<>();
@@ -72,11 +72,14 @@ public final class PrimaryPublisher implements AutoCloseable {
     private ClusterRegistry lastSeenClusters = ClusterRegistry.EMPTY;
 
     private PrimaryPublisher(
-            ReplicatedLog log, StoredPrimaries primaries, Publisher publisher, PrimarySubmission submission) {
+            ReplicatedLog log,
+            StoredPrimaries primaries,
+            Publisher publisher,
+            StoredPrimaryUpdater storedPrimaryUpdater) {
         this.log = log;
         this.primaries = primaries;
         this.publisher = publisher;
-        this.submission = submission;
+        this.storedPrimaryUpdater = storedPrimaryUpdater;
     }
 
     /**
@@ -93,11 +96,14 @@ public final class PrimaryPublisher implements AutoCloseable {
         String prefix = configuration.get(PublishingKeys.KV_CLUSTER_MASTER_PREFIX);
         boolean isObserveOnly = configuration.get(RecoveryKeys.OBSERVE_ONLY);
         Publisher publisher = Publisher.start(
-                isObserveOnly ? List.of() : ToKeyValueStores.stores(configuration),
+                isObserveOnly ? List.of() : KeyValueSettingsMapper.stores(configuration),
                 new PublicationRecorder(log, prefix, clock),
                 clock);
         PrimaryPublisher primaryPublisher = new PrimaryPublisher(
-                log, new StoredPrimaries(prefix), publisher, new PrimarySubmission(log, readModel, hostNames, prefix));
+                log,
+                new StoredPrimaries(prefix),
+                publisher,
+                new StoredPrimaryUpdater(log, readModel, hostNames, prefix));
         if (!isObserveOnly) {
             primaryPublisher.subscribeAndSchedule();
         }
@@ -123,7 +129,7 @@ public final class PrimaryPublisher implements AutoCloseable {
                 && isCheckQueued.compareAndSet(false, true)) {
             runAsync(() -> {
                 isCheckQueued.set(false);
-                submission.updateClusters();
+                storedPrimaryUpdater.updateClusters();
             });
         }
         KeyValues store = state.keyValues();
@@ -137,7 +143,7 @@ public final class PrimaryPublisher implements AutoCloseable {
         }
         if (!changedPublications.isEmpty() && log.leadership().isLeader()) {
             publisher.publish(changedPublications);
-            runAsync(() -> submission.addMissingAddresses(changedPublications));
+            runAsync(() -> storedPrimaryUpdater.addMissingAddresses(changedPublications));
         }
     }
 
@@ -193,23 +199,25 @@ public final class PrimaryPublisher implements AutoCloseable {
     }
 
     private void publishAll() {
-        ensureSeriesId();
+        ensureStoreId();
         publisher.publish(primaries.all(log.state().keyValues()));
     }
 
     /**
      * Creates the random ID of the replicated store (the "series ID") if there is none yet. The ID keeps this store's
-     * version stamps from being compared with those of another store. Keys written earlier are published once the ID exists.
+     * version stamps from being compared with those of another store. Keys written earlier are published once the ID
+     * exists.
      */
-    private void ensureSeriesId() {
-        if (log.state().keyValues().get(StoredPrimaries.SERIES_KEY).isPresent()) {
+    private void ensureStoreId() {
+        if (log.state().keyValues().get(StoredPrimaries.STORE_ID_KEY).isPresent()) {
             return;
         }
-        byte[] bytes = new byte[SERIES_ID_BYTES];
+        byte[] bytes = new byte[STORE_ID_BYTES];
         new SecureRandom().nextBytes(bytes);
         TreeMap<String, String> entries = new TreeMap<>();
-        entries.put(StoredPrimaries.SERIES_KEY, HexFormat.of().formatHex(bytes));
-        log.propose(new WriteKeyValues(List.of(Condition.absent(StoredPrimaries.SERIES_KEY)), entries, new TreeSet<>()))
+        entries.put(StoredPrimaries.STORE_ID_KEY, HexFormat.of().formatHex(bytes));
+        log.propose(new WriteKeyValues(
+                        List.of(Condition.absent(StoredPrimaries.STORE_ID_KEY)), entries, new TreeSet<>()))
                 .whenComplete((outcome, failure) -> {
                     if (failure != null) {
                         LOG.warn(
@@ -221,14 +229,14 @@ public final class PrimaryPublisher implements AutoCloseable {
 
     private void updateChangedClustersIfLeader() {
         if (log.leadership().isLeader()) {
-            runLoggingFailure(submission::updateChangedClusters);
+            runLoggingFailure(storedPrimaryUpdater::updateChangedClusters);
         }
     }
 
     private void republish() {
         runLoggingFailure(() -> {
             if (log.leadership().isLeader()) {
-                submission.updateClusters();
+                storedPrimaryUpdater.updateClusters();
                 publishAll();
             }
         });

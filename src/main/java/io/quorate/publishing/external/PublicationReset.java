@@ -36,8 +36,8 @@ public final class PublicationReset {
         }
         String seriesId = HexFormat.of().toHexDigits(new SecureRandom().nextInt());
         changes.add(new KeyValueChange.WriteKeyValues(
-                unchangedCondition(StoredPrimaries.SERIES_KEY, currentStore),
-                new TreeMap<>(Map.of(StoredPrimaries.SERIES_KEY, seriesId)),
+                unchangedCondition(StoredPrimaries.STORE_ID_KEY, currentStore),
+                new TreeMap<>(Map.of(StoredPrimaries.STORE_ID_KEY, seriesId)),
                 new TreeSet<>()));
         return changes;
     }

@@ -33,8 +33,8 @@ final class PublishBeforeHooks implements RecoveryServices.Hooks {
     }
 
     @Override
-    public RecoveryServices.Hooks ofSet(String name) {
-        return new PublishBeforeHooks(publisher, hooks.ofSet(name));
+    public RecoveryServices.Hooks forHookSet(String name) {
+        return new PublishBeforeHooks(publisher, hooks.forHookSet(name));
     }
 
     @Override

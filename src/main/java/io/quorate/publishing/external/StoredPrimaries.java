@@ -22,7 +22,7 @@ import java.util.TreeSet;
 record StoredPrimaries(String prefix) {
 
     /** The key of the series ID, which uniquely identifies this key-value store; see {@link Stamp#series}. */
-    static final String SERIES_KEY = "quorate/series";
+    static final String STORE_ID_KEY = "quorate/series";
 
     /**
      * The publications of all clusters. Empty while the store has no series ID, because stamps cannot be compared
@@ -42,7 +42,7 @@ record StoredPrimaries(String prefix) {
         }
         Set<String> baseKeys = new TreeSet<>();
         for (KeyWrite write : writes.get()) {
-            if (write.key().equals(SERIES_KEY)) {
+            if (write.key().equals(STORE_ID_KEY)) {
                 return all(store);
             }
             if (write.key().startsWith(prefix)) {
@@ -62,7 +62,7 @@ record StoredPrimaries(String prefix) {
     }
 
     private static List<Publication> publications(Set<String> baseKeys, KeyValues store) {
-        Optional<String> seriesId = store.get(SERIES_KEY);
+        Optional<String> seriesId = store.get(STORE_ID_KEY);
         List<Publication> publications = new ArrayList<>();
         if (seriesId.isPresent()) {
             baseKeys.forEach(

@@ -58,7 +58,7 @@ public final class AppliedState<S> {
             metadata = metadata.with(decoded);
         }
         if (machine.usesExtendedSessions(state)) {
-            sessions = sessions.extended();
+            sessions = sessions.withExtendedLimits();
         }
         if (command.request().isPresent()) {
             sessions = sessions.withResult(command.request().get(), result, timestampMillis);

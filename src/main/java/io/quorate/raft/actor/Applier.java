@@ -50,7 +50,7 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
     record Capture(ActorRef<Event> replyTo) implements Command {}
 
     /** Drops waiters that have already completed or timed out. */
-    enum Sweep implements Command {
+    enum DropFinishedWaiters implements Command {
         INSTANCE
     }
 
@@ -108,7 +108,7 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
                 .onMessage(AwaitIndex.class, this::onAwaitIndex)
                 .onMessage(Restore.class, this::onRestore)
                 .onMessage(Capture.class, this::onCapture)
-                .onMessage(Sweep.class, sweep -> onSweep())
+                .onMessage(DropFinishedWaiters.class, sweep -> onSweep())
                 .build();
     }
 

@@ -195,13 +195,13 @@ final class CoreDriver {
         output.proposalResults().forEach(requests::complete);
         output.snapshotToRestore().ifPresent(this::restoreSnapshot);
         output.applyUpToIndex().ifPresent(this::apply);
-        output.reads().forEach(answer -> requests.complete(answer, this::answerReader));
+        output.readAnswers().forEach(answer -> requests.complete(answer, this::answerReader));
         output.leadership().ifPresent(this::publishLeadership);
-        output.changes().stream()
+        output.membershipChangeAnswers().stream()
                 .filter(answer -> !changes.shouldRetry(answer, System.nanoTime()))
                 .forEach(requests::complete);
-        output.transfers().forEach(requests::complete);
-        output.chunk().ifPresent(this::receiveChunk);
+        output.leadershipTransferAnswers().forEach(requests::complete);
+        output.receivedSnapshotChunk().ifPresent(this::receiveChunk);
         output.snapshotTransfersToStop().forEach(snapshots::stop);
         output.snapshotTransfersToStart().forEach(this::startSnapshotTransfer);
         if (output.wantsSnapshot() && isSnapshotWorthwhile()) {
@@ -387,7 +387,11 @@ final class CoreDriver {
         Optional<NodeId> leader = state.leader();
         snapshots.onChunk(chunk).ifPresent(progress -> {
             SnapshotAck ack = new SnapshotAck(
-                    state.term(), chunk.snapshot().index(), progress.nextOffset(), /* installed= */ false, chunk.round());
+                    state.term(),
+                    chunk.snapshot().index(),
+                    progress.nextOffset(),
+                    /* installed= */ false,
+                    chunk.round());
             leader.ifPresent(to -> router.send(to, new Payload.Protocol(ack), System.nanoTime()));
             progress.completedSnapshot().ifPresent(completeSnapshot -> {
                 StoredSnapshot bytes = new StoredSnapshot(completeSnapshot.content());

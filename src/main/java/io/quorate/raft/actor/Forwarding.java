@@ -109,7 +109,10 @@ final class Forwarding {
             }
         });
         return new Input.Proposal(
-                requestNumber, Optional.of(forwardedProposal.request()), forwardedProposal.data(), /* isForwarded= */ true);
+                requestNumber,
+                Optional.of(forwardedProposal.request()),
+                forwardedProposal.data(),
+                /* isForwarded= */ true);
     }
 
     /**
@@ -201,7 +204,7 @@ final class Forwarding {
             }
 
             @Override
-            public boolean isDone() {
+            public boolean isAbandoned() {
                 return answer.isDone();
             }
         };
@@ -250,7 +253,7 @@ final class Forwarding {
             }
 
             @Override
-            public boolean isDone() {
+            public boolean isAbandoned() {
                 // The core answers every request, so the callback is always removed.
                 return false;
             }

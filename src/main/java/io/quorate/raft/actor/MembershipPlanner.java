@@ -257,7 +257,7 @@ final class MembershipPlanner {
             String address = String.valueOf(lastHello.hello().labels().get(RaftNodeSettings.ADDRESS));
             boolean isKnownAddress = address.equals(member.labels().get(RaftNodeSettings.ADDRESS))
                     || settings.nodes().contains(new Peer(member.id(), address));
-            boolean othersHaveQuorum = configuration.without(member.id()).isMajority(isActivePredicate(state, now))
+            boolean othersHaveQuorum = configuration.without(member.id()).isMajority(respondedRecently(state, now))
                     || configuration.without(member.id()).voters().isEmpty();
             return isKnownAddress && othersHaveQuorum && !lastHello.isDuplicateProcess(now)
                     ? Optional.of(new MembershipChange.ReplaceIncarnation(member.id(), lastHello.incarnation()))
@@ -356,12 +356,12 @@ final class MembershipPlanner {
                 .map(Member::id)
                 .filter(id ->
                         settings.nodes().stream().noneMatch(peer -> peer.id().equals(id)))
-                .filter(id -> configuration.without(id).isMajority(isActivePredicate(state, now)))
+                .filter(id -> configuration.without(id).isMajority(respondedRecently(state, now)))
                 .<MembershipChange>map(MembershipChange.Remove::new)
                 .findFirst();
     }
 
-    private Predicate<Member> isActivePredicate(RaftState state, long now) {
+    private Predicate<Member> respondedRecently(RaftState state, long now) {
         long timeoutNanos = settings.raft().electionTimeout().toNanos();
         return member -> {
             PeerStatus status = state.peers().get(member.id());

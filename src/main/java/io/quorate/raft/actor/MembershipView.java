@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The leader's view of the members. The leader reads it from its Raft state, and a follower uses the leader's latest report.
- * A report is valid only in the term in which it was sent.
+ * The leader's view of the members. The leader reads it from its Raft state, and a follower uses the leader's latest
+ * report. A report is valid only in the term in which it was sent.
  *
  * @param lastReport empty until a leader has sent a report
  * @param receivedAtNanos monotonic time

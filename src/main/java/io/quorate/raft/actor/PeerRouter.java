@@ -48,7 +48,7 @@ final class PeerRouter {
     private final RaftNodeSettings settings;
     private Incarnation incarnation;
     private final RaftTransport transport;
-    private final long connectionId;
+    private final long senderRunId;
 
     private Optional<Configuration> configuration = Optional.empty();
     private Optional<RaftClusterId> clusterId = Optional.empty();
@@ -63,11 +63,11 @@ final class PeerRouter {
     private long sequence;
     private final Set<String> loggedSubjects = new HashSet<>();
 
-    PeerRouter(RaftNodeSettings settings, Incarnation incarnation, RaftTransport transport, long connectionId) {
+    PeerRouter(RaftNodeSettings settings, Incarnation incarnation, RaftTransport transport, long senderRunId) {
         this.settings = settings;
         this.incarnation = incarnation;
         this.transport = transport;
-        this.connectionId = connectionId;
+        this.senderRunId = senderRunId;
     }
 
     /**
@@ -123,7 +123,7 @@ final class PeerRouter {
                         incarnation,
                         settings.address(),
                         to,
-                        connectionId,
+                        senderRunId,
                         ++sequence,
                         nowNanos),
                 payload);

@@ -30,12 +30,12 @@ final class PendingRequests {
         void refused(String reason);
 
         /** Whether the caller has stopped waiting, so that this callback can be dropped. */
-        boolean isDone();
+        boolean isAbandoned();
     }
 
     private long lastRequestNumber;
     private final Map<Long, ProposalCallback> proposals = new HashMap<>();
-    private final Map<Long, List<CompletableFuture<Void>>> readers = new HashMap<>();
+    private final Map<Long, List<CompletableFuture<Void>>> readBarriers = new HashMap<>();
     private final Map<Long, Callback> callbacks = new HashMap<>();
 
     long add(ProposalCallback callback) {
@@ -44,7 +44,7 @@ final class PendingRequests {
     }
 
     long add(List<CompletableFuture<Void>> barriers) {
-        readers.put(++lastRequestNumber, List.copyOf(barriers));
+        readBarriers.put(++lastRequestNumber, List.copyOf(barriers));
         return lastRequestNumber;
     }
 
@@ -72,7 +72,7 @@ final class PendingRequests {
      * @param onGranted called for each reader with the index that must be applied before it may read
      */
     void complete(Output.ReadAnswer answer, java.util.function.BiConsumer<Long, CompletableFuture<Void>> onGranted) {
-        List<CompletableFuture<Void>> waitingReaders = readers.remove(answer.readId());
+        List<CompletableFuture<Void>> waitingReaders = readBarriers.remove(answer.readId());
         if (waitingReaders == null) {
             return;
         }
@@ -132,7 +132,7 @@ final class PendingRequests {
 
     /** Drops callbacks whose callers have stopped waiting, because the leader may have failed without replying. */
     void removeAbandonedCallbacks() {
-        callbacks.values().removeIf(Callback::isDone);
+        callbacks.values().removeIf(Callback::isAbandoned);
     }
 
     int pendingCallbackCount() {
@@ -141,12 +141,13 @@ final class PendingRequests {
 
     /** Call when the node stops. */
     void failAll(String reason) {
-        readers.values()
+        readBarriers
+                .values()
                 .forEach(waitingReaders ->
                         waitingReaders.forEach(reader -> reader.completeExceptionally(new NotProposed(reason))));
         callbacks.values().forEach(callback -> callback.failed(reason, true));
         proposals.values().forEach(callback -> callback.refused(reason, Optional.empty()));
-        readers.clear();
+        readBarriers.clear();
         callbacks.clear();
         proposals.clear();
     }

@@ -51,7 +51,8 @@ final class PeriodicTasks {
      */
     private static final int HEARTBEATS_PER_MEMBERSHIP_VIEW = 10;
 
-    private static final long SWEEP_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long HOUSEKEEPING_INTERVAL_NANOS =
+            Duration.ofSeconds(5).toNanos();
 
     private final CoreDriver driver;
     private final Forwarding forwarding;
@@ -62,7 +63,7 @@ final class PeriodicTasks {
     private final RaftClusterId newClusterId = new RaftClusterId(UUID.randomUUID());
     private long nextHelloAt;
     private long nextMembershipCheckAt;
-    private long nextSweepAt;
+    private long nextHousekeepingAt;
     private long nextMembershipViewAt;
     private boolean isChangePending;
     private CompletableFuture<Bytes> metadataProposal = CompletableFuture.completedFuture(Bytes.EMPTY);
@@ -77,7 +78,7 @@ final class PeriodicTasks {
         long now = System.nanoTime();
         nextHelloAt = now;
         nextMembershipCheckAt = now;
-        nextSweepAt = now;
+        nextHousekeepingAt = now;
         nextMembershipViewAt = now;
     }
 
@@ -116,12 +117,12 @@ final class PeriodicTasks {
                             * driver.settings().raft().heartbeat().toNanos();
             sendMembershipView(now);
         }
-        if (now - nextSweepAt >= 0) {
-            nextSweepAt = now + SWEEP_INTERVAL_NANOS;
+        if (now - nextHousekeepingAt >= 0) {
+            nextHousekeepingAt = now + HOUSEKEEPING_INTERVAL_NANOS;
             reachabilityTracker
                     .check(otherMembers(), driver.router()::lastMessageAtNanos, now)
                     .forEach(this::logReachability);
-            driver.applier().tell(Applier.Sweep.INSTANCE);
+            driver.applier().tell(Applier.DropFinishedWaiters.INSTANCE);
             driver.requests().removeAbandonedCallbacks();
         }
     }

@@ -114,7 +114,7 @@ final class PublishedState<S> {
         return failureFuture;
     }
 
-    List<Consumer<S>> appliedListeners() {
+    List<Consumer<S>> applyListeners() {
         return applyListeners;
     }
 

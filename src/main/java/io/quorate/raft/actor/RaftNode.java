@@ -43,30 +43,30 @@ public final class RaftNode<S> {
      * A state and its position in the log.
      *
      * @param index the last applied entry
-     * @param stampMillis the timestamp that the leader gave that entry
+     * @param timestampMillis the timestamp that the leader gave that entry
      */
-    public record StateAtIndex<S>(S state, long index, long stampMillis) {}
+    public record StateAtIndex<S>(S state, long index, long timestampMillis) {}
 
     private final RaftNodeSettings settings;
-    private final StateMachine<S> machine;
+    private final StateMachine<S> stateMachine;
     private final Function<ActorContext<?>, RaftTransport> transportFactory;
     private final PublishedState<S> publishedState;
     private final Deadlines deadlines;
     private volatile Optional<ActorRef<RaftActor.Command>> actor = Optional.empty();
 
-    public RaftNode(RaftNodeSettings settings, StateMachine<S> machine) {
-        this(settings, machine, ArteryTransport::start);
+    public RaftNode(RaftNodeSettings settings, StateMachine<S> stateMachine) {
+        this(settings, stateMachine, ArteryTransport::start);
     }
 
     /** Uses the given transport instead of Artery. */
     public RaftNode(
             RaftNodeSettings settings,
-            StateMachine<S> machine,
+            StateMachine<S> stateMachine,
             Function<ActorContext<?>, RaftTransport> transportFactory) {
         this.settings = settings;
-        this.machine = machine;
+        this.stateMachine = stateMachine;
         this.transportFactory = transportFactory;
-        this.publishedState = new PublishedState<>(machine.empty());
+        this.publishedState = new PublishedState<>(stateMachine.empty());
         this.deadlines = new Deadlines(settings.proposalTimeout());
     }
 
@@ -74,7 +74,7 @@ public final class RaftNode<S> {
     public Behavior<Void> behavior() {
         return Behaviors.setup(context -> {
             ActorRef<RaftActor.Command> ref = context.spawn(
-                    Startup.create(settings, machine, publishedState, transportFactory.apply(context), deadlines),
+                    Startup.create(settings, stateMachine, publishedState, transportFactory.apply(context), deadlines),
                     "replica",
                     DispatcherSelector.fromConfig("quorate.raft-replica"));
             context.watch(ref);
@@ -206,8 +206,8 @@ public final class RaftNode<S> {
      * unsubscribes.
      */
     public Runnable onApplied(Consumer<S> listener) {
-        publishedState.appliedListeners().add(listener);
-        return () -> publishedState.appliedListeners().remove(listener);
+        publishedState.applyListeners().add(listener);
+        return () -> publishedState.applyListeners().remove(listener);
     }
 
     /**

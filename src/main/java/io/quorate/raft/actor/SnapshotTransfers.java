@@ -99,7 +99,7 @@ final class SnapshotTransfers {
     }
 
     /** Returns the chunks that may be sent now. */
-    List<OutgoingChunk> nextChunks(long nowNanos, long term, long round) {
+    List<OutgoingChunk> nextChunks(long nowNanos, long term, long heartbeatRound) {
         if (senders.isEmpty()) {
             return List.of();
         }
@@ -109,7 +109,7 @@ final class SnapshotTransfers {
         refilledAtNanos = nowNanos;
         List<OutgoingChunk> chunks = new ArrayList<>();
         for (Map.Entry<NodeId, ChunkSender> entry : senders.entrySet()) {
-            for (SnapshotChunk chunk : entry.getValue().nextChunks(nowNanos, budgetBytes, term, round)) {
+            for (SnapshotChunk chunk : entry.getValue().nextChunks(nowNanos, budgetBytes, term, heartbeatRound)) {
                 budgetBytes -= chunk.data().size();
                 chunks.add(new OutgoingChunk(entry.getKey(), chunk));
             }

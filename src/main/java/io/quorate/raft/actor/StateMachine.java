@@ -25,7 +25,8 @@ public interface StateMachine<S> {
 
     /**
      * Whether {@code Sessions}, the table of command results by request ID, may use the larger limits of
-     * {@code Sessions.withExtendedLimits()}. Return true only if every node that reaches this state supports those limits.
+     * {@code Sessions.withExtendedLimits()}. Return true only if every node that reaches this state supports those
+     * limits.
      */
     default boolean usesExtendedSessions(S state) {
         return false;

@@ -35,7 +35,7 @@ final class FollowerReplication {
                 throw Invariants.violation(
                         state, "the log of " + from + " conflicts with committed entry " + trimmedRequest.prevIndex());
             }
-            Rollbacks.onAppend(step, request);
+            Rollbacks.finishRejoinIfCaughtUp(step, request);
             reject(step, from, trimmedRequest);
             return;
         }
@@ -43,7 +43,7 @@ final class FollowerReplication {
         long verifiedIndex =
                 trimmedRequest.prevIndex() + trimmedRequest.entries().size();
         Commitment.updateFromLeader(step, Math.min(request.commit(), verifiedIndex));
-        Rollbacks.onAppend(step, request);
+        Rollbacks.finishRejoinIfCaughtUp(step, request);
         accept(step, from, request, verifiedIndex);
     }
 

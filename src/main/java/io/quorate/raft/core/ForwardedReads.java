@@ -36,7 +36,7 @@ final class ForwardedReads {
     static void onResponse(Step step, ReadIndexResponse response) {
         long readId = response.context() - step.state.readIdOffset;
         if (response.granted() && step.state.forwardedReads.remove(readId) != null) {
-            step.out.reads.add(new Output.ReadAnswer.Granted(readId, response.index()));
+            step.out.readAnswers.add(new Output.ReadAnswer.Granted(readId, response.index()));
         }
     }
 
@@ -69,6 +69,6 @@ final class ForwardedReads {
     }
 
     private static void refuse(Step step, long readId, String reason) {
-        step.out.reads.add(new Output.ReadAnswer.Refused(readId, reason));
+        step.out.readAnswers.add(new Output.ReadAnswer.Refused(readId, reason));
     }
 }

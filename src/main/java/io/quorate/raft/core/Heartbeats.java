@@ -17,7 +17,8 @@ final class Heartbeats {
         if (step.now - leaderState.nextHeartbeatAt >= 0) {
             startRound(step);
         }
-        long quorumContactAt = leaderState.rounds.confirmedRoundStartedAt().orElse(leaderState.electedAt);
+        long quorumContactAt =
+                leaderState.heartbeatRounds.confirmedRoundStartedAt().orElse(leaderState.electedAt);
         if (step.now - quorumContactAt > step.raftTimeouts.quorumTimeout() && step.now - leaderState.graceUntil >= 0) {
             Roles.stepDown(
                     step,
@@ -30,9 +31,9 @@ final class Heartbeats {
     /** Sends a new round of heartbeats to all peers. */
     static void startRound(Step step) {
         LeaderState leaderState = step.leaderState();
-        leaderState.rounds.begin(step.now);
+        leaderState.heartbeatRounds.begin(step.now);
         leaderState.nextHeartbeatAt = step.now + step.raftTimeouts.heartbeat();
-        Reads.onRound(step);
+        Reads.onHeartbeatRoundStarted(step);
         Transfers.onHeartbeat(step);
         leaderState.peers.forEach((id, progress) -> Replication.sendHeartbeat(step, id, progress));
         confirmRound(step);
@@ -40,7 +41,7 @@ final class Heartbeats {
 
     /** Confirms the latest round that a majority has acknowledged. */
     static void confirmRound(Step step) {
-        Rounds rounds = step.leaderState().rounds;
+        Rounds rounds = step.leaderState().heartbeatRounds;
         step.state
                 .configuration()
                 .ifPresent(configuration ->
@@ -58,7 +59,7 @@ final class Heartbeats {
             return OptionalLong.empty();
         }
         LeaderState leaderState = state.leaderState.orElseThrow();
-        OptionalLong leaseStart = leaderState.rounds.leaseStart();
+        OptionalLong leaseStart = leaderState.heartbeatRounds.leaseStart();
         if (leaseStart.isEmpty()
                 || Transfers.isTimeoutNowSent(state)
                 || state.commitIndex < leaderState.firstIndexOfTerm) {
@@ -69,7 +70,7 @@ final class Heartbeats {
 
     private static long ackedRound(Step step, Member member) {
         if (step.isSelf(member)) {
-            return step.leaderState().rounds.current();
+            return step.leaderState().heartbeatRounds.current();
         }
         Progress progress = step.leaderState().peers.get(member.id());
         return progress != null && progress.isAdmittedAs(member) ? progress.ackedRound : 0;

@@ -17,7 +17,7 @@ final class LeaderState {
     /** The other members, including a removed member until its removal is committed. */
     final NavigableMap<NodeId, Progress> peers;
 
-    final Rounds rounds;
+    final Rounds heartbeatRounds;
     /** Reads that wait for a round of heartbeats, oldest first. */
     final List<PendingRead> reads;
     /** The membership change whose entry is not committed yet. */
@@ -42,12 +42,12 @@ final class LeaderState {
             long firstIndexOfTerm,
             long electedAt,
             NavigableMap<NodeId, Progress> peers,
-            Rounds rounds,
+            Rounds heartbeatRounds,
             List<PendingRead> reads) {
         this.firstIndexOfTerm = firstIndexOfTerm;
         this.electedAt = electedAt;
         this.peers = peers;
-        this.rounds = rounds;
+        this.heartbeatRounds = heartbeatRounds;
         this.reads = reads;
         this.graceUntil = electedAt;
     }
@@ -55,8 +55,8 @@ final class LeaderState {
     LeaderState copy() {
         NavigableMap<NodeId, Progress> copiedPeers = new TreeMap<>();
         peers.forEach((id, progress) -> copiedPeers.put(id, progress.copy()));
-        LeaderState copy =
-                new LeaderState(firstIndexOfTerm, electedAt, copiedPeers, rounds.copy(), new ArrayList<>(reads));
+        LeaderState copy = new LeaderState(
+                firstIndexOfTerm, electedAt, copiedPeers, heartbeatRounds.copy(), new ArrayList<>(reads));
         copy.pendingChange = pendingChange;
         copy.nextHeartbeatAt = nextHeartbeatAt;
         copy.commitIndexAwaitedByFollowers = commitIndexAwaitedByFollowers;

@@ -23,7 +23,8 @@ final class MembershipChanges {
         }
         Optional<String> failureReason = failureReason(step);
         if (failureReason.isPresent()) {
-            step.out.changes.add(new Output.ChangeAnswer.Failed(request.requestNumber(), failureReason.get(), /* isOutcomeUnknown= */ false));
+            step.out.membershipChangeAnswers.add(new Output.ChangeAnswer.Failed(
+                    request.requestNumber(), failureReason.get(), /* isOutcomeUnknown= */ false));
             return;
         }
         Optional<String> deferralReason = deferralReason(step);
@@ -59,7 +60,7 @@ final class MembershipChanges {
             return;
         }
         leaderState.pendingChange.ifPresent(
-                change -> step.out.changes.add(new Output.ChangeAnswer.Done(change.requestNumber())));
+                change -> step.out.membershipChangeAnswers.add(new Output.ChangeAnswer.Done(change.requestNumber())));
         leaderState.pendingChange = Optional.empty();
         Configuration configuration = state.configuration().orElseThrow();
         dropRemovedPeers(step, configuration);
@@ -84,8 +85,10 @@ final class MembershipChanges {
     static void failPendingChange(Step step) {
         step.leaderState()
                 .pendingChange
-                .ifPresent(change -> step.out.changes.add(new Output.ChangeAnswer.Failed(
-                        change.requestNumber(), "leadership was lost before the change was committed", /* isOutcomeUnknown= */ true)));
+                .ifPresent(change -> step.out.membershipChangeAnswers.add(new Output.ChangeAnswer.Failed(
+                        change.requestNumber(),
+                        "leadership was lost before the change was committed",
+                        /* isOutcomeUnknown= */ true)));
         step.leaderState().pendingChange = Optional.empty();
     }
 
@@ -116,10 +119,10 @@ final class MembershipChanges {
     }
 
     private static void defer(Step step, long requestNumber, String reason) {
-        step.out.changes.add(new Output.ChangeAnswer.Deferred(requestNumber, reason));
+        step.out.membershipChangeAnswers.add(new Output.ChangeAnswer.Deferred(requestNumber, reason));
     }
 
     private static void refuse(Step step, long requestNumber, String reason) {
-        step.out.changes.add(new Output.ChangeAnswer.Refused(requestNumber, reason));
+        step.out.membershipChangeAnswers.add(new Output.ChangeAnswer.Refused(requestNumber, reason));
     }
 }

@@ -17,9 +17,9 @@ final class Outbox {
     final List<NodeId> snapshotTransfersToStart = new ArrayList<>();
     final List<NodeId> snapshotTransfersToStop = new ArrayList<>();
     final List<Output.ProposalResult> proposalResults = new ArrayList<>();
-    final List<Output.ReadAnswer> reads = new ArrayList<>();
-    final List<Output.ChangeAnswer> changes = new ArrayList<>();
-    final List<Output.TransferAnswer> transfers = new ArrayList<>();
+    final List<Output.ReadAnswer> readAnswers = new ArrayList<>();
+    final List<Output.ChangeAnswer> membershipChangeAnswers = new ArrayList<>();
+    final List<Output.TransferAnswer> leadershipTransferAnswers = new ArrayList<>();
     Optional<SnapshotMeta> snapshotToRestore = Optional.empty();
     Optional<SnapshotChunk> chunk = Optional.empty();
     boolean wantsSnapshot;
@@ -72,8 +72,8 @@ final class Outbox {
                 wantsSnapshot,
                 leadership,
                 List.copyOf(proposalResults),
-                List.copyOf(reads),
-                List.copyOf(changes),
-                List.copyOf(transfers));
+                List.copyOf(readAnswers),
+                List.copyOf(membershipChangeAnswers),
+                List.copyOf(leadershipTransferAnswers));
     }
 }

@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param sendAfterPersist messages that report a vote, a term or stored entries, and must wait for the disk
  * @param applyUpToIndex the new commit index, up to which entries may be applied; empty if it has not changed
  * @param snapshotToRestore a snapshot that the state machine must restore before it applies further entries
- * @param chunk a snapshot chunk from the current leader, which the caller stores and acknowledges
+ * @param receivedSnapshotChunk a snapshot chunk from the current leader, which the caller stores and acknowledges
  * @param snapshotTransfersToStart the nodes to which the caller must start sending the newest stored snapshot
  * @param snapshotTransfersToStop the nodes whose snapshot transfer must be cancelled
  * @param wantsSnapshot whether the log has grown enough for a snapshot of the applied state
@@ -33,15 +33,15 @@ public record Output(
         List<Outbound> sendAfterPersist,
         Optional<Long> applyUpToIndex,
         Optional<SnapshotMeta> snapshotToRestore,
-        Optional<SnapshotChunk> chunk,
+        Optional<SnapshotChunk> receivedSnapshotChunk,
         List<NodeId> snapshotTransfersToStart,
         List<NodeId> snapshotTransfersToStop,
         boolean wantsSnapshot,
         Optional<Leadership> leadership,
         List<ProposalResult> proposalResults,
-        List<ReadAnswer> reads,
-        List<ChangeAnswer> changes,
-        List<TransferAnswer> transfers) {
+        List<ReadAnswer> readAnswers,
+        List<ChangeAnswer> membershipChangeAnswers,
+        List<TransferAnswer> leadershipTransferAnswers) {
 
     public record Outbound(NodeId to, Message message) {}
 

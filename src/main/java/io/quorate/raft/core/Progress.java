@@ -7,7 +7,10 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The leader's replication state for one peer: nextIndex and matchIndex (Raft paper, figure 2), and the messages in flight. */
+/**
+ * The leader's replication state for one peer: nextIndex and matchIndex (Raft paper, figure 2), and the messages in
+ * flight.
+ */
 final class Progress {
 
     /** The replication mode used for this peer. */

@@ -126,7 +126,7 @@ public final class RaftCore {
         if (input instanceof Input.LogReportReceived received) {
             Rollbacks.onReport(step, received.from(), received.report());
         } else if (input instanceof Input.Rejoining) {
-            Rollbacks.onRejoin(step);
+            Rollbacks.beginRejoin(step);
         } else if (input instanceof Input.IncarnationRenewed) {
             Rollbacks.onIncarnationRenewed(step);
         } else if (input instanceof Input.AvoidAsTransferTargets avoid) {

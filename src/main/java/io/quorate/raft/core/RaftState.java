@@ -157,7 +157,7 @@ public final class RaftState {
     /** The heartbeat round for snapshot messages: a leader's current round, or the last one a follower received. */
     public long round() {
         return state.leaderState
-                .map(leaderState -> leaderState.rounds.current())
+                .map(leaderState -> leaderState.heartbeatRounds.current())
                 .orElse(state.latestLeaderRound.roundIn(state.term()));
     }
 

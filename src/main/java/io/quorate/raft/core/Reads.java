@@ -33,12 +33,12 @@ final class Reads {
      * Assigns the waiting reads to the new heartbeat round. No read is assigned until an entry of the leader's own term
      * is committed, because until then the leader's commit index may be behind.
      */
-    static void onRound(Step step) {
+    static void onHeartbeatRoundStarted(Step step) {
         LeaderState leaderState = step.leaderState();
         if (step.state.commitIndex >= leaderState.firstIndexOfTerm) {
             leaderState.reads.replaceAll(read -> read.round().isPresent()
                     ? read
-                    : read.assignedToRound(leaderState.rounds.current(), step.state.commitIndex));
+                    : read.assignedToRound(leaderState.heartbeatRounds.current(), step.state.commitIndex));
         }
     }
 
@@ -90,7 +90,7 @@ final class Reads {
     }
 
     private static void answerConfirmed(Step step) {
-        long confirmedRound = step.leaderState().rounds.confirmed();
+        long confirmedRound = step.leaderState().heartbeatRounds.confirmed();
         step.leaderState().reads.removeIf(read -> {
             boolean isConfirmed = read.isConfirmedBy(confirmedRound);
             if (isConfirmed) {
@@ -106,7 +106,7 @@ final class Reads {
                     Math.max(step.leaderState().commitIndexAwaitedByFollowers, index);
             step.out.sendNow(read.from().get(), new ReadIndexResponse(step.state.term(), read.readId(), true, index));
         } else {
-            step.out.reads.add(new Output.ReadAnswer.Granted(read.readId(), index));
+            step.out.readAnswers.add(new Output.ReadAnswer.Granted(read.readId(), index));
         }
     }
 
@@ -114,7 +114,7 @@ final class Reads {
         if (read.from().isPresent()) {
             step.out.sendNow(read.from().get(), new ReadIndexResponse(step.state.term(), read.readId(), false, 0));
         } else {
-            step.out.reads.add(new Output.ReadAnswer.Refused(read.readId(), reason));
+            step.out.readAnswers.add(new Output.ReadAnswer.Refused(read.readId(), reason));
         }
     }
 }

@@ -78,7 +78,7 @@ final class Replication {
         }
         Heartbeats.confirmRound(step);
         Commitment.advance(step);
-        Transfers.onProgress(step);
+        Transfers.sendTimeoutNowIfCaughtUp(step);
     }
 
     /** Sends a last message to a removed peer, to tell it that its removal is committed. */
@@ -121,7 +121,7 @@ final class Replication {
                     step.state, id + " acknowledged entry " + index + ", but the log ends at " + lastIndex);
         }
         if (index > progress.matchIndex) {
-            progress.matchRound = step.leaderState().rounds.current();
+            progress.matchRound = step.leaderState().heartbeatRounds.current();
         }
         progress.recordMatch(index, step.now);
         progress.catchUp =
@@ -252,7 +252,7 @@ final class Replication {
     private static void send(Step step, NodeId id, Progress progress, long prevIndex, List<Entry> entries) {
         MutableState state = step.state;
         long term = prevIndex == 0 ? 0 : state.log().termAt(prevIndex).orElseThrow();
-        long round = step.leaderState().rounds.current();
+        long round = step.leaderState().heartbeatRounds.current();
         step.out.sendNow(id, new AppendRequest(state.term(), prevIndex, term, entries, state.commitIndex, round));
         progress.sentCommitIndex =
                 Math.max(progress.sentCommitIndex, Math.min(state.commitIndex, prevIndex + entries.size()));

@@ -41,7 +41,7 @@ final class Rollbacks {
                                 .toList());
     }
 
-    static void onRejoin(Step step) {
+    static void beginRejoin(Step step) {
         if (!step.isLeader()) {
             step.state.rejoin = Optional.of(Rejoin.begin(step.now));
         }
@@ -73,7 +73,7 @@ final class Rollbacks {
             Roles.stepDown(step, "this node has a new storage identity");
         }
         blockVoteInTerm(step, state.term(), "");
-        onRejoin(step);
+        beginRejoin(step);
     }
 
     /**
@@ -94,7 +94,7 @@ final class Rollbacks {
      * Checks whether this node has caught up with the leader. The committed entry must be from the leader's own term,
      * because only then does the commit index cover all earlier terms (§5.4.2).
      */
-    static void onAppend(Step step, AppendRequest request) {
+    static void finishRejoinIfCaughtUp(Step step, AppendRequest request) {
         MutableState state = step.state;
         if (state.rejoin.isEmpty()) {
             return;

@@ -21,7 +21,12 @@ final class Snapshots {
         if (chunk.term() < state.term()) {
             step.out.sendNow(
                     from,
-                    new SnapshotAck(state.term(), chunk.snapshot().index(), 0, /* installed= */ false, FollowerReplication.NO_ROUND));
+                    new SnapshotAck(
+                            state.term(),
+                            chunk.snapshot().index(),
+                            0,
+                            /* installed= */ false,
+                            FollowerReplication.NO_ROUND));
             return;
         }
         FollowerReplication.onLeaderContact(step, from, chunk.term(), chunk.round());
@@ -83,6 +88,10 @@ final class Snapshots {
         step.out.sendAfterPersist(
                 to,
                 new SnapshotAck(
-                        state.term(), snapshot.index(), 0, /* installed= */ true, state.latestLeaderRound.roundIn(state.term())));
+                        state.term(),
+                        snapshot.index(),
+                        0,
+                        /* installed= */ true,
+                        state.latestLeaderRound.roundIn(state.term())));
     }
 }

@@ -26,7 +26,7 @@ final class Ticks {
     private static void onPause(Step step) {
         long graceUntil = step.now + 2 * step.raftTimeouts.heartbeat();
         step.state.leaderState.ifPresent(leaderState -> {
-            leaderState.rounds.invalidateLease();
+            leaderState.heartbeatRounds.invalidateLease();
             leaderState.graceUntil = graceUntil;
         });
         if (step.state.electionDeadline - graceUntil < 0) {

@@ -25,14 +25,15 @@ final class Transfers {
     /** Handles a transfer request. If the target is already the leader, the request succeeds at once. */
     static void onTransfer(Step step, Input.Transfer request) {
         if (step.isLeader() && step.state.transfer.isEmpty() && request.to().equals(Optional.of(step.self))) {
-            step.out.transfers.add(new Output.TransferAnswer.Done(request.requestNumber(), step.self));
+            step.out.leadershipTransferAnswers.add(new Output.TransferAnswer.Done(request.requestNumber(), step.self));
             return;
         }
         Optional<NodeId> target = request.to()
                 .or(() -> TransferTargets.mostAdvancedVoter(step))
                 .filter(id -> TransferTargets.isEligible(step, id));
         if (!step.isLeader()) {
-            step.out.transfers.add(new Output.TransferAnswer.Failed(request.requestNumber(), step.notLeaderReason()));
+            step.out.leadershipTransferAnswers.add(
+                    new Output.TransferAnswer.Failed(request.requestNumber(), step.notLeaderReason()));
         } else if (step.state.transfer.isPresent()) {
             refuse(
                     step,
@@ -52,7 +53,7 @@ final class Transfers {
     }
 
     private static void refuse(Step step, long requestNumber, String reason) {
-        step.out.transfers.add(new Output.TransferAnswer.Refused(requestNumber, reason));
+        step.out.leadershipTransferAnswers.add(new Output.TransferAnswer.Refused(requestNumber, reason));
     }
 
     /** Stops this node from leading for a while. A leader transfers leadership, or steps down if there is no target. */
@@ -73,16 +74,16 @@ final class Transfers {
     }
 
     /** Sends {@code TimeoutNow} once the target has the last entry. */
-    static void onProgress(Step step) {
+    static void sendTimeoutNowIfCaughtUp(Step step) {
         MutableState state = step.state;
         if (!step.isLeader() || state.transfer.isEmpty() || isTimeoutNowSent(state)) {
             return;
         }
         Progress target = step.leaderState().peers.get(state.transfer.get().target());
         if (target != null && target.matchIndex == state.log().lastIndex()) {
-            step.leaderState().rounds.invalidateLease();
-            state.transfer = state.transfer.map(transfer ->
-                    transfer.withLastValidRound(step.leaderState().rounds.current() + RESERVED_ROUNDS));
+            step.leaderState().heartbeatRounds.invalidateLease();
+            state.transfer = state.transfer.map(transfer -> transfer.withLastValidRound(
+                    step.leaderState().heartbeatRounds.current() + RESERVED_ROUNDS));
             sendTimeoutNow(step);
         }
     }
@@ -110,7 +111,7 @@ final class Transfers {
                 state.transfer.filter(transfer -> state.term() > transfer.term() && state.leader.isPresent());
         finishedTransfer
                 .flatMap(Transfer::requestNumber)
-                .ifPresent(requestNumber -> step.out.transfers.add(outcome(step, requestNumber)));
+                .ifPresent(requestNumber -> step.out.leadershipTransferAnswers.add(outcome(step, requestNumber)));
         if (finishedTransfer.isPresent()) {
             state.transfer = Optional.empty();
         }
@@ -133,7 +134,7 @@ final class Transfers {
      * election timeout.
      */
     static void handOverAfterRemoval(Step step) {
-        long round = step.leaderState().rounds.current();
+        long round = step.leaderState().heartbeatRounds.current();
         TransferTargets.mostAdvancedVoter(step)
                 .ifPresent(
                         target -> step.out.sendNow(target, new TimeoutNow(step.state.term(), round + RESERVED_ROUNDS)));
@@ -147,7 +148,7 @@ final class Transfers {
                 step.now + step.raftTimeouts.election(),
                 OptionalLong.empty(),
                 stepsDownOnFailure));
-        onProgress(step);
+        sendTimeoutNowIfCaughtUp(step);
     }
 
     private static void sendTimeoutNow(Step step) {
@@ -185,9 +186,9 @@ final class Transfers {
         LeaderState leaderState = step.leaderState();
         leaderState.nextPriorityCheckAt =
                 step.now + 10 * PRIORITY_CHECK_ELECTION_TIMEOUTS * step.raftTimeouts.election();
-        transfer.lastValidRound().ifPresent(leaderState.rounds::skipTo);
+        transfer.lastValidRound().ifPresent(leaderState.heartbeatRounds::skipTo);
         Heartbeats.startRound(step);
-        step.state.latestLeaderRound = LatestLeaderRound.of(step.state.term(), leaderState.rounds.current());
+        step.state.latestLeaderRound = LatestLeaderRound.of(step.state.term(), leaderState.heartbeatRounds.current());
     }
 
     private static Output.TransferAnswer outcome(Step step, long requestNumber) {
@@ -208,7 +209,8 @@ final class Transfers {
                 step.now + PRIORITY_CHECK_ELECTION_TIMEOUTS * step.raftTimeouts.election();
         if (step.leaderState().pendingChange.isEmpty()
                 && step.state.commitIndex >= step.leaderState().firstIndexOfTerm) {
-            TransferTargets.preferredVoter(step).ifPresent(id -> begin(step, Optional.empty(), id, /* stepsDownOnFailure= */ false));
+            TransferTargets.preferredVoter(step)
+                    .ifPresent(id -> begin(step, Optional.empty(), id, /* stepsDownOnFailure= */ false));
         }
     }
 }

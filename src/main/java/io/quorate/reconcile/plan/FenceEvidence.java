@@ -35,15 +35,15 @@ public record FenceEvidence(ServerStatus status, Function<InstanceKey, Optional<
     /**
      * Whether an operator has made the fenced server the primary again, by making the successor replicate from it.
      *
-     * @param isPromotionApplied whether a failover resets replication on the successor. Without that reset, or if the
-     *     servers are co-primaries, the successor keeps its old channel to this server. That channel alone then does
-     *     not prove that an operator has acted
+     * @param failoverResetsReplication whether a failover resets replication on the successor. Without that reset, or
+     *     if the servers are co-primaries, the successor keeps its old channel to this server. That channel alone then
+     *     does not prove that an operator has acted
      */
-    public boolean isPrimaryAgain(boolean isPromotionApplied) {
+    public boolean isPrimaryAgain(boolean failoverResetsReplication) {
         if (status.primary().equals(status.key())) {
             return true;
         }
-        boolean successorKeepsChannel = !isPromotionApplied || status.role() == Role.CO_PRIMARY;
+        boolean successorKeepsChannel = !failoverResetsReplication || status.role() == Role.CO_PRIMARY;
         return serverLookup
                 .apply(status.primary())
                 .filter(successor ->

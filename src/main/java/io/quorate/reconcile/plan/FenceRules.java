@@ -33,7 +33,7 @@ public final class FenceRules {
      * Whether these rules apply to a server with this status. A replica that still has to be repointed is handled by
      * {@link RepointRules}.
      */
-    public static boolean isTracked(ServerStatus status) {
+    public static boolean appliesTo(ServerStatus status) {
         return status.isUnresolved() && status.state() != State.REPOINT_PENDING;
     }
 
@@ -46,7 +46,7 @@ public final class FenceRules {
     }
 
     private static Optional<FenceRules> of(ServerFacts facts) {
-        return facts.status().filter(FenceRules::isTracked).map(status -> new FenceRules(facts, status));
+        return facts.status().filter(FenceRules::appliesTo).map(status -> new FenceRules(facts, status));
     }
 
     private Optional<ServerRepair> nextRepair() {
@@ -77,10 +77,10 @@ public final class FenceRules {
                 .flatMap(Observation::lastChecked)
                 .orElse(facts.now())
                 .minus(server.uptime());
-        boolean wasChangedBySql = facts.startTimeWhenLastReadOnly()
+        boolean wasMadeWritableWithoutRestart = facts.startTimeWhenLastReadOnly()
                 .filter(previousStartTime -> serverStartTime.isBefore(previousStartTime.plus(UPTIME_PRECISION)))
                 .isPresent();
-        return Optional.of(new ServerRepair.EnforceFence(status, server, wasChangedBySql));
+        return Optional.of(new ServerRepair.EnforceFence(status, server, wasMadeWritableWithoutRestart));
     }
 
     private Optional<ServerRepair> repairForReturnedServer(Instance server) {
@@ -107,7 +107,7 @@ public final class FenceRules {
         return status.state() != State.REPLACING
                         && !isRecoveryRunning()
                         && evidence.isPrimaryAgain(
-                                facts.policy(status).promotion().isApplied())
+                                facts.policy(status).promotion().appliesMySqlPromotion())
                 ? Optional.of(new ServerRepair.ReleasePrimary(status))
                 : Optional.empty();
     }

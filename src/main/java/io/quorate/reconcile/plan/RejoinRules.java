@@ -32,7 +32,8 @@ final class RejoinRules {
     }
 
     /**
-     * The recovery that replaced this server or failed to repoint it; empty if the server may no longer rejoin automatically.
+     * The recovery that replaced this server or failed to repoint it; empty if the server may no longer rejoin
+     * automatically.
      *
      * @param rejoinPeriod the period after the recovery's end in which a server may rejoin automatically; zero
      *     disables automatic rejoin

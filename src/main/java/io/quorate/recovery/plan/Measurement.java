@@ -101,7 +101,7 @@ public record Measurement(
     }
 
     /** Replaces the set of stalled candidates. */
-    public Measurement withStalled(Map<InstanceKey, String> threadStates) {
+    public Measurement withStalledCandidates(Map<InstanceKey, String> threadStates) {
         return new Measurement(positions, failures, excludedCandidates, connectingReplicas, threadStates);
     }
 

@@ -15,8 +15,8 @@ import java.util.function.Function;
  * The successor of a failed primary, and the steps of the failover. If {@code catchUp}, {@code promotion} or
  * {@code makeWritable} fails, no server counts as promoted.
  *
- * @param catchUp lets the successor execute all transactions that it can get; until the catch-up ends, the failover can be
- *     abandoned by restarting the stopped replicas
+ * @param catchUp lets the successor execute all transactions that it can get; until the catch-up ends, the failover can
+ *     be abandoned by restarting the stopped replicas
  * @param promotion disconnects the successor from its source permanently
  * @param makeWritable empty if the policy leaves that step to hooks or other tools
  * @param repointing points the other replicas at the successor

@@ -295,19 +295,19 @@ public record RecoveryPolicy(
     /**
      * What is done to the promoted server.
      *
-     * @param isApplied {@code ApplyMySQLPromotionAfterMasterFailover}: run {@code RESET REPLICA ALL} and make the
-     *     server writable
+     * @param appliesMySqlPromotion {@code ApplyMySQLPromotionAfterMasterFailover}: run {@code RESET REPLICA ALL} and
+     *     make the server writable
      * @param detachesIfNotApplied {@code MasterFailoverDetachReplicaMasterHost}: if that promotion is off, detach
      *     the server from its old source
      * @param movesScheduledEvents {@code MoveScheduledEvents}: run scheduled events on the new primary instead of the
      *     old one
      */
-    public record Promotion(boolean isApplied, boolean detachesIfNotApplied, boolean movesScheduledEvents) {
+    public record Promotion(boolean appliesMySqlPromotion, boolean detachesIfNotApplied, boolean movesScheduledEvents) {
 
         public static final Promotion DEFAULT = new Promotion(true, false);
 
-        public Promotion(boolean isApplied, boolean detachesIfNotApplied) {
-            this(isApplied, detachesIfNotApplied, true);
+        public Promotion(boolean appliesMySqlPromotion, boolean detachesIfNotApplied) {
+            this(appliesMySqlPromotion, detachesIfNotApplied, true);
         }
     }
 

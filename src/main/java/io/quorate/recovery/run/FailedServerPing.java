@@ -20,7 +20,7 @@ public final class FailedServerPing implements AutoCloseable {
     private static final Duration REPLY_TIMEOUT = Duration.ofMillis(400);
 
     /** The initial wait for a ping. A nearby server accepts a connection and answers within this time. */
-    private static final Duration NEARBY_TIMEOUT = Duration.ofMillis(250);
+    private static final Duration INITIAL_WAIT = Duration.ofMillis(250);
 
     /** How long a ping to a hung server stays in flight. */
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(10);
@@ -48,14 +48,14 @@ public final class FailedServerPing implements AutoCloseable {
      */
     public boolean isReachable() {
         CompletableFuture<Boolean> pendingPing = currentPing();
-        Duration wait = remainingNearbyTimeout();
+        Duration wait = remainingInitialWait();
         do {
             if (wait.toMillis() > 0) {
                 tasks.waitFor(pendingPing, wait);
             }
             wait = isPingUnsent
-                    ? NEARBY_TIMEOUT
-                    : server.replyWaitTime().map(REPLY_TIMEOUT::minus).orElseGet(this::remainingNearbyTimeout);
+                    ? INITIAL_WAIT
+                    : server.replyWaitTime().map(REPLY_TIMEOUT::minus).orElseGet(this::remainingInitialWait);
         } while (!pendingPing.isDone() && wait.toMillis() > 0);
         return pendingPing.getNow(false);
     }
@@ -92,8 +92,8 @@ public final class FailedServerPing implements AutoCloseable {
         }
     }
 
-    private Duration remainingNearbyTimeout() {
-        return NEARBY_TIMEOUT.minusNanos(tasks.nanoTime() - sentNanos);
+    private Duration remainingInitialWait() {
+        return INITIAL_WAIT.minusNanos(tasks.nanoTime() - sentNanos);
     }
 
     @Override

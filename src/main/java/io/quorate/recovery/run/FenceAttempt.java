@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  */
 public final class FenceAttempt {
 
-    private static final Duration RETRY_PERIOD_LIMIT = Duration.ofMinutes(1);
+    private static final Duration MAX_RETRY_DURATION = Duration.ofMinutes(1);
 
     private final RecoveryServices services;
     private final Plan plan;
@@ -35,9 +35,9 @@ public final class FenceAttempt {
         this.services = services;
         this.plan = plan;
         this.server = plan.servers().iterator().next();
-        this.guard = hasUnresolvedStatus() ? lease.and(this::reasonToStopFencing) : lease;
+        this.guard = isNeitherRejoinedNorReleased() ? lease.and(this::reasonToStopFencing) : lease;
         this.timeline = timeline;
-        this.deadline = services.tasks().instant().plus(RETRY_PERIOD_LIMIT);
+        this.deadline = services.tasks().instant().plus(MAX_RETRY_DURATION);
     }
 
     /** Runs the plan once, and returns false if it should be run again. Blocks. */
@@ -76,10 +76,10 @@ public final class FenceAttempt {
      * again.
      */
     private Optional<String> reasonToStopFencing() {
-        return hasUnresolvedStatus() ? Optional.empty() : Optional.of(server + " is no longer fenced");
+        return isNeitherRejoinedNorReleased() ? Optional.empty() : Optional.of(server + " is no longer fenced");
     }
 
-    private boolean hasUnresolvedStatus() {
+    private boolean isNeitherRejoinedNorReleased() {
         return services.log()
                 .state()
                 .recoveries()

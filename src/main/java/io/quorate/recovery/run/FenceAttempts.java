@@ -33,7 +33,7 @@ public final class FenceAttempts {
         void close();
     }
 
-    private final Map<InstanceKey, CompletableFuture<Boolean>> latestLockReleases = new ConcurrentHashMap<>();
+    private final Map<InstanceKey, CompletableFuture<Boolean>> releaseOfLatestLockByServer = new ConcurrentHashMap<>();
     private volatile Consumer<FenceAttempt> retryHandler = attempt -> {};
 
     /** The timeline message that explains why {@link #fenceCandidate} is called. */
@@ -86,12 +86,12 @@ public final class FenceAttempts {
     /** Waits briefly until no other task of this node is fencing the server. */
     public FenceLock acquireLock(InstanceKey server, Tasks tasks) {
         CompletableFuture<Boolean> lockReleased = new CompletableFuture<>();
-        CompletableFuture<Boolean> previousRelease = latestLockReleases.put(server, lockReleased);
+        CompletableFuture<Boolean> previousRelease = releaseOfLatestLockByServer.put(server, lockReleased);
         if (previousRelease != null) {
             tasks.waitFor(previousRelease, LOCK_TIMEOUT);
         }
         return () -> {
-            latestLockReleases.remove(server, lockReleased);
+            releaseOfLatestLockByServer.remove(server, lockReleased);
             lockReleased.complete(true);
         };
     }

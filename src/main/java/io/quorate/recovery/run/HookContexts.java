@@ -31,7 +31,13 @@ public final class HookContexts {
      * so that flag is false; this can be wrong only for a recovery that an operator requested.
      */
     public static HookContext of(RecoveryRecord recovery, RecoveryPolicy policy, String node) {
-        return of(recovery.failure(), Optional.of(recovery.kind()), /* isDowntimed= */ false, recovery.uid(), policy, node);
+        return of(
+                recovery.failure(),
+                Optional.of(recovery.kind()),
+                /* isDowntimed= */ false,
+                recovery.uid(),
+                policy,
+                node);
     }
 
     private static HookContext of(

@@ -99,7 +99,7 @@ public final class RecoveryContext implements AutoCloseable {
 
     /** The hook set that the cluster's policy names. */
     public RecoveryServices.Hooks hooks() {
-        return services.hooks().ofSet(policy.hookSet());
+        return services.hooks().forHookSet(policy.hookSet());
     }
 
     /**

@@ -27,10 +27,10 @@ public sealed interface RecoveryOutcome {
     record Interrupted(String uid, String reason) implements RecoveryOutcome {}
 
     /** A takeover command was refused for all these reasons, and changed nothing. */
-    record Refused(List<Refusal> obstacles) implements RecoveryOutcome {
+    record Refused(List<Refusal> refusals) implements RecoveryOutcome {
 
         public Refused {
-            obstacles = List.copyOf(obstacles);
+            refusals = List.copyOf(refusals);
         }
 
         public static Refused of(Refusal obstacle) {

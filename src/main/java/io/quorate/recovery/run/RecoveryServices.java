@@ -47,7 +47,7 @@ public record RecoveryServices(
         HookResult run(HookPoint point, HookValues values, Consumer<HookEvent> listener);
 
         /** The hooks of the named hook set. Returns this object if the name is empty or unknown. */
-        default Hooks ofSet(String name) {
+        default Hooks forHookSet(String name) {
             return this;
         }
     }

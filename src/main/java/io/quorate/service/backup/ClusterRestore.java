@@ -120,8 +120,10 @@ final class ClusterRestore {
                 "policySettings",
                 savedCluster.settings(),
                 existingCluster.map(ClusterRegistry.Entry::settings).orElseGet(TreeMap::new),
-                (setting, value) -> new ClusterChange.SetPolicy(id, /* replacesAll= */ false, new TreeMap<>(Map.of(setting, value))),
-                setting -> new ClusterChange.SetPolicy(id, /* replacesAll= */ false, new TreeMap<>(Map.of(setting, ""))));
+                (setting, value) -> new ClusterChange.SetPolicy(
+                        id, /* replacesAll= */ false, new TreeMap<>(Map.of(setting, value))),
+                setting ->
+                        new ClusterChange.SetPolicy(id, /* replacesAll= */ false, new TreeMap<>(Map.of(setting, ""))));
         plan.reconcile(
                 "clusterDowntimes",
                 asMap(id, activeDowntime(savedCluster)),

@@ -149,7 +149,7 @@ record MetadataRestore(RestorePlan plan) {
         plan.countRestored("servers", missingServers.size());
     }
 
-    void addKeys(String primaryPrefix) {
+    void addKeyValues(String primaryPrefix) {
         Map<String, String> savedPairs = clientEntries(plan.savedState, primaryPrefix);
         Map<String, String> currentPairs = clientEntries(plan.currentState, primaryPrefix);
         plan.addBatches(

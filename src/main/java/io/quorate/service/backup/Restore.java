@@ -32,12 +32,12 @@ import java.util.function.Function;
  * therefore safe, and running it again applies the remaining changes. The methods block.
  *
  * @param probe probes a server without discovering it; empty if the server is unreachable
- * @param primaryPrefix {@code KVClusterMasterPrefix}
+ * @param primaryKeyPrefix {@code KVClusterMasterPrefix}
  */
 public record Restore(
         ReplicatedLog log,
         Function<InstanceKey, CompletionStage<Optional<Instance>>> probe,
-        String primaryPrefix,
+        String primaryKeyPrefix,
         InstantSource clock) {
 
     /** Changes are proposed without waiting for earlier commits, until this many bytes are pending. */
@@ -52,7 +52,7 @@ public record Restore(
                 && state.metadata().equals(ServerMetadata.EMPTY)
                 && !state.recoveries().areRecoveriesDisabled()
                 && state.recoveries().recoveries().isEmpty()
-                && MetadataRestore.clientEntries(state, primaryPrefix).isEmpty();
+                && MetadataRestore.clientEntries(state, primaryKeyPrefix).isEmpty();
     }
 
     /** What {@link #run} would do. */
@@ -112,7 +112,7 @@ public record Restore(
         metadata.addRegistrations();
         history.addAudits();
         history.addTopologies();
-        metadata.addKeys(primaryPrefix);
+        metadata.addKeyValues(primaryKeyPrefix);
         if (!plan.keysToRemove(
                         "recoveriesDisabled",
                         recoverySwitchAsMap(plan.savedState),

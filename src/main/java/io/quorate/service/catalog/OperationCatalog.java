@@ -96,43 +96,43 @@ public final class OperationCatalog {
                             "relocate replica below",
                             "Moves a replica below another server, by any safe method",
                             args -> new Relocate(args.key(), args.target()))
-                    .v1("relocate relocate-below", "Instance %s relocated below %s"),
+                    .withV1Command("relocate relocate-below", "Instance %s relocated below %s"),
             kind(
                             "rejoin server below",
                             "Makes a former primary that is back online replicate from its successor",
                             args -> new Rejoin(args.key(), args.target(), args.get(CLONED)),
                             CLONED)
-                    .v1("rejoin", "Instance %s rejoined below %s")
-                    .v1("rejoin/", "Instance %s rejoined"),
+                    .withV1Command("rejoin", "Instance %s rejoined below %s")
+                    .withV1Command("rejoin/", "Instance %s rejoined"),
             kind(
                             "move-by-gtid replica below",
                             "Moves a replica below another server by GTID",
                             args -> new MoveByGtid(args.key(), args.target()))
-                    .v1("move-below-gtid move-gtid", "Instance %s moved below %s by GTID"),
+                    .withV1Command("move-below-gtid move-gtid", "Instance %s moved below %s by GTID"),
             kind(
                             "move-below replica sibling",
                             "Moves a replica below its sibling by binlog coordinates",
                             args -> new MoveBelow(args.key(), args.target()))
-                    .v1("move-below", "Instance %s moved below %s"),
+                    .withV1Command("move-below", "Instance %s moved below %s"),
             kind(
                             "move-equivalent replica below",
                             "Moves a stopped replica using recorded equivalent coordinates",
                             args -> new MoveEquivalent(args.key(), args.target()))
-                    .v1("move-equivalent", "Instance %s moved below %s by equivalent coordinates"),
+                    .withV1Command("move-equivalent", "Instance %s moved below %s by equivalent coordinates"),
             kind("move-up replica", "Moves a replica up one level", args -> new MoveUp(args.key()))
-                    .v1("move-up", "Instance %s moved up"),
+                    .withV1Command("move-up", "Instance %s moved up"),
             kind(
                             "repoint replica below?",
                             "Points a replica at a source with identical binary logs",
                             args -> new Repoint(args.key(), args.optionalTarget()))
-                    .v1("repoint", "Instance %s repointed at %s")
-                    .v1("repoint/", "Instance %s repointed at its master"),
+                    .withV1Command("repoint", "Instance %s repointed at %s")
+                    .withV1Command("repoint/", "Instance %s repointed at its master"),
             kind("detach replica", "Reversibly invalidates a replica's source host", args -> new Detach(args.key()))
-                    .v1(
+                    .withV1Command(
                             "detach-replica detach-slave detach-replica-master-host detach-slave-master-host",
                             "Instance %s detached from its master"),
             kind("reattach replica", "Undoes a detach", args -> new Reattach(args.key()))
-                    .v1(
+                    .withV1Command(
                             "reattach-replica reattach-slave reattach-replica-master-host reattach-slave-master-host",
                             "Instance %s reattached to its master"),
             kind(
@@ -140,13 +140,16 @@ public final class OperationCatalog {
                             "Moves a server's replicas below another server, by any safe method",
                             args -> new RelocateReplicas(args.key(), args.target(), args.get(PATTERN)),
                             PATTERN)
-                    .v1("relocate-replicas relocate-slaves", Result.MOVED, "Relocated %3$d replicas of %s below %s"),
+                    .withV1Command(
+                            "relocate-replicas relocate-slaves",
+                            Result.MOVED,
+                            "Relocated %3$d replicas of %s below %s"),
             kind(
                             "move-replicas-by-gtid source below",
                             "Moves a server's replicas below another server by GTID",
                             args -> new MoveReplicasByGtid(args.key(), args.target(), args.get(PATTERN)),
                             PATTERN)
-                    .v1(
+                    .withV1Command(
                             "move-replicas-gtid move-slaves-gtid",
                             Result.NEW_SOURCE,
                             "Moved %3$d replicas of %s below %s by GTID"),
@@ -155,40 +158,40 @@ public final class OperationCatalog {
                             "Moves a server's replicas up one level",
                             args -> new MoveReplicasUp(args.key(), args.get(PATTERN)),
                             PATTERN)
-                    .v1("move-up-replicas move-up-slaves", Result.MOVED, "Moved up %3$d replicas of %s"),
+                    .withV1Command("move-up-replicas move-up-slaves", Result.MOVED, "Moved up %3$d replicas of %s"),
             kind(
                             "repoint-replicas source below",
                             "Points a server's replicas at a source with identical binary logs",
                             args -> new RepointReplicas(args.key(), args.target(), args.get(PATTERN)),
                             PATTERN)
-                    .v1(
+                    .withV1Command(
                             "repoint-replicas repoint-slaves repoint-replicas/ repoint-slaves/",
                             Result.MOVED,
                             "Repointed %3$d replicas of %s"),
             kind("take-siblings replica", "Moves a replica's siblings below it", args -> new TakeSiblings(args.key()))
-                    .v1("take-siblings enslave-siblings", "Took %3$d siblings of %s"),
+                    .withV1Command("take-siblings enslave-siblings", "Took %3$d siblings of %s"),
             kind(
                             "take-source replica",
                             "Swaps a replica with its intermediate source",
                             args -> new TakeSource(args.key()))
-                    .v1("take-master enslave-master", "Instance %s took its master"),
+                    .withV1Command("take-master enslave-master", "Instance %s took its master"),
             kind(
                             "make-co-primary replica",
                             "Makes the primary replicate from one of its replicas",
                             args -> new MakeCoPrimary(args.key()))
-                    .v1("make-co-master", "Instance %s is co-master of its master now"),
+                    .withV1Command("make-co-master", "Instance %s is co-master of its master now"),
             kind(
                             "make-local-source replica",
                             "Replaces an intermediate source with one of its replicas",
                             args -> new MakeLocalSource(args.key()))
-                    .v1("make-local-master", "Instance %s is a local master now"),
+                    .withV1Command("make-local-master", "Instance %s is a local master now"),
             kind(
                             "make-primary replica",
                             "Promotes a replica of a dead primary without running a recovery",
                             args -> new MakePrimary(args.key()))
-                    .v1("make-master", "Instance %s is the master now"),
+                    .withV1Command("make-master", "Instance %s is the master now"),
             kind("regroup source", "Moves a server's replicas below the best of them", args -> new Regroup(args.key()))
-                    .v1(
+                    .withV1Command(
                             "regroup-replicas regroup-slaves regroup-replicas-gtid regroup-slaves-gtid",
                             Result.PROMOTED,
                             "promoted; moved %3$d replicas of %s below it"),
@@ -196,7 +199,7 @@ public final class OperationCatalog {
                             "regroup-binlog-servers source",
                             "Moves a server's binlog servers below the most advanced one",
                             args -> new RegroupBinlogServers(args.key()))
-                    .v1(
+                    .withV1Command(
                             "regroup-replicas-bls regroup-slaves-bls",
                             Result.PROMOTED,
                             "promoted; moved %3$d replicas of %s below it"),
@@ -204,7 +207,7 @@ public final class OperationCatalog {
                             "regroup-by-matching source",
                             "Moves a server's replicas below the best of them by Pseudo-GTID",
                             args -> new RegroupByMatching(args.key()))
-                    .v1(
+                    .withV1Command(
                             "regroup-replicas-pgtid regroup-slaves-pgtid",
                             Result.PROMOTED,
                             "promoted; moved %3$d replicas of %s below it"),
@@ -212,65 +215,68 @@ public final class OperationCatalog {
                             "match replica below",
                             "Moves a replica below another server by Pseudo-GTID",
                             args -> new Match(args.key(), args.target()))
-                    .v1("match match-below", "Instance %s matched below %s"),
+                    .withV1Command("match match-below", "Instance %s matched below %s"),
             kind("match-up replica", "Moves a replica up one level by Pseudo-GTID", args -> new MatchUp(args.key()))
-                    .v1("match-up", "Instance %s matched up"),
+                    .withV1Command("match-up", "Instance %s matched up"),
             kind(
                             "rematch replica",
                             "Recomputes a replica's coordinates by Pseudo-GTID",
                             args -> new Rematch(args.key()))
-                    .v1("rematch", "Instance %s matched below its master anew"),
+                    .withV1Command("rematch", "Instance %s matched below its master anew"),
             kind(
                             "match-replicas source below",
                             "Moves a server's replicas below another server by Pseudo-GTID",
                             args -> new MatchReplicas(args.key(), args.target(), args.get(PATTERN)),
                             PATTERN)
-                    .v1("match-replicas match-slaves", Result.NEW_SOURCE, "Matched %3$d replicas of %s below %s"),
+                    .withV1Command(
+                            "match-replicas match-slaves", Result.NEW_SOURCE, "Matched %3$d replicas of %s below %s"),
             kind(
                             "match-replicas-up source",
                             "Moves a server's replicas up one level by Pseudo-GTID",
                             args -> new MatchReplicasUp(args.key(), args.get(PATTERN)),
                             PATTERN)
-                    .v1("match-up-replicas match-up-slaves", Result.NEW_SOURCE, "Matched up %3$d replicas of %s"),
+                    .withV1Command(
+                            "match-up-replicas match-up-slaves", Result.NEW_SOURCE, "Matched up %3$d replicas of %s"),
             kind(
                             "start-replica key",
                             "Starts both replication threads and checks that they run",
                             args -> new StartReplica(args.key(), args.get(RESTART)),
                             RESTART)
-                    .v1("start-replica start-slave", "Replica started: %s", Map.of("isRestart", "false"))
-                    .v1("restart-replica restart-slave", "Replica restarted: %s", Map.of("isRestart", "true")),
+                    .withV1Command("start-replica start-slave", "Replica started: %s", Map.of("isRestart", "false"))
+                    .withV1Command(
+                            "restart-replica restart-slave", "Replica restarted: %s", Map.of("isRestart", "true")),
             kind("stop-replica key", "Stops both replication threads", args -> new StopReplica(args.key()))
-                    .v1("stop-replica stop-slave", "Replica stopped: %s"),
+                    .withV1Command("stop-replica stop-slave", "Replica stopped: %s"),
             kind(
                             "stop-replica-nicely key",
                             "Stops a replica after it has applied its relay logs",
                             args -> new StopReplicaNicely(args.key(), args.get(TIMEOUT)),
                             TIMEOUT)
-                    .v1("stop-replica-nice stop-slave-nice", "Replica stopped nicely: %s"),
+                    .withV1Command("stop-replica-nice stop-slave-nice", "Replica stopped nicely: %s"),
             kind("reset-replica key", "Removes a server's replication settings", args -> new ResetReplica(args.key()))
-                    .v1("reset-replica reset-slave", "Replica reset on %s"),
+                    .withV1Command("reset-replica reset-slave", "Replica reset on %s"),
             kind(
                             "skip-query key",
                             "Skips the transaction that stopped the SQL thread",
                             args -> new SkipQuery(args.key()))
-                    .v1("skip-query", "Query skipped on %s"),
+                    .withV1Command("skip-query", "Query skipped on %s"),
             kind(
                             "delay-replication key",
                             "Sets the replication delay",
                             args -> new DelayReplication(args.key(), args.get(SQL_DELAY)),
                             SQL_DELAY)
-                    .v1("delay-replication/:seconds", Result.DELAY, "Replication delayed: %s"),
+                    .withV1Command("delay-replication/:seconds", Result.DELAY, "Replication delayed: %s"),
             kind("renew-account key", "Sets the replication credentials again", args -> new RenewAccount(args.key()))
-                    .v1("change-master-credentials", "Replication credentials renewed on %s"),
+                    .withV1Command("change-master-credentials", "Replication credentials renewed on %s"),
             kind("enable-gtid key", "Enables GTID auto-positioning", args -> new EnableGtid(args.key()))
-                    .v1("enable-gtid", "Enabled GTID on %s"),
+                    .withV1Command("enable-gtid", "Enabled GTID on %s"),
             kind("disable-gtid key", "Disables GTID auto-positioning", args -> new DisableGtid(args.key()))
-                    .v1("disable-gtid", "Disabled GTID on %s"),
+                    .withV1Command("disable-gtid", "Disabled GTID on %s"),
             kind(
                             "forget-errant key",
                             "Removes errant GTIDs from a replica, deleting its binary logs",
                             args -> new ForgetErrant(args.key()))
-                    .v1("gtid-errant-reset-master", "Removed errant GTID on %s and issued RESET MASTER"),
+                    .withV1Command("gtid-errant-reset-master", "Removed errant GTID on %s and issued RESET MASTER"),
             kind(
                     "restore-history key",
                     "Resumes an interrupted errant GTID reset",
@@ -281,7 +287,7 @@ public final class OperationCatalog {
                             "Commits errant GTIDs as empty transactions on the primary",
                             args -> new InjectErrant(args.key(), args.get(LIMIT)),
                             LIMIT)
-                    .v1(
+                    .withV1Command(
                             "gtid-errant-inject-empty",
                             "Have injected the errant transactions of %s as empty ones on its master"),
             kind(
@@ -289,27 +295,27 @@ public final class OperationCatalog {
                             "Makes a server read-only or writable",
                             args -> new SwitchReadOnly(args.key(), args.get(READ_ONLY)),
                             READ_ONLY)
-                    .v1("set-read-only", "Server set as read-only: %s", Map.of("readOnly", "true"))
-                    .v1("set-writeable", "Server set as writeable: %s", Map.of("readOnly", "false")),
+                    .withV1Command("set-read-only", "Server set as read-only: %s", Map.of("readOnly", "true"))
+                    .withV1Command("set-writeable", "Server set as writeable: %s", Map.of("readOnly", "false")),
             kind(
                             "switch-semi-sync key",
                             "Enables or disables the source or replica side of semi-sync",
                             args -> new SwitchSemiSync(args.key(), args.get(SIDE), args.get(ENABLED)),
                             SIDE,
                             ENABLED)
-                    .v1(
+                    .withV1Command(
                             "enable-semi-sync-master enable-semi-sync-source",
                             "semi-sync master enabled on %s",
                             Map.of("side", "source", "on", "true"))
-                    .v1(
+                    .withV1Command(
                             "disable-semi-sync-master disable-semi-sync-source",
                             "semi-sync master disabled on %s",
                             Map.of("side", "source", "on", "false"))
-                    .v1(
+                    .withV1Command(
                             "enable-semi-sync-replica",
                             "semi-sync replica enabled on %s",
                             Map.of("side", "replica", "on", "true"))
-                    .v1(
+                    .withV1Command(
                             "disable-semi-sync-replica",
                             "semi-sync replica disabled on %s",
                             Map.of("side", "replica", "on", "false")),
@@ -318,26 +324,26 @@ public final class OperationCatalog {
                             "Rotates the binary log",
                             args -> new FlushLogs(args.key(), args.get(ROTATION_COUNT)),
                             ROTATION_COUNT)
-                    .v1("flush-binary-logs", "Binary logs flushed on: %s", Map.of("times", "1")),
+                    .withV1Command("flush-binary-logs", "Binary logs flushed on: %s", Map.of("times", "1")),
             kind(
                             "flush-logs-until key",
                             "Rotates the binary log until the given file is current",
                             args -> new FlushLogsUntil(args.key(), args.get(FILE)),
                             FILE)
-                    .v1("flush-binary-logs/:logFile", "Binary logs flushed on: %s"),
+                    .withV1Command("flush-binary-logs/:logFile", "Binary logs flushed on: %s"),
             kind(
                             "purge-logs key",
                             "Deletes the binary logs before a file",
                             args -> new PurgeLogs(args.key(), args.get(OPTIONAL_FILE), args.get(FORCED)),
                             OPTIONAL_FILE,
                             FORCED)
-                    .v1("purge-binary-logs/:logFile", "Binary logs purged on: %s"),
+                    .withV1Command("purge-binary-logs/:logFile", "Binary logs purged on: %s"),
             kind(
                             "end-query key",
                             "Kills a connection's query",
                             args -> new EndQuery(args.key(), args.get(CONNECTION_ID)),
                             CONNECTION_ID)
-                    .v1("kill-query/:process", "Query killed on: %s"));
+                    .withV1Command("kill-query/:process", "Query killed on: %s"));
 
     private OperationCatalog() {}
 

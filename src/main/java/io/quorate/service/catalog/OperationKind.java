@@ -15,13 +15,13 @@ import java.util.stream.Stream;
  * One entry of the {@link OperationCatalog}.
  *
  * @param name the name in API v2
- * @param roles the API v2 names of the operation's server arguments, such as {@code replica} and
+ * @param serverRoles the API v2 names of the operation's server arguments, such as {@code replica} and
  *     {@code below}. The first is the server to operate on. The second, if any, is the target; a trailing question
  *     mark makes the target optional
  */
 public record OperationKind(
         String name,
-        List<String> roles,
+        List<String> serverRoles,
         String summary,
         Function<Arguments, Operation> factory,
         List<OperationOption<?>> options,
@@ -71,30 +71,30 @@ public record OperationKind(
                 words.get(0), words.subList(1, words.size()), summary, factory, List.of(options), List.of());
     }
 
-    OperationKind v1(String names, String message) {
-        return v1(names, message, Map.of());
+    OperationKind withV1Command(String names, String message) {
+        return withV1Command(names, message, Map.of());
     }
 
-    OperationKind v1(String names, String message, Map<String, String> impliedOptions) {
+    OperationKind withV1Command(String names, String message, Map<String, String> impliedOptions) {
         return withCommand(new Command(List.of(names.split(" ")), Result.INSTANCE, message, impliedOptions));
     }
 
-    OperationKind v1(String names, Result result, String message) {
+    OperationKind withV1Command(String names, Result result, String message) {
         return withCommand(new Command(List.of(names.split(" ")), result, message, Map.of()));
     }
 
     private OperationKind withCommand(Command command) {
         List<Command> allCommands =
                 Stream.concat(commands.stream(), Stream.of(command)).toList();
-        return new OperationKind(name, roles, summary, factory, options, allCommands);
+        return new OperationKind(name, serverRoles, summary, factory, options, allCommands);
     }
 
     public Optional<String> targetRole() {
-        return roles.stream().skip(1).findFirst().map(role -> role.replace("?", ""));
+        return serverRoles.stream().skip(1).findFirst().map(role -> role.replace("?", ""));
     }
 
     public boolean needsTarget() {
-        return roles.size() > 1 && !roles.get(1).endsWith("?");
+        return serverRoles.size() > 1 && !serverRoles.get(1).endsWith("?");
     }
 
     public OperationDocument document() {
@@ -102,7 +102,7 @@ public record OperationKind(
                 .map(option -> new OperationDocument.Option(
                         option.name(), option.kind(), option.defaultValue().isEmpty()))
                 .toList();
-        return new OperationDocument(name, summary, roles.get(0), targetRole(), needsTarget(), optionDocuments);
+        return new OperationDocument(name, summary, serverRoles.get(0), targetRole(), needsTarget(), optionDocuments);
     }
 
     /** Refuses unknown, missing and malformed options. */
@@ -119,7 +119,7 @@ public record OperationKind(
         }
         if (needsTarget() && target.isEmpty()) {
             throw Rejected.invalidField(
-                    "target", "is missing; " + name + " needs a server for the role '" + roles.get(1) + "'");
+                    "target", "is missing; " + name + " needs a server for the role '" + serverRoles.get(1) + "'");
         }
         try {
             return factory.apply(new Arguments(instance, target, givenOptions));

@@ -51,8 +51,8 @@ public final class IdempotentRequests {
         if (existingRequest != null) {
             return existingRequest.request().equals(request)
                     ? existingRequest.outcome()
-                    : CompletableFuture.completedFuture(
-                            idReused(request, existingRequest.request().description()));
+                    : CompletableFuture.completedFuture(refusalForReusedId(
+                            request, existingRequest.request().description()));
         }
         var unused = tasks.fork(() -> runOrReturnRecordedOutcome(request, work)).whenComplete((result, failure) -> {
             runningRequests.remove(request.id());
@@ -81,7 +81,7 @@ public final class IdempotentRequests {
             return recordedOutcome(request, alreadyStarted.entry());
         }
         return registration instanceof IdConflict idConflict
-                ? idReused(request, idConflict.entry().description())
+                ? refusalForReusedId(request, idConflict.entry().description())
                 : refused("an earlier request with the same id was just withdrawn; repeat the request");
     }
 
@@ -97,7 +97,7 @@ public final class IdempotentRequests {
         return new RecoveryOutcome.Completed(uid.orElseThrow(), result);
     }
 
-    private static RecoveryOutcome idReused(Request request, String description) {
+    private static RecoveryOutcome refusalForReusedId(Request request, String description) {
         return refused("request id " + request.id() + " was already used to " + description
                 + "; use a new id for each request");
     }

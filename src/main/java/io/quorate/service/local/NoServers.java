@@ -34,8 +34,9 @@ public final class NoServers implements DiscoveryCommands, RecoveryCommands, Hos
     }
 
     @Override
-    public CompletionStage<Recovered> recover(InstanceKey failed, Optional<InstanceKey> candidate, boolean skipHooks) {
-        return CompletableFuture.completedFuture(new Recovered(Optional.empty(), REASON));
+    public CompletionStage<ManualRecoveryResult> recover(
+            InstanceKey failed, Optional<InstanceKey> candidate, boolean skipHooks) {
+        return CompletableFuture.completedFuture(new ManualRecoveryResult(Optional.empty(), REASON));
     }
 
     @Override

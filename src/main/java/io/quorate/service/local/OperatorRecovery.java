@@ -46,7 +46,7 @@ public record OperatorRecovery(
     }
 
     @Override
-    public CompletionStage<Recovered> recover(
+    public CompletionStage<ManualRecoveryResult> recover(
             InstanceKey failedServer, Optional<InstanceKey> candidate, boolean skipHooks) {
         return request.map(idempotentRequest ->
                         requests.runOnce(idempotentRequest, () -> requestRecovery(failedServer, candidate, skipHooks)))
@@ -62,10 +62,10 @@ public record OperatorRecovery(
                 .orTimeout(REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private static Recovered toResult(RecoveryOutcome outcome) {
+    private static ManualRecoveryResult toResult(RecoveryOutcome outcome) {
         if (outcome instanceof RecoveryOutcome.Completed completed) {
             RecoveryRecord.Result result = completed.result();
-            return new Recovered(
+            return new ManualRecoveryResult(
                     result.successor(),
                     result.successor()
                             .map(key -> "Recovered; " + key + " is promoted")
@@ -75,6 +75,6 @@ public record OperatorRecovery(
         String reason = outcome instanceof RecoveryOutcome.NotAttempted notAttempted
                 ? "Recovery not attempted: " + notAttempted.reason()
                 : ((RecoveryOutcome.Interrupted) outcome).reason();
-        return new Recovered(Optional.empty(), reason);
+        return new ManualRecoveryResult(Optional.empty(), reason);
     }
 }

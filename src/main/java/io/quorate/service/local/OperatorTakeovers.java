@@ -100,7 +100,7 @@ public final class OperatorTakeovers implements TakeoverCommands {
 
     private static TakeoverOutcome toOutcome(RecoveryOutcome outcome) {
         if (outcome instanceof RecoveryOutcome.Refused refused) {
-            return new Refused(refused.obstacles());
+            return new Refused(refused.refusals());
         }
         if (outcome instanceof RecoveryOutcome.NotAttempted notAttempted) {
             return new Refused(List.of(Refusal.of(notAttempted.code(), notAttempted.reason())));

@@ -30,7 +30,7 @@ final class NoServerQueries implements ServerQueries {
     }
 
     @Override
-    public CompletionStage<Checked<Scripts>> transactions(
+    public CompletionStage<Checked<ScriptPage>> transactions(
             InstanceKey key, OracleGtidSet gtids, Optional<BinlogCoordinates> from, int maxCount) {
         return refused();
     }

@@ -47,7 +47,7 @@ public interface ReadinessQueries {
     FleetReadiness readiness(FleetView fleet);
 
     /** The status of the nodes, and their votes on failures. */
-    default NodesReport nodes() {
+    default NodesReport nodesReport() {
         return NodesReport.NONE;
     }
 }

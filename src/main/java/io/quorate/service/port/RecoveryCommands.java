@@ -15,7 +15,8 @@ public interface RecoveryCommands {
      * @param candidate the preferred successor
      * @param skipHooks whether to run no hooks
      */
-    CompletionStage<Recovered> recover(InstanceKey failed, Optional<InstanceKey> candidate, boolean skipHooks);
+    CompletionStage<ManualRecoveryResult> recover(
+            InstanceKey failed, Optional<InstanceKey> candidate, boolean skipHooks);
 
     /**
      * Returns commands that run once per request ID; a repeated request gets the first result. They fail with
@@ -39,5 +40,5 @@ public interface RecoveryCommands {
      * @param promoted empty if no server was promoted
      * @param message what was done, or why nothing was done
      */
-    record Recovered(Optional<InstanceKey> promoted, String message) {}
+    record ManualRecoveryResult(Optional<InstanceKey> promoted, String message) {}
 }

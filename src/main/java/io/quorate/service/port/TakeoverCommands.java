@@ -66,11 +66,11 @@ public interface TakeoverCommands {
     sealed interface TakeoverOutcome {}
 
     /** The takeover was refused for these reasons, and nothing was changed. */
-    record Refused(List<Refusal> obstacles) implements TakeoverOutcome {
+    record Refused(List<Refusal> refusals) implements TakeoverOutcome {
 
         /** All reasons in one string. */
         public String message() {
-            return String.join(" | ", obstacles.stream().map(Refusal::message).toList());
+            return String.join(" | ", refusals.stream().map(Refusal::message).toList());
         }
     }
 

@@ -20,7 +20,7 @@ public interface Telemetry {
     }
 
     /** Returns the current values, keyed by orchestrator's metric names. */
-    default CompletionStage<Map<String, Long>> legacyValues() {
+    default CompletionStage<Map<String, Long>> orchestratorMetrics() {
         return CompletableFuture.completedFuture(Map.of());
     }
 }

@@ -198,7 +198,11 @@ public final class IsolationGuard {
                 }
                 unconfirmedFences.putIfAbsent(key, lastKnownInstance);
                 ForcedReadOnly.set(
-                        server, services.gateways().forOperations(key), /* superReadOnly= */ true, READ_ONLY_TIMEOUT, services.tasks());
+                        server,
+                        services.gateways().forOperations(key),
+                        /* superReadOnly= */ true,
+                        READ_ONLY_TIMEOUT,
+                        services.tasks());
                 LOG.warn(
                         "Set {} read-only: this node has no quorum and reaches no replica outside data center {}",
                         key,

@@ -63,14 +63,14 @@ final class Ballot {
     /**
      * The start of the vote timeout: when the ballot opened, or the last time that a count of the votes gave a verdict.
      */
-    private Instant decidedAt;
+    private Instant timeoutStartedAt;
 
     Ballot(Observation failedObservation, long epoch, Instant now, Runnable onChange) {
         this.server = failedObservation.key();
         this.failingSince = failedObservation.failingSince().orElseThrow();
         this.epoch = epoch;
         this.openedAt = now;
-        this.decidedAt = now;
+        this.timeoutStartedAt = now;
         this.onChange = onChange;
     }
 
@@ -107,9 +107,9 @@ final class Ballot {
                 .map(node -> voteOf(node, impairedNodes.contains(node.id()), settings.voteLifetime(), now))
                 .toList();
         if (new Tally(server, failingSince, votes, false).verdict() != Tally.Verdict.OPEN) {
-            decidedAt = now;
+            timeoutStartedAt = now;
         }
-        return new Tally(server, failingSince, votes, now.isAfter(decidedAt.plus(settings.voteTimeout())));
+        return new Tally(server, failingSince, votes, now.isAfter(timeoutStartedAt.plus(settings.voteTimeout())));
     }
 
     private Vote voteOf(PeerNode node, boolean isImpaired, Duration lifetime, Instant now) {

@@ -57,14 +57,14 @@ public final class ClusterVotes {
         return agreement.codesRequiringVote().contains(diagnosis.code().apiName());
     }
 
-    public Optional<Tally> of(InstanceKey server) {
+    public Optional<Tally> tallyOf(InstanceKey server) {
         return Optional.ofNullable(tallies.get(server));
     }
 
     /** Adds the votes to the failure's evidence, which is stored with the detection and the recovery. */
     public FailureSummary addTo(FailureSummary failure) {
         List<String> evidence = new ArrayList<>(failure.evidence());
-        of(failure.key()).map(Tally::describe).ifPresent(evidence::add);
+        tallyOf(failure.key()).map(Tally::describe).ifPresent(evidence::add);
         return new FailureSummary(
                 failure.key(),
                 failure.analysis(),

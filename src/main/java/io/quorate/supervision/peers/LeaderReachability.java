@@ -26,7 +26,7 @@ final class LeaderReachability {
         this.probes = probes;
     }
 
-    void serve() {
+    void registerHandler() {
         channel.registerHandler(
                 TOPIC,
                 request -> CompletableFuture.completedFuture(PeerCodec.encode(

@@ -56,10 +56,10 @@ public final class Peers {
         Leadership leadership();
 
         /** Makes a new attempt to reach the server. */
-        CompletionStage<Observation> check(InstanceKey server);
+        CompletionStage<Observation> probeServer(InstanceKey server);
 
         /** Receives another node's probe result. */
-        void offer(Observation result);
+        void acceptPeerResult(Observation result);
 
         /** Starts a leadership transfer. Returns false if the transfer cannot start yet. */
         boolean yieldLeadership();
@@ -98,7 +98,7 @@ public final class Peers {
         this.settings = settings;
         this.clock = clock;
         this.probes = new LocalProbes(channel.self(), settings.get().sharesProbes(), clock.instant());
-        this.results = new ResultReader(channel, host::offer, clock);
+        this.results = new ResultReader(channel, host::acceptPeerResult, clock);
         this.leaderReachability = new LeaderReachability(channel, probes);
         this.clocks = new PeerClocks(clock);
         this.statuses = new NodeStatuses(channel, clocks, clock);
@@ -106,14 +106,14 @@ public final class Peers {
     }
 
     /** Starts answering other nodes. */
-    public void serve() {
-        leaderReachability.serve();
+    public void registerHandlers() {
+        leaderReachability.registerHandler();
         channel.registerHandler(
                 NodeStatuses.TOPIC,
                 request -> CompletableFuture.completedFuture(statuses.encodeReply(status(channel.nodes()))));
         channel.registerHandler(
                 Voting.TOPIC,
-                request -> host.check(PeerCodec.decode(request, InstanceKey.class))
+                request -> host.probeServer(PeerCodec.decode(request, InstanceKey.class))
                         .thenApply(attempt -> PeerCodec.encode(Ballot.Answer.of(attempt))));
         channel.registerHandler(ResultReader.TOPIC, request -> {
             ResultFeed.Batch batch =
@@ -126,7 +126,7 @@ public final class Peers {
         return voting;
     }
 
-    public ProbeSharing sharing() {
+    public ProbeSharing probeSharing() {
         return probes;
     }
 
@@ -231,8 +231,8 @@ public final class Peers {
                 probes.knownServerCount(),
                 nodes.stream().map(this::reportEntry).toList(),
                 leader.map(NodeStatuses.Status::tallies).orElseGet(() -> voting.tallies(nodes)),
-                voting.refutedCount(),
-                voting.overdueCount(),
+                voting.refutedVoteCount(),
+                voting.overdueVoteCount(),
                 host.isOverloaded(),
                 leaderReachability.unreachableServers(host.leadership().isLeader()));
     }

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 final class ProbePlanner {
 
     /**
-     * How long a node that was dropped from the plan must be healthy before it is assigned servers again. Keeps a flapping
-     * node from moving servers back and forth.
+     * How long a node that was dropped from the plan must be healthy before it is assigned servers again. Keeps a
+     * flapping node from moving servers back and forth.
      */
     private static final Duration READMIT_AFTER = Duration.ofSeconds(10);
 

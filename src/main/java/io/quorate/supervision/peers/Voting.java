@@ -33,8 +33,8 @@ final class Voting implements Agreement {
     private final Audit audit;
     private final InstantSource clock;
     private final Map<InstanceKey, Ballot> ballots = new TreeMap<>();
-    private long refutedCount;
-    private long overdueCount;
+    private long refutedVoteCount;
+    private long overdueVoteCount;
 
     Voting(
             PeerChannel channel,
@@ -120,9 +120,9 @@ final class Voting implements Agreement {
 
     private void report(Tally tally) {
         if (tally.isOverdue()) {
-            overdueCount++;
+            overdueVoteCount++;
         } else {
-            refutedCount++;
+            refutedVoteCount++;
         }
         LOG.warn("{}", tally.describe());
         audit.record(
@@ -142,11 +142,11 @@ final class Voting implements Agreement {
                 .toList();
     }
 
-    synchronized long refutedCount() {
-        return refutedCount;
+    synchronized long refutedVoteCount() {
+        return refutedVoteCount;
     }
 
-    synchronized long overdueCount() {
-        return overdueCount;
+    synchronized long overdueVoteCount() {
+        return overdueVoteCount;
     }
 }

@@ -55,13 +55,13 @@ class InstanceJsonTest {
     @Test
     void writesAllFieldsInOrchestratorsOrder() throws IOException {
         List<String> names = new ArrayList<>();
-        json(SampleServers.shop(), "db2").fieldNames().forEachRemaining(names::add);
+        json(SampleServers.shopTopology(), "db2").fieldNames().forEachRemaining(names::add);
         assertThat(names).containsExactly(FIELDS.split(" "));
     }
 
     @Test
     void writesNestedValuesInOrchestratorsFormat() {
-        assertThat(text(SampleServers.shop(), "db2"))
+        assertThat(text(SampleServers.shopTopology(), "db2"))
                 .startsWith("{\"Key\":{\"Hostname\":\"db2\",\"Port\":3306},\"InstanceAlias\":\"\",\"Uptime\":3600,")
                 .contains("\"SelfBinlogCoordinates\":{\"LogFile\":\"bin.000004\",\"LogPos\":1234,\"Type\":0}")
                 .contains("\"MasterKey\":{\"Hostname\":\"db1\",\"Port\":3306}")
@@ -75,7 +75,7 @@ class InstanceJsonTest {
 
     @Test
     void writesEmptySourceFieldsForAPrimary() throws IOException {
-        JsonNode primary = json(SampleServers.shop(), "db1");
+        JsonNode primary = json(SampleServers.shopTopology(), "db1");
         assertThat(primary.get("MasterKey")).hasToString("{\"Hostname\":\"\",\"Port\":0}");
         assertThat(primary.get("ReplicationSQLThreadState").asInt()).isEqualTo(-1);
         assertThat(primary.get("SecondsBehindMaster")).hasToString("{\"Int64\":0,\"Valid\":false}");
@@ -84,7 +84,7 @@ class InstanceJsonTest {
 
     @Test
     void reportsABrokenReplicaAndEscapesItsError() throws IOException {
-        Topology topology = SampleServers.payments();
+        Topology topology = SampleServers.paymentsTopology();
         JsonNode replica = json(topology, "pay2");
         assertThat(replica.get("Problems")).hasToString("[\"not_replicating\"]");
         assertThat(replica.get("ReplicationIOThreadState").asInt()).isZero();

@@ -9,8 +9,8 @@ import com.typesafe.config.ConfigFactory;
 import io.quorate.config.ConfigEnvironment;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
-import io.quorate.config.mapping.ToJournal;
-import io.quorate.config.mapping.ToRaft;
+import io.quorate.config.mapping.JournalSettingsMapper;
+import io.quorate.config.mapping.RaftSettingsMapper;
 import io.quorate.log.RaftLog;
 import io.quorate.log.StoreQuota;
 import io.quorate.raft.actor.AkkaSettings;
@@ -147,7 +147,7 @@ class SkipEntryIT {
     }
 
     private <T> T withRunningLog(Function<RaftLog, CompletionStage<T>> action) {
-        RaftNodeSettings settings = ToRaft.settings(configuration);
+        RaftNodeSettings settings = RaftSettingsMapper.settings(configuration);
         RaftLog log = new RaftLog(settings, StoreQuota.configured(0));
         CompletableFuture<T> result = action.apply(log).toCompletableFuture();
         ActorSystem<Void> system = ActorSystem.create(
@@ -156,7 +156,7 @@ class SkipEntryIT {
                     return Behaviors.empty();
                 }),
                 AkkaSettings.SYSTEM,
-                ToJournal.config(configuration)
+                JournalSettingsMapper.config(configuration)
                         .withFallback(AkkaSettings.of(settings))
                         .withFallback(ConfigFactory.load()));
         try {

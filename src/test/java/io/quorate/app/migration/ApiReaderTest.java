@@ -76,7 +76,8 @@ class ApiReaderTest {
         stubRoutes(isHam4db, offsetMinutes);
         ImportRequest request = read("right-secret");
         FakeLog log = new FakeLog();
-        ImportPlan.of(request, /* replace= */ false, log.state(), Values.DEFAULTS, sample.now).commit(log);
+        ImportPlan.of(request, /* replace= */ false, log.state(), Values.DEFAULTS, sample.now)
+                .commit(log);
         sample.assertImported(log.state());
         assertThat(request.source()).doesNotContain("secret");
     }

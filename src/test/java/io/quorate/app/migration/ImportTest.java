@@ -91,7 +91,7 @@ class ImportTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void anImportNeverChangesAFenceOrLeavesAResumableRecovery(boolean areServerStatusesMigrated) throws Exception {
+    void anImportChangesNoFenceAndCreatesNoResumableRecovery(boolean areServerStatusesMigrated) throws Exception {
         if (areServerStatusesMigrated) {
             log.propose(new RecoveryChange.MigrateServerStatuses(sample.now));
         }

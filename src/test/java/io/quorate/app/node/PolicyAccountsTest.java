@@ -42,7 +42,7 @@ class PolicyAccountsTest {
                 readModel,
                 SampleServers.topology(
                         "db1:3306", SampleServers.successfulProbe(SampleServers.primary("db1", "shop", "db2", "db3"))));
-        publishUnanalyzed(readModel, SampleServers.payments());
+        publishUnanalyzed(readModel, SampleServers.paymentsTopology());
         log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
         assertThat(accounts.forServer(key("db1"))).containsExactly(COMMON_ACCOUNT);
 

@@ -11,7 +11,7 @@ import ch.qos.logback.core.AppenderBase;
 import io.quorate.app.LocalNode;
 import io.quorate.app.process.LogSuppressionFilter;
 import io.quorate.config.WarmUpConfiguration;
-import io.quorate.config.mapping.ToMysql;
+import io.quorate.config.mapping.MySqlSettingsMapper;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
@@ -180,7 +180,7 @@ class FailoverWarmUpTest {
     }
 
     private static JdbcServerGateways gateways(SimulatedNetwork network) {
-        MySqlSettings settings = ToMysql.settings(WarmUpConfiguration.create());
+        MySqlSettings settings = MySqlSettingsMapper.settings(WarmUpConfiguration.create());
         return new JdbcServerGateways(
                 settings,
                 key -> List.of(new Accounts.Account(settings.user(), settings.password())),

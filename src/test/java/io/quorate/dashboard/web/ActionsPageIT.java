@@ -39,7 +39,7 @@ class ActionsPageIT {
     @BeforeEach
     void start() {
         node = new WebUiNode();
-        publishUnanalyzed(node.readModel, SampleServers.shop());
+        publishUnanalyzed(node.readModel, SampleServers.shopTopology());
         browser.navigateTo(node.address() + "web/cluster/db1:3306");
         user.sees(".card [data-menu]");
     }

@@ -49,8 +49,8 @@ class FleetPageIT {
     @BeforeEach
     void startNode() {
         node = new WebUiNode();
-        publishUnanalyzed(node.readModel, SampleServers.shop());
-        publishUnanalyzed(node.readModel, SampleServers.payments());
+        publishUnanalyzed(node.readModel, SampleServers.shopTopology());
+        publishUnanalyzed(node.readModel, SampleServers.paymentsTopology());
         browser.resize(1440, 900);
         browser.emulateColorScheme("light");
         browser.consoleMessages();

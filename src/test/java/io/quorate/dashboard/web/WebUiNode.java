@@ -196,7 +196,7 @@ final class WebUiNode implements AutoCloseable {
 
     private record StubRecovery(ReadinessQueries readinessQueries) implements RecoveryCommands {
         @Override
-        public CompletionStage<Recovered> recover(
+        public CompletionStage<ManualRecoveryResult> recover(
                 InstanceKey failedServer, Optional<InstanceKey> candidate, boolean skipHooks) {
             return unsupported();
         }

@@ -36,7 +36,8 @@ class LeaderConnectionsTest {
         raftCluster.putMember(
                 "n2",
                 "10.0.0.2:10008",
-                "http://127.0.0.1:" + leader.getAddress().getPort(), /* active= */ true);
+                "http://127.0.0.1:" + leader.getAddress().getPort(),
+                /* active= */ true);
         try (TestNode follower = new TestNode(raftCluster.ledBy("n2"))) {
             follower.log.setLeadership(new Leadership(/* isLeader= */ false, 7, Optional.of("n2")));
             Set<String> portsBeforeLeaderLoss = sendRequestsAndCollectClientPorts(follower);

@@ -105,7 +105,7 @@ class LeaderProxyTest {
 
     @Test
     void aReadIsAnsweredFromTheFollowersOwnView() {
-        publishUnanalyzed(follower.readModel, io.quorate.readmodel.SampleServers.payments());
+        publishUnanalyzed(follower.readModel, io.quorate.readmodel.SampleServers.paymentsTopology());
         assertThat(get("/api/clusters")).startsWith("HTTP/1.1 200");
         assertThat(get("/api/leader-check")).startsWith("HTTP/1.1 404");
         assertThat(get("/api/routed-leader-check")).startsWith("HTTP/1.1 200").endsWith("\"OK\"");

@@ -66,7 +66,12 @@ class Ham4dbDialectTest {
                 .containsExactly("Code", "Message", "Details");
         try (TestNode ham4dbNode = new TestNode(withTransport(
                 HttpSettingsFixtures.onLoopback(0),
-                new HttpSettings.Transport(Optional.empty(), Optional.empty(), /* allowsMutationsByGet= */ true, List.of(), /* isHam4db= */ true)))) {
+                new HttpSettings.Transport(
+                        Optional.empty(),
+                        Optional.empty(),
+                        /* allowsMutationsByGet= */ true,
+                        List.of(),
+                        /* isHam4db= */ true)))) {
             JsonNode response = ham4dbNode.get("/api/topology/shop").json();
             assertThat(response.path("Detail").asText())
                     .contains("db2:3306")

@@ -60,7 +60,7 @@ class AsynchronousBackendIT {
             promote(firstServer);
             proxy.routeTo(firstServer.port());
             writeAndAwaitAllNodes(logs, "after");
-            assertThat(logs.rewinds).hasSize(3);
+            assertThat(logs.reloadsAfterDataLoss).hasSize(3);
             assertThat(logs.nodes.get(0).state().keyValues().get("lost")).isEmpty();
             assertThat(logs.nodes.get(0).leadership().epoch()).isGreaterThan(epoch);
         }
@@ -83,7 +83,7 @@ class AsynchronousBackendIT {
             writeAndAwaitAllNodes(logs, "lost");
             firstServer.kill();
             writeAndAwaitAllNodes(logs, "after");
-            assertThat(logs.rewinds).hasSize(3);
+            assertThat(logs.reloadsAfterDataLoss).hasSize(3);
             long epoch = logs.nodes.get(0).leadership().epoch();
             firstServer.start();
             firstServer.execute("SET GLOBAL read_only = OFF");
@@ -110,7 +110,7 @@ class AsynchronousBackendIT {
             SharedLogs.write(secondNode, "after");
             restartReplication(firstServer, secondServer);
             assertConverged(logs, firstServer, secondServer);
-            assertThat(logs.rewinds).isNotEmpty();
+            assertThat(logs.reloadsAfterDataLoss).isNotEmpty();
         }
     }
 

@@ -32,7 +32,7 @@ class BackendGlobalsIT {
             server.execute(
                     "CREATE DATABASE " + logs.schema,
                     "CREATE TABLE " + logs.schema + ".t (v BLOB NOT NULL) ENGINE = InnoDB");
-            UnusualGlobals.applyAll(server);
+            UnusualGlobals.applyWithReplicationBlockingSettings(server);
             MysqlStore store = new MysqlStore(logs.settings(server.port(), Map.of()));
             store.open();
             try {
@@ -57,7 +57,7 @@ class BackendGlobalsIT {
     void nodesThatShareALogReachTheSameState(ServerDistribution distribution) {
         try (SandboxServer server = TestServers.sandbox(distribution).start(distribution);
                 SharedLogs logs = new SharedLogs(server::execute)) {
-            UnusualGlobals.applyAll(server);
+            UnusualGlobals.applyWithReplicationBlockingSettings(server);
             logs.startAll(List.of(server.port(), server.port()));
             logs.awaitLeaderIndex();
             for (int i = 0; i < 6; i++) {

@@ -144,7 +144,7 @@ class SharedLogIT {
             });
             link.restore();
             logs.awaitEqualStates();
-            assertThat(logs.rewinds).isEmpty();
+            assertThat(logs.reloadsAfterDataLoss).isEmpty();
         }
     }
 

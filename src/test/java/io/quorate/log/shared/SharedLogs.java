@@ -30,7 +30,7 @@ public final class SharedLogs implements AutoCloseable {
     final String schema = newSchemaName();
     final List<SharedLog> nodes = new CopyOnWriteArrayList<>();
     /** One entry for each time that a node reloaded its state because the backend had lost committed entries. */
-    final List<SharedLog.Rewind> rewinds = new CopyOnWriteArrayList<>();
+    final List<SharedLog.Rewind> reloadsAfterDataLoss = new CopyOnWriteArrayList<>();
 
     SharedLogs(Consumer<String> executeAsRoot) {
         createUserWithGrant(executeAsRoot, schema);
@@ -68,7 +68,7 @@ public final class SharedLogs implements AutoCloseable {
                 Duration.ofMillis(2500),
                 StoreQuota.configured(0),
                 InstantSource.system());
-        log.onRewind(rewinds::add);
+        log.onRewind(reloadsAfterDataLoss::add);
         nodes.add(log);
         log.start();
         return log;

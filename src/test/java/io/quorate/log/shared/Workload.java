@@ -97,7 +97,7 @@ final class Workload implements AutoCloseable {
                         .count())
                 .as("each write applied once")
                 .isEqualTo(storedKeyValues.revision());
-        assertThat(logs.rewinds).isEmpty();
+        assertThat(logs.reloadsAfterDataLoss).isEmpty();
     }
 
     @Override

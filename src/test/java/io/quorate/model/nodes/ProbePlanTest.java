@@ -20,15 +20,20 @@ class ProbePlanTest {
     @Test
     void serversWithoutADataCenterAreSpreadEvenly() {
         Map<List<String>, Long> serverCountByOwners = SERVERS.stream()
-                .collect(Collectors.groupingBy(server -> PLAN.owners(server, "", /* isSource= */ false), Collectors.counting()));
+                .collect(Collectors.groupingBy(
+                        server -> PLAN.owners(server, "", /* isSource= */ false), Collectors.counting()));
         assertThat(serverCountByOwners.values()).hasSize(3).allMatch(count -> count > 250 && count < 350);
     }
 
     @Test
     void assignsAServerToTheNearestNodes() {
         for (InstanceKey server : SERVERS) {
-            assertThat(PLAN.owners(server, "east", /* isSource= */ false)).singleElement().isIn("a", "b");
-            assertThat(PLAN.owners(server, "east", /* isSource= */ true)).hasSize(2).endsWith("c");
+            assertThat(PLAN.owners(server, "east", /* isSource= */ false))
+                    .singleElement()
+                    .isIn("a", "b");
+            assertThat(PLAN.owners(server, "east", /* isSource= */ true))
+                    .hasSize(2)
+                    .endsWith("c");
             assertThat(PLAN.owners(server, "south", /* isSource= */ false)).containsExactly("c");
         }
     }
@@ -39,6 +44,8 @@ class ProbePlanTest {
         assertThat(SERVERS)
                 .filteredOn(server -> !PLAN.isOwner("c", server, "", /* isSource= */ false))
                 .isNotEmpty()
-                .allMatch(server -> planWithoutC.owners(server, "", /* isSource= */ false).equals(PLAN.owners(server, "", /* isSource= */ false)));
+                .allMatch(server -> planWithoutC
+                        .owners(server, "", /* isSource= */ false)
+                        .equals(PLAN.owners(server, "", /* isSource= */ false)));
     }
 }

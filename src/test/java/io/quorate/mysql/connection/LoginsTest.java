@@ -88,8 +88,8 @@ class LoginsTest {
     }
 
     private ProbeFailure failureOfLogin(Logins logins, Logins.Handshake handshake) {
-        Logins.Target target =
-                new Logins.Target(key, Set.of(HOST), new Accounts.Account("quorate", Secret.of("quorate")), /* isEncrypted= */ false);
+        Logins.Target target = new Logins.Target(
+                key, Set.of(HOST), new Accounts.Account("quorate", Secret.of("quorate")), /* isEncrypted= */ false);
         Exception error = catchException(() -> logins.open(target, transport, handshake, TIMEOUT, pendingIo -> {}));
         return SqlErrors.toServerException(key, error, /* isPartial= */ false).failure();
     }

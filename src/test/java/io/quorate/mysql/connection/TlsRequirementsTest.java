@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class TlsRequirementsTest {
 
     @Test
-    void aRequirementExpiresAfterItsTtlButNeverIfTheTtlIsZero() {
+    void aCachedTlsRequirementExpiresAfterItsTtlUnlessTheTtlIsZero() {
         InstanceKey key = new InstanceKey("db1", 3306);
         AtomicLong nowNanos = new AtomicLong();
         TlsRequirements requirements = new TlsRequirements(nowNanos::get);

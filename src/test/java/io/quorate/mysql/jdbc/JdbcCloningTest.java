@@ -9,9 +9,9 @@ import io.quorate.mysql.Accounts;
 import io.quorate.mysql.Cloning;
 import io.quorate.mysql.Cloning.CloneStatus.State;
 import io.quorate.mysql.FakeSession;
-import io.quorate.mysql.sql.Calls;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.ServerException;
+import io.quorate.mysql.sql.SessionRunner;
 import io.quorate.mysql.sql.SqlErrors;
 import java.sql.SQLException;
 import java.util.List;
@@ -23,7 +23,7 @@ class JdbcCloningTest {
     private static final InstanceKey DONOR = new InstanceKey("db3", 3306);
 
     private final FakeSession session = FakeSession.of("8.0.31");
-    private final Calls calls = new Calls() {
+    private final SessionRunner calls = new SessionRunner() {
         @Override
         public <T> T call(SessionCallback<T> call) throws ServerException {
             try {
@@ -52,17 +52,18 @@ class JdbcCloningTest {
 
     @Test
     void aCloneSucceedsWithoutARestartIfMysqldHasNoSupervisorProcess() throws ServerException {
-        session.fails("CLONE", 3707);
+        session.withError("CLONE", 3707);
         assertThat(cloning.cloneFrom(DONOR)).isFalse();
     }
 
     @Test
     void installsThePluginOnlyIfMissingAndRestoresSuperReadOnlyOnFailure() throws ServerException {
-        session.answers("SELECT @@global.super_read_only", Row.of("is_on", "1")).fails("INSTALL PLUGIN", 1126);
+        session.withRows("SELECT @@global.super_read_only", Row.of("is_on", "1"))
+                .withError("INSTALL PLUGIN", 1126);
         assertThatThrownBy(cloning::prepareRecipient).isInstanceOf(ServerException.class);
         assertThat(sentStatements()).last().isEqualTo("SET GLOBAL super_read_only = 1");
 
-        session.answers("SELECT 1 FROM information_schema.plugins", Row.of("1", "1"));
+        session.withRows("SELECT 1 FROM information_schema.plugins", Row.of("1", "1"));
         int statementCountBefore = sentStatements().size();
         cloning.prepareRecipient();
         assertThat(sentStatements()).hasSize(statementCountBefore + 1);
@@ -70,25 +71,25 @@ class JdbcCloningTest {
 
     @Test
     void aCloneInterruptedByACrashCountsAsFailed() throws ServerException {
-        session.answers(
+        session.withRows(
                 "SELECT begin_time", Row.of("begun", "today", "state", "In Progress", "is_older_than_server", "0"));
         assertThat(cloning.status())
                 .get()
                 .extracting(Cloning.CloneStatus::state)
                 .isEqualTo(State.RUNNING);
-        session.answers(
+        session.withRows(
                 "SELECT begin_time", Row.of("begun", "today", "state", "In Progress", "is_older_than_server", "1"));
         assertThat(cloning.status())
                 .get()
                 .extracting(Cloning.CloneStatus::state)
                 .isEqualTo(State.FAILED);
-        session.answers(
+        session.withRows(
                 "SELECT begin_time", Row.of("begun", "today", "state", "Completed", "is_older_than_server", "1"));
         assertThat(cloning.status())
                 .get()
                 .extracting(Cloning.CloneStatus::state)
                 .isEqualTo(State.DONE);
-        session.fails("SELECT begin_time", 1146);
+        session.withError("SELECT begin_time", 1146);
         assertThat(cloning.status()).isEmpty();
     }
 }

@@ -21,7 +21,9 @@ class MariaDbPositionTest {
             String replicaPosition, String binlogPosition, String expectedMergedPosition, boolean isBinlogBehind)
             throws SQLException {
         MariaDbPosition.Positions positions = new MariaDbPosition.Positions(
-                MariaDbPosition.parse(replicaPosition), MariaDbPosition.parse(binlogPosition), /* hasBinaryLog= */ true);
+                MariaDbPosition.parse(replicaPosition),
+                MariaDbPosition.parse(binlogPosition),
+                /* hasBinaryLog= */ true);
         assertThat(positions.merged()).hasToString(expectedMergedPosition);
         assertThat(positions.isBinlogBehind()).isEqualTo(isBinlogBehind);
     }

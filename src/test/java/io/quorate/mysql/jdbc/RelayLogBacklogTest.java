@@ -27,7 +27,7 @@ class RelayLogBacklogTest {
                 .map(event -> event.split(" ", 2))
                 .map(parts -> Row.of("pos", "400", "event_type", parts[0], "info", parts[1]))
                 .toArray(Row[]::new);
-        session.answers("SHOW RELAYLOG EVENTS IN '" + file + "'", rows);
+        session.withRows("SHOW RELAYLOG EVENTS IN '" + file + "'", rows);
     }
 
     private boolean hasCompleteTransaction() throws SQLException {

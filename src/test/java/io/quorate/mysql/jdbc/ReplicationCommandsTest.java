@@ -33,7 +33,7 @@ class ReplicationCommandsTest {
     @Test
     void fallsBackToTheAlternativeSyntaxAndRemembersIt() throws SQLException {
         FakeSession session =
-                FakeSession.of("8.0.31").fails("STOP REPLICA", 1064).fails("START REPLICA", 1064);
+                FakeSession.of("8.0.31").withError("STOP REPLICA", 1064).withError("START REPLICA", 1064);
         commands.run(session, dialect -> dialect.stop("", ReplicationThreads.BOTH));
         assertThat(lastBatch(session)).containsExactly("STOP SLAVE FOR CHANNEL ''");
         int batchCountBefore = session.sentBatches.size();
@@ -44,7 +44,7 @@ class ReplicationCommandsTest {
 
     @Test
     void reportsTheSyntaxErrorWhenBothSyntaxesFail() {
-        FakeSession session = FakeSession.of("8.0.31").fails("STOP", 1064);
+        FakeSession session = FakeSession.of("8.0.31").withError("STOP", 1064);
         assertThatThrownBy(() -> commands.run(session, dialect -> dialect.stop("", ReplicationThreads.BOTH)))
                 .isInstanceOfSatisfying(
                         SQLException.class, e -> assertThat(e.getErrorCode()).isEqualTo(1064));
@@ -52,7 +52,7 @@ class ReplicationCommandsTest {
 
     @Test
     void retriesOnlyAfterASyntaxError() {
-        FakeSession session = FakeSession.of("8.0.31").fails("START REPLICA", 1200);
+        FakeSession session = FakeSession.of("8.0.31").withError("START REPLICA", 1200);
         assertThatThrownBy(() -> commands.run(session, dialect -> dialect.start("", ReplicationThreads.BOTH)))
                 .isInstanceOf(SQLException.class);
         assertThat(lastBatch(session).get(0)).startsWith("START REPLICA");
@@ -123,14 +123,14 @@ class ReplicationCommandsTest {
     @Test
     void keepsTheHeartbeatPeriodWhenTheSourceChanges() throws SQLException {
         FakeSession session = FakeSession.of("8.0.31")
-                .answers(
+                .withRows(
                         "SELECT channel_name, heartbeat_interval",
                         Row.of("CHANNEL_NAME", "other", "HEARTBEAT_INTERVAL", "5.000"),
                         Row.of("CHANNEL_NAME", "", "HEARTBEAT_INTERVAL", "11.000"));
         assertThat(changeSourceSql(session, SourceChange.Positioning.ORACLE_GTID))
                 .isEqualTo("CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'db2', SOURCE_PORT = 3306,"
                         + " SOURCE_AUTO_POSITION = 1, SOURCE_HEARTBEAT_PERIOD = 11.000 FOR CHANNEL ''");
-        session.fails("SELECT channel_name, heartbeat_interval", 1142);
+        session.withError("SELECT channel_name, heartbeat_interval", 1142);
         assertThat(changeSourceSql(session, SourceChange.Positioning.UNCHANGED))
                 .isEqualTo("CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'db2', SOURCE_PORT = 3306 FOR CHANNEL ''");
     }
@@ -138,18 +138,18 @@ class ReplicationCommandsTest {
     @Test
     void keepsTheHeartbeatPeriodWhenTheSourceChangesOnMariaDb() throws SQLException {
         FakeSession session = FakeSession.of("11.4.5-MariaDB")
-                .answers("SHOW ALL SLAVES STATUS", Row.of("Connection_name", "", "Slave_heartbeat_period", "11.000"));
+                .withRows("SHOW ALL SLAVES STATUS", Row.of("Connection_name", "", "Slave_heartbeat_period", "11.000"));
         assertThat(changeSourceSql(session, SourceChange.Positioning.MARIADB_GTID))
                 .endsWith(", MASTER_USE_GTID = slave_pos, MASTER_HEARTBEAT_PERIOD = 11.000");
     }
 
     @Test
     void waitsForGtidsInShortIntervalsUntilTheyAreExecutedOrTheTimeoutExpires() throws SQLException {
-        FakeSession session = FakeSession.of("8.0.31").answers("SELECT WAIT_FOR", Row.of("w", "0"));
+        FakeSession session = FakeSession.of("8.0.31").withRows("SELECT WAIT_FOR", Row.of("w", "0"));
         assertThat(commands.awaitExecuted(session, GTIDS, Duration.ofMinutes(5)))
                 .isTrue();
         assertThat(lastBatch(session).get(0)).endsWith(", 2.000)");
-        session.answers("SELECT WAIT_FOR", Row.of("w", "1"));
+        session.withRows("SELECT WAIT_FOR", Row.of("w", "1"));
         assertThat(commands.awaitExecuted(session, GTIDS, Duration.ofMillis(1))).isFalse();
     }
 }

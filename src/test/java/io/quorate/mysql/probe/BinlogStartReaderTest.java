@@ -32,7 +32,7 @@ class BinlogStartReaderTest {
         }
 
         @Override
-        public void dump(String file, long position, Predicate<RawEvent> events) {
+        public void streamBinlogEvents(String file, long position, Predicate<RawEvent> events) {
             throw new UnsupportedOperationException();
         }
     };
@@ -50,21 +50,25 @@ class BinlogStartReaderTest {
     void keepsReportingTheFirstFileAfterARotation() throws SQLException {
         readStartFile("binlog.000002", /* isReadOnlyReplica= */ false);
 
-        assertThat(readStartFile("binlog.000003", /* isReadOnlyReplica= */ false)).contains("binlog.000002");
+        assertThat(readStartFile("binlog.000003", /* isReadOnlyReplica= */ false))
+                .contains("binlog.000002");
     }
 
     @Test
     void rereadsTheBinlogStartAfterTheBinaryLogsWereReset() throws SQLException {
         readStartFile("binlog.000002", /* isReadOnlyReplica= */ false);
 
-        assertThat(readStartFile("binlog.000001", /* isReadOnlyReplica= */ false)).contains("binlog.000001");
+        assertThat(readStartFile("binlog.000001", /* isReadOnlyReplica= */ false))
+                .contains("binlog.000001");
     }
 
     @Test
     void rereadsTheBinlogStartWhenAFormerPrimaryIsPromotedAgain() throws SQLException {
         readStartFile("binlog.000002", /* isReadOnlyReplica= */ false);
 
-        assertThat(readStartFile("binlog.000002", /* isReadOnlyReplica= */ true)).isEmpty();
-        assertThat(readStartFile("binlog.000004", /* isReadOnlyReplica= */ false)).contains("binlog.000004");
+        assertThat(readStartFile("binlog.000002", /* isReadOnlyReplica= */ true))
+                .isEmpty();
+        assertThat(readStartFile("binlog.000004", /* isReadOnlyReplica= */ false))
+                .contains("binlog.000004");
     }
 }

@@ -28,7 +28,7 @@ class ProbeScriptTest {
 
     private final ProbeScript script = probeScript(KEY, MySqlSettings.Probing.DEFAULT);
     private final FakeSession session = FakeSession.of("8.0.31", "server_id", "gtid_executed")
-            .answers("SELECT @@global.server_id", Row.of("server_id", "7"));
+            .withRows("SELECT @@global.server_id", Row.of("server_id", "7"));
 
     private List<String> lastBatch() {
         return session.sentBatches.get(session.sentBatches.size() - 1);
@@ -55,7 +55,7 @@ class ProbeScriptTest {
     })
     void reportsAFailedQueryUntilItSucceedsAgain(ProbeQuery query, String statement, int errorNumber)
             throws SQLException {
-        session.fails(statement, errorNumber);
+        session.withError(statement, errorNumber);
         ProbeRows rowsAfterFailure = script.run(session);
         assertThat(rowsAfterFailure.hasResult(query)).isFalse();
         assertThat(rowsAfterFailure.hasResult(ProbeQuery.DUMP_THREADS)).isTrue();
@@ -67,7 +67,7 @@ class ProbeScriptTest {
                 .as("the failed statement is retried separately, after the batch")
                 .hasSize(2);
 
-        session.answers(statement, Row.of("value", "1"));
+        session.withRows(statement, Row.of("value", "1"));
         ProbeRows rowsAfterRecovery = script.run(session);
         assertThat(rowsAfterRecovery.rows(query)).hasSize(1);
         assertThat(rowsAfterRecovery.errors()).isEmpty();
@@ -75,7 +75,7 @@ class ProbeScriptTest {
 
     @Test
     void reportsAndSuspendsAnOptionalQueryThatLacksAPrivilege() throws SQLException {
-        session.fails("SELECT user_name", 1142);
+        session.withError("SELECT user_name", 1142);
         script.run(session);
         session.sentBatches.clear();
 
@@ -85,18 +85,18 @@ class ProbeScriptTest {
 
     @Test
     void rereadsTheReplicationAccountWhenTheChannelChanges() throws SQLException {
-        session.answers("SHOW REPLICA STATUS", Row.of("Source_Host", "db0"));
+        session.withRows("SHOW REPLICA STATUS", Row.of("Source_Host", "db0"));
         script.run(session);
-        session.answers("SELECT user_name", Row.of("user_name", "repl"));
+        session.withRows("SELECT user_name", Row.of("user_name", "repl"));
         assertThat(script.run(session).rows(ProbeQuery.CREDENTIALS)).isEmpty();
 
-        session.answers("SHOW REPLICA STATUS", Row.of("Source_Host", "db2"));
+        session.withRows("SHOW REPLICA STATUS", Row.of("Source_Host", "db2"));
         assertThat(script.run(session).rows(ProbeQuery.CREDENTIALS)).hasSize(1);
     }
 
     @Test
     void fallsBackToTheAlternativeSyntaxAndRemembersIt() throws SQLException {
-        session.fails("SHOW REPLICA STATUS", 1064).answers("SHOW SLAVE STATUS", Row.of("Master_Host", "db0"));
+        session.withError("SHOW REPLICA STATUS", 1064).withRows("SHOW SLAVE STATUS", Row.of("Master_Host", "db0"));
         assertThat(script.run(session).rows(ProbeQuery.CHANNELS)).hasSize(1);
         int batchCountBefore = session.sentBatches.size();
         assertThat(script.run(session).rows(ProbeQuery.CHANNELS)).hasSize(1);
@@ -107,7 +107,7 @@ class ProbeScriptTest {
     @Test
     void stopsQueryingAVariableOfAnUninstalledPlugin() throws SQLException {
         script.run(session);
-        session.withVariables("server_id").fails("SELECT @@global.server_id AS server_id, @@global.gtid", 1193);
+        session.withVariables("server_id").withError("SELECT @@global.server_id AS server_id, @@global.gtid", 1193);
         assertThat(script.run(session).variables().numberOrZero("server_id")).isEqualTo(7);
         script.run(session);
         assertThat(lastBatch()).contains("SELECT @@global.server_id AS server_id");
@@ -115,7 +115,7 @@ class ProbeScriptTest {
 
     @Test
     void aFailedChannelQueryFailsTheProbeButCountsAsAResponse() {
-        session.fails("SHOW REPLICA STATUS", 1227);
+        session.withError("SHOW REPLICA STATUS", 1227);
         assertThatThrownBy(() -> script.run(session)).isInstanceOf(SQLException.class);
         assertThat(script.hasResponded()).isTrue();
     }
@@ -123,7 +123,7 @@ class ProbeScriptTest {
     @Test
     void aLostConnectionDoesNotCountAsAResponse() throws SQLException {
         script.run(session);
-        session.fails("SELECT @@global.server_id", 0);
+        session.withError("SELECT @@global.server_id", 0);
         assertThatThrownBy(() -> script.run(session)).isInstanceOf(SQLException.class);
         assertThat(script.hasResponded()).isFalse();
         assertThat(lastBatch()).hasSizeGreaterThan(1);
@@ -151,7 +151,7 @@ class ProbeScriptTest {
         MySqlSettings.Probing settingsWithDetection =
                 new MySqlSettings.Probing(Map.of(), false, Optional.empty(), Optional.empty(), Optional.empty());
         FakeSession binlogServer = new FakeSession()
-                .answers(
+                .withRows(
                         "SHOW VARIABLES LIKE 'maxscale%'",
                         Row.of("Variable_name", "MAXSCALE_VERSION", "Value", "1.4.3"));
         assertThat(probeScript(KEY, settingsWithDetection)
@@ -188,7 +188,7 @@ class ProbeScriptTest {
     @Test
     void skipsAUserQueryThatIsStillBlocked() throws SQLException {
         session.blockedStatements.add("CALL lag()");
-        session.answers("SELECT 'dc1'", Row.of("dc", "dc1"));
+        session.withRows("SELECT 'dc1'", Row.of("dc", "dc1"));
         Map<UserQuery, String> queries = Map.of(UserQuery.LAG, "CALL lag()", UserQuery.DATA_CENTER, "SELECT 'dc1'");
         ProbeRows rows = probeScript(KEY, withQueries(MySqlSettings.Probing.DEFAULT, queries))
                 .run(session);

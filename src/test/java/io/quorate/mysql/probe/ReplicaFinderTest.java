@@ -55,7 +55,10 @@ class ReplicaFinderTest {
 
     @Test
     void usesDumpThreadsWhenTheReplicaListCannotBeRead() {
-        assertThat(finder.find(List.of(), /* wasListRead= */ false, dumpThreads("db2:50001", "[fe80::1]:50002", "fe80::2:50003")))
+        assertThat(finder.find(
+                        List.of(),
+                        /* wasListRead= */ false,
+                        dumpThreads("db2:50001", "[fe80::1]:50002", "fe80::2:50003")))
                 .containsExactly(key("db2", 3306), key("fe80::1", 3306), key("fe80::2", 3306));
     }
 

@@ -55,8 +55,9 @@ class ServerUptimeTest {
     @ValueSource(strings = {"18446744073709544416", "-7200", "4294960096"})
     void aProbeTreatsANegativeUptimeAsARecentStart(String reportedUptime) throws SQLException {
         FakeSession session = FakeSession.of("8.0.31", "server_id")
-                .answers("SELECT @@global.server_id", Row.of("server_id", "7"))
-                .answers("SHOW GLOBAL STATUS LIKE 'Uptime", Row.of("variable_name", "Uptime", "value", reportedUptime));
+                .withRows("SELECT @@global.server_id", Row.of("server_id", "7"))
+                .withRows(
+                        "SHOW GLOBAL STATUS LIKE 'Uptime", Row.of("variable_name", "Uptime", "value", reportedUptime));
 
         assertThat(probeScript(KEY, MySqlSettings.Probing.DEFAULT).run(session).uptime())
                 .isBetween(Duration.ZERO, TOLERANCE);

@@ -25,7 +25,7 @@ class UserQueriesTest {
 
     @Test
     void batchesAllQueriesExceptTheCredentialsQuery() throws SQLException {
-        session.answers("select dc", Row.of("a", "dc1")).answers("select lag", Row.of("b", "4"));
+        session.withRows("select dc", Row.of("a", "dc1")).withRows("select lag", Row.of("b", "4"));
         assertThat(queries.run(session, List.of()))
                 .containsOnly(Map.entry(UserQuery.DATA_CENTER, "dc1"), Map.entry(UserQuery.LAG, "4"));
         assertThat(session.sentBatches).hasSize(1);
@@ -34,21 +34,21 @@ class UserQueriesTest {
 
     @Test
     void aNullValueOrAnEmptyResultLeavesTheValueUnset() throws SQLException {
-        session.answers("select dc", Row.of("a", null));
+        session.withRows("select dc", Row.of("a", null));
         assertThat(queries.run(session, List.of())).isEmpty();
-        session.answers("select dc", Row.of("a", "dc1"));
+        session.withRows("select dc", Row.of("a", "dc1"));
         assertThat(queries.run(session, List.of())).containsEntry(UserQuery.DATA_CENTER, "dc1");
-        session.answers("select dc", Row.of("a", null));
+        session.withRows("select dc", Row.of("a", null));
         assertThat(queries.run(session, List.of())).isEmpty();
     }
 
     @Test
     void keepsTheLastResultAfterAFailureExceptForLag() throws SQLException {
-        session.answers("select dc", Row.of("a", "dc1"))
-                .answers("select region", Row.of("a", "eu"))
-                .answers("select lag", Row.of("b", "4"));
+        session.withRows("select dc", Row.of("a", "dc1"))
+                .withRows("select region", Row.of("a", "eu"))
+                .withRows("select lag", Row.of("b", "4"));
         queries.run(session, List.of());
-        session.fails("select region", 1146).fails("select lag", 1146);
+        session.withError("select region", 1146).withError("select lag", 1146);
         assertThat(queries.run(session, List.of()))
                 .containsOnly(Map.entry(UserQuery.DATA_CENTER, "dc1"), Map.entry(UserQuery.REGION, "eu"));
         assertThat(queries.errors()).containsOnlyKeys(UserQuery.REGION, UserQuery.LAG);
@@ -56,10 +56,10 @@ class UserQueriesTest {
 
     @Test
     void theNextProbeRetriesAFailedQuerySeparatelyFromTheBatch() throws SQLException {
-        session.fails("select lag", 1146);
+        session.withError("select lag", 1146);
         queries.run(session, List.of());
         session.sentBatches.clear();
-        session.answers("select lag", Row.of("b", "4"));
+        session.withRows("select lag", Row.of("b", "4"));
 
         assertThat(queries.run(session, List.of())).containsEntry(UserQuery.LAG, "4");
         assertThat(session.sentBatches).hasSize(2).last().isEqualTo(List.of("select lag"));
@@ -85,7 +85,7 @@ class UserQueriesTest {
 
     @Test
     void aLostConnectionFailsTheProbe() {
-        session.fails("select dc", 0);
+        session.withError("select dc", 0);
         assertThatThrownBy(() -> queries.run(session, List.of())).isInstanceOf(SQLException.class);
     }
 }

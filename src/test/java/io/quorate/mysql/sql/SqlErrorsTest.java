@@ -73,7 +73,9 @@ class SqlErrorsTest {
     @Test
     void aLoginRejectedByTheDriverDoesNotMarkTheServerUnreachable() {
         SQLException error = new SQLException("Public Key Retrieval is not allowed", "08001");
-        assertThat(SqlErrors.toServerException(KEY, error, /* isPartial= */ false).failure().isUnreachable())
+        assertThat(SqlErrors.toServerException(KEY, error, /* isPartial= */ false)
+                        .failure()
+                        .isUnreachable())
                 .isFalse();
     }
 

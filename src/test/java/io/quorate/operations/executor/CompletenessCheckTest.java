@@ -21,7 +21,7 @@ class CompletenessCheckTest {
         return servers;
     }
 
-    private static Optional<String> check(FakeServers servers, Duration timeout) throws ServerException {
+    private static Optional<String> runCompletenessCheck(FakeServers servers, Duration timeout) throws ServerException {
         return new CompletenessCheck(
                         servers.forOperations(key("db2")), servers.forOperations(key("db1")), new ManualTasks())
                 .run(new ChannelStep.CompareWithSource(key("db2"), "", key("db1"), timeout));
@@ -29,7 +29,8 @@ class CompletenessCheckTest {
 
     @Test
     void aReplicaThatCatchesUpPasses() throws ServerException {
-        assertThat(check(FakeServers.of(Topologies.parse("db1 primary gtid=1-40\n+ db2 gtid=1-5")), LONG_TIMEOUT))
+        assertThat(runCompletenessCheck(
+                        FakeServers.of(Topologies.parse("db1 primary gtid=1-40\n+ db2 gtid=1-5")), LONG_TIMEOUT))
                 .isEmpty();
     }
 
@@ -39,7 +40,7 @@ class CompletenessCheckTest {
                 db1 primary gtid=1-40 binlog=bin.000002:900
                 + db2 gtid=1-5 read=bin.000002:900 exec=bin.000002:900
                 """);
-        assertThat(check(servers, LONG_TIMEOUT)).get().asString().contains("skipped", ":6-40");
+        assertThat(runCompletenessCheck(servers, LONG_TIMEOUT)).get().asString().contains("skipped", ":6-40");
     }
 
     @Test
@@ -49,7 +50,7 @@ class CompletenessCheckTest {
                 db1 primary gtid=0-2-35,0-1-40 binlog=bin.000002:900
                 + db2 gtid=0-2-5,0-1-40 read=bin.000002:4 exec=bin.000002:4
                 """);
-        assertThat(check(servers, LONG_TIMEOUT)).get().asString().contains("skipped", "0-2-35");
+        assertThat(runCompletenessCheck(servers, LONG_TIMEOUT)).get().asString().contains("skipped", "0-2-35");
     }
 
     @Test
@@ -58,6 +59,9 @@ class CompletenessCheckTest {
                 db1 primary gtid=1-40 binlog=bin.000002:900
                 + db2 gtid=1-5 read=bin.000002:4 exec=bin.000002:4
                 """);
-        assertThat(check(servers, Duration.ZERO)).get().asString().contains("applied nothing", ":6-40");
+        assertThat(runCompletenessCheck(servers, Duration.ZERO))
+                .get()
+                .asString()
+                .contains("applied nothing", ":6-40");
     }
 }

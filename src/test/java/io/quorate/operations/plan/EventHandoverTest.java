@@ -20,7 +20,8 @@ class EventHandoverTest {
 
     @Test
     void warnsAndMovesNoEventsIfThePolicyIsOff() {
-        EventHandover handover = new EventHandover(server("runs-event=job"), server("has-event=job"), /* shouldMove= */ false);
+        EventHandover handover =
+                new EventHandover(server("runs-event=job"), server("has-event=job"), /* shouldMove= */ false);
         assertThat(List.of(handover.disablePlan(), handover.enablePlan(), handover.restorePlan()))
                 .allMatch(Plan::isEmpty);
         assertThat(handover.blockingReason()).isEmpty();
@@ -29,7 +30,8 @@ class EventHandoverTest {
 
     @Test
     void anEventThatRunsOnBothServersIsLeftAlone() {
-        EventHandover handover = new EventHandover(server("runs-event=job"), server("runs-event=job"), /* shouldMove= */ true);
+        EventHandover handover =
+                new EventHandover(server("runs-event=job"), server("runs-event=job"), /* shouldMove= */ true);
         assertThat(List.of(handover.disablePlan(), handover.enablePlan())).allMatch(Plan::isEmpty);
         assertThat(handover.warning()).isEmpty();
     }

@@ -19,6 +19,6 @@ public final class OperationPolicyFixtures {
                 base.isExcludedFromPromotion(),
                 newSettings,
                 base.ranking(),
-                base.movesEvents());
+                base.movesScheduledEvents());
     }
 }

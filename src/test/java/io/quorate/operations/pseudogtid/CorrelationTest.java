@@ -119,7 +119,8 @@ class CorrelationTest {
     void refusesWithoutAnyPseudoGtidEntry() throws ServerException {
         replica.addBinaryLog("r.000001", insertEvent(1)).addRelayLog("relay.000001", insertEvent(1));
         target.addBinaryLog("d.000001", pseudoGtid(1), insertEvent(1));
-        assertThat(correlate(/* isPrecheck= */ false)).contains("there is no Pseudo-GTID entry in its relay logs up to relay.000001:24");
+        assertThat(correlate(/* isPrecheck= */ false))
+                .contains("there is no Pseudo-GTID entry in its relay logs up to relay.000001:24");
     }
 
     @Test

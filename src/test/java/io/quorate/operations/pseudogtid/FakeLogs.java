@@ -14,7 +14,7 @@ import io.quorate.mysql.BinaryLogs;
 import io.quorate.mysql.BinlogEvent;
 import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.sql.ServerException;
-import io.quorate.operations.run.EmptyLogs;
+import io.quorate.operations.run.EmptyBinaryLogs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ import java.util.TreeMap;
  * In-memory binary and relay logs with ten-byte events. Like the strictest real servers, this fake rejects a read
  * from a position where no event starts.
  */
-final class FakeLogs implements LogServer, EmptyLogs {
+final class FakeLogs implements LogServer, EmptyBinaryLogs {
 
     private final Map<String, List<BinlogEvent>> binaryLogFiles = new TreeMap<>();
     private final Map<String, List<BinlogEvent>> relayLogFiles = new TreeMap<>();

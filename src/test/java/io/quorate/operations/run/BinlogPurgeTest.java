@@ -52,7 +52,7 @@ class BinlogPurgeTest {
                 .startsWith("the server did not purge bin.000001 and later files");
     }
 
-    private static final class FakeLogs implements EmptyLogs {
+    private static final class FakeLogs implements EmptyBinaryLogs {
 
         private List<String> files = List.of("bin.000001", "bin.000002", "bin.000003");
         private Optional<String> fileInUse = Optional.empty();

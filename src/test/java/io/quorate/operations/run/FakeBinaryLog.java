@@ -3,7 +3,7 @@ package io.quorate.operations.run;
 import io.quorate.mysql.sql.ServerException;
 
 /** The binary log of a {@link FakeServer}. It stores no events; each write is only added to the server's call list. */
-record FakeBinaryLog(FakeServer server) implements EmptyLogs {
+record FakeBinaryLog(FakeServer server) implements EmptyBinaryLogs {
 
     @Override
     public void writePseudoGtid(String statement) throws ServerException {

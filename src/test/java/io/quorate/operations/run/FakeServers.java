@@ -85,7 +85,9 @@ public final class FakeServers implements ServerGateways {
                         server.isUp()
                                 ? observation
                                 : observation.failed(
-                                        new ProbeFailure(ProbeFailure.Kind.REFUSED, "refused", /* isPartial= */ false), now, now));
+                                        new ProbeFailure(ProbeFailure.Kind.REFUSED, "refused", /* isPartial= */ false),
+                                        now,
+                                        now));
             }
         }
         return Topology.of(name, observations, key -> Annotations.NONE);
@@ -172,13 +174,15 @@ public final class FakeServers implements ServerGateways {
             if (threads != ReplicationThreads.IO) {
                 server.requireStoppable();
             }
-            server.setThreadsRunning(threads != ReplicationThreads.SQL, threads != ReplicationThreads.IO, /* running= */ false);
+            server.setThreadsRunning(
+                    threads != ReplicationThreads.SQL, threads != ReplicationThreads.IO, /* running= */ false);
         }
 
         @Override
         public void startReplication(String channel, ReplicationThreads threads) throws ServerException {
             server.beginCall("start " + threads);
-            server.setThreadsRunning(threads != ReplicationThreads.SQL, threads != ReplicationThreads.IO, /* running= */ true);
+            server.setThreadsRunning(
+                    threads != ReplicationThreads.SQL, threads != ReplicationThreads.IO, /* running= */ true);
             advanceReplication(server);
         }
 

@@ -115,7 +115,7 @@ class OperationRunTest {
     }
 
     @Test
-    void rejoinEndsTheDowntimeThatARecoverySet() {
+    void rejoinEndsALostInRecoveryDowntime() {
         log.propose(new MetadataChange.BeginDowntime(
                 new Downtime(key("db2"), "quorate", Downtime.LOST_IN_RECOVERY, NOW, NOW.plusSeconds(60))));
         servers.server("db2").setThreadsRunning(true, true, /* running= */ false);
@@ -251,7 +251,8 @@ class OperationRunTest {
                         + " SOURCE_AUTO_POSITION = 1 FOR CHANNEL ''");
 
         servers.server("db2").setThreadsRunning(true, true, /* running= */ false);
-        OperationRequest applyRequest = new OperationRequest(relocation, "ann", /* isDryRun= */ false, Optional.of(preview.planId()));
+        OperationRequest applyRequest =
+                new OperationRequest(relocation, "ann", /* isDryRun= */ false, Optional.of(preview.planId()));
         assertThat(refusal(applyRequest))
                 .startsWith("the topology has changed since plan " + preview.planId() + " was shown: previously: ")
                 .contains("threads STOPPED and STOPPED");
@@ -265,7 +266,8 @@ class OperationRunTest {
                         run(new OperationRequest(relocation, "ann", /* isDryRun= */ true, Optional.empty())))
                 .preview();
         Operation otherOperation = new Relocate(key("db2"), key("db4"));
-        assertThat(refusal(new OperationRequest(otherOperation, "ann", /* isDryRun= */ false, Optional.of(preview.planId()))))
+        assertThat(refusal(new OperationRequest(
+                        otherOperation, "ann", /* isDryRun= */ false, Optional.of(preview.planId()))))
                 .startsWith(
                         "plan " + preview.planId() + " is for a different operation: relocate db2:3306 below db3:3306");
     }

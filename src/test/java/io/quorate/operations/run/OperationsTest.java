@@ -60,7 +60,7 @@ class OperationsTest {
     }
 
     @Test
-    void aRequestRepeatedWhileItRunsGetsTheSameReport() {
+    void repeatingARunningRequestReturnsTheSameReport() {
         List<CompletionStage<OperationReport>> concurrentReports = new ArrayList<>();
         OperationRequest requestWithSameId =
                 withRequestId(OperationRequest.of(new Relocate(key("db3"), key("db2")), "ann"), "r1");

@@ -53,7 +53,7 @@ class PrimaryPublisherTest {
             await().atMost(Duration.ofSeconds(10))
                     .until(() -> log.state()
                             .keyValues()
-                            .get(StoredPrimaries.SERIES_KEY)
+                            .get(StoredPrimaries.STORE_ID_KEY)
                             .isPresent());
         }
     }
@@ -74,7 +74,7 @@ class PrimaryPublisherTest {
             await().atMost(Duration.ofSeconds(10))
                     .until(() -> log.state()
                             .keyValues()
-                            .get(StoredPrimaries.SERIES_KEY)
+                            .get(StoredPrimaries.STORE_ID_KEY)
                             .isPresent());
         }
     }

@@ -16,7 +16,7 @@ class PublicationResetTest {
     void storesANewSeriesIdWithoutRepublishingAReplacedPrimary() {
         ReplicatedState rolledBackState = apply(
                 ReplicatedState.EMPTY,
-                List.of(put(StoredPrimaries.SERIES_KEY, "00000000"), put("p/a", "db1:3306"), put("p/b", "db7:3306")));
+                List.of(put(StoredPrimaries.STORE_ID_KEY, "00000000"), put("p/a", "db1:3306"), put("p/b", "db7:3306")));
         ReplicatedState stateBeforeRollback = apply(rolledBackState, List.of(put("p/a", "db2:3306")));
 
         KeyValues keyValuesAfterReset = apply(

@@ -22,7 +22,7 @@ class StoredPrimariesTest {
 
     @Test
     void theKeysOfAClusterFormOnePublicationWithTheRevisionOfTheLatestWrite() {
-        put(Map.of(StoredPrimaries.SERIES_KEY, "abcd"));
+        put(Map.of(StoredPrimaries.STORE_ID_KEY, "abcd"));
         put(Map.of("other", "x"));
         put(pairsForPrimary("orders", "db1"));
         put(Map.of("mysql/master/orders/ipv4", "10.0.0.1"));
@@ -40,7 +40,7 @@ class StoredPrimariesTest {
 
     @Test
     void listsOnlyPublicationsWrittenAfterTheGivenRevision() {
-        put(Map.of(StoredPrimaries.SERIES_KEY, "abcd"));
+        put(Map.of(StoredPrimaries.STORE_ID_KEY, "abcd"));
         put(pairsForPrimary("orders", "db1"));
         long earlierRevision = store().revision();
         put(pairsForPrimary("users", "db9"));
@@ -53,19 +53,19 @@ class StoredPrimariesTest {
     }
 
     @Test
-    void publishesNothingUntilTheSeriesKeyExists() {
+    void publishesNothingUntilTheStoreHasAnId() {
         put(pairsForPrimary("orders", "db1"));
         assertThat(PRIMARIES.all(store())).isEmpty();
         long earlierRevision = store().revision();
 
-        put(Map.of(StoredPrimaries.SERIES_KEY, "abcd"));
+        put(Map.of(StoredPrimaries.STORE_ID_KEY, "abcd"));
 
         assertThat(PRIMARIES.changedSince(earlierRevision, store())).hasSize(1);
     }
 
     @Test
-    void aClusterNameMayContainAPortNumberOrEndLikeThePortKey() {
-        put(Map.of(StoredPrimaries.SERIES_KEY, "abcd"));
+    void aClusterNameMayContainAPortNumberOrEndWithSlashPort() {
+        put(Map.of(StoredPrimaries.STORE_ID_KEY, "abcd"));
         put(Map.of("mysql/master/db1.example.com:3306", "db1.example.com:3306", "mysql/master/odd/port", "db7:3306"));
 
         assertThat(PRIMARIES.all(store()))
@@ -75,7 +75,7 @@ class StoredPrimariesTest {
 
     @Test
     void deletedPrimaryIsNotPublished() {
-        put(Map.of(StoredPrimaries.SERIES_KEY, "abcd"));
+        put(Map.of(StoredPrimaries.STORE_ID_KEY, "abcd"));
         put(pairsForPrimary("orders", "db1"));
         state = new WriteKeyValues(List.of(), new TreeMap<>(), new TreeSet<>(List.of("mysql/master/orders")))
                 .applyTo(state)

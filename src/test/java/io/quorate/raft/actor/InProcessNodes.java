@@ -181,7 +181,7 @@ final class InProcessNodes implements AutoCloseable {
 
     /** Retries until the proposal is accepted, because leadership can move at any time on a busy machine. */
     static String propose(RaftNode<List<String>> node, String word) {
-        return retryWhileNotProposed(() -> proposeOnce(node, word));
+        return retryUntilAccepted(() -> proposeOnce(node, word));
     }
 
     /** Throws if the node refuses the proposal. */
@@ -189,7 +189,7 @@ final class InProcessNodes implements AutoCloseable {
         return WordListStateMachine.text(awaitResult(node.propose(WordListStateMachine.bytes(word), Optional.empty())));
     }
 
-    static <T> T retryWhileNotProposed(Supplier<T> request) {
+    static <T> T retryUntilAccepted(Supplier<T> request) {
         List<T> answers = new ArrayList<>();
         waitUntil("the request is accepted", () -> {
             try {

@@ -40,7 +40,7 @@ class MembershipPlannerTest {
     private final MembershipPlanner membershipPlanner = new MembershipPlanner(settings, incarnation(SELF));
 
     @Test
-    void addsTheReplacementOfALostNodeIfNoEarlierListWasRecorded() {
+    void addsTheReplacementOfALostNodeIfNoNodeListIsRecordedYet() {
         RaftState bootstrappedState = stateWithVoters(SELF, OTHER, LOST_NODE);
         receiveHelloFrom(OTHER);
         receiveHelloFrom(NEW_NODE);

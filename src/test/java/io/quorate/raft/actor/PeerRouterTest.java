@@ -188,7 +188,7 @@ class PeerRouterTest {
     }
 
     @Test
-    void aRestartedNodeInfersACommittedBootstrapFromASecondConfiguration() {
+    void aRestartedNodeTreatsTheBootstrapAsCommittedIfItsLogHasASecondConfiguration() {
         router.update(followerState(0, membershipEntry(1), membershipEntry(2)));
         assertThat(advertisedClusterId()).contains(OWN_CLUSTER);
         assertThat(accepts(BOUND_VOTER, INCARNATION, APPEND_REQUEST)).isFalse();

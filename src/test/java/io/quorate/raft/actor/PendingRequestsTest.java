@@ -29,7 +29,7 @@ class PendingRequestsTest {
             }
 
             @Override
-            public boolean isDone() {
+            public boolean isAbandoned() {
                 return answer.isDone();
             }
         };

@@ -111,7 +111,8 @@ class RaftActorTest {
                 new RaftActor.TransferLeadership(Optional.empty(), new CompletableFuture<>()),
                 new RaftActor.TakeSnapshot(new CompletableFuture<>()),
                 new RaftActor.AvoidAsLeader(Set.of(new NodeId(OTHER))),
-                new RaftActor.Inbound(wireMessage(hello(/* wantsAnswer= */ true, /* isClusterMember= */ false, List.of(), Map.of()))),
+                new RaftActor.Inbound(
+                        wireMessage(hello(/* wantsAnswer= */ true, /* isClusterMember= */ false, List.of(), Map.of()))),
                 new RaftActor.FromLogWriter(new LogWriter.Written(0)),
                 new RaftActor.FromSnapshotWriter(new SnapshotWriter.StoreFailed(SNAPSHOT, "the disk is full")),
                 new RaftActor.FromSnapshotLoader(new SnapshotLoader.LoadFailed(7, "the snapshot does not exist")),
@@ -223,7 +224,8 @@ class RaftActorTest {
     /** The reply to a hello does not depend on durable state, so it needs no disk write. */
     @Test
     void aHelloIsAnsweredAtOnce() {
-        actor.run(new RaftActor.Inbound(wireMessage(hello(/* wantsAnswer= */ true, /* isClusterMember= */ false, List.of(), Map.of()))));
+        actor.run(new RaftActor.Inbound(
+                wireMessage(hello(/* wantsAnswer= */ true, /* isClusterMember= */ false, List.of(), Map.of()))));
         assertThat(sentMessages)
                 .singleElement()
                 .satisfies(message -> assertThat(message.payload()).isInstanceOf(Payload.Hello.class));
@@ -237,7 +239,8 @@ class RaftActorTest {
         deliverFrom(THIRD, bootstrapVote);
         assertThat(sentTo(THIRD, Payload.Protocol.class)).hasSize(1);
 
-        Payload memberHello = hello(/* wantsAnswer= */ false, /* isClusterMember= */ true, List.of(SELF, OTHER, THIRD), Map.of());
+        Payload memberHello =
+                hello(/* wantsAnswer= */ false, /* isClusterMember= */ true, List.of(SELF, OTHER, THIRD), Map.of());
         actor.run(new RaftActor.Inbound(
                 wireMessage(OTHER, Optional.of(SNAPSHOT.configuration().clusterId()), memberHello)));
         deliverFrom(THIRD, bootstrapVote);

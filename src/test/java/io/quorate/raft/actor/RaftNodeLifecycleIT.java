@@ -453,7 +453,7 @@ class RaftNodeLifecycleIT {
     }
 
     private static void changeMembership(RaftNode<List<String>> node, MembershipChange change) {
-        InProcessNodes.retryWhileNotProposed(
+        InProcessNodes.retryUntilAccepted(
                 () -> Optional.ofNullable(InProcessNodes.awaitResult(node.changeMembership(change))));
     }
 

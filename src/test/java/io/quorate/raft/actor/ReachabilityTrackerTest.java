@@ -37,11 +37,13 @@ class ReachabilityTrackerTest {
         lastContactNanos.put(NODE_1, secondsAsNanos(105));
         assertThat(checkAt(119, NODE_1)).isEmpty();
         assertThat(checkAt(120, NODE_1))
-                .containsExactly(new ReachabilityTracker.ReachabilityChange(NODE_1, /* isUnreachable= */ true, Duration.ofSeconds(15)));
+                .containsExactly(new ReachabilityTracker.ReachabilityChange(
+                        NODE_1, /* isUnreachable= */ true, Duration.ofSeconds(15)));
         assertThat(checkAt(300, NODE_1)).isEmpty();
         lastContactNanos.put(NODE_1, secondsAsNanos(305));
         assertThat(checkAt(306, NODE_1))
-                .containsExactly(new ReachabilityTracker.ReachabilityChange(NODE_1, /* isUnreachable= */ false, Duration.ofSeconds(200)));
+                .containsExactly(new ReachabilityTracker.ReachabilityChange(
+                        NODE_1, /* isUnreachable= */ false, Duration.ofSeconds(200)));
         assertThat(checkAt(307, NODE_1)).isEmpty();
     }
 
@@ -50,9 +52,11 @@ class ReachabilityTrackerTest {
         assertThat(checkAt(100, NODE_1)).isEmpty();
         assertThat(checkAt(114, NODE_1, NODE_2)).isEmpty();
         assertThat(checkAt(115, NODE_1, NODE_2))
-                .containsExactly(new ReachabilityTracker.ReachabilityChange(NODE_1, /* isUnreachable= */ true, Duration.ofSeconds(15)));
+                .containsExactly(new ReachabilityTracker.ReachabilityChange(
+                        NODE_1, /* isUnreachable= */ true, Duration.ofSeconds(15)));
         assertThat(checkAt(129, NODE_1, NODE_2))
-                .containsExactly(new ReachabilityTracker.ReachabilityChange(NODE_2, /* isUnreachable= */ true, Duration.ofSeconds(15)));
+                .containsExactly(new ReachabilityTracker.ReachabilityChange(
+                        NODE_2, /* isUnreachable= */ true, Duration.ofSeconds(15)));
     }
 
     @Test

@@ -14,8 +14,10 @@ class RemovalTrackerTest {
 
     @Test
     void acceptsARemovalNoticeOnceAndExplainsHowToRejoin() {
-        assertThat(removalTracker.accept(REMOVED_AT_INDEX_10, 7, /* isInConfiguration= */ true)).isTrue();
-        assertThat(removalTracker.accept(REMOVED_AT_INDEX_10, 7, /* isInConfiguration= */ true)).isFalse();
+        assertThat(removalTracker.accept(REMOVED_AT_INDEX_10, 7, /* isInConfiguration= */ true))
+                .isTrue();
+        assertThat(removalTracker.accept(REMOVED_AT_INDEX_10, 7, /* isInConfiguration= */ true))
+                .isFalse();
         assertThat(removalTracker
                         .message(RaftNodeSettingsFixtures.defaults("h", 1, List.of("h:1")))
                         .orElseThrow())
@@ -24,17 +26,22 @@ class RemovalTrackerTest {
 
     @Test
     void aNodeThatWasAddedAgainIgnoresAnOlderRemovalNotice() {
-        assertThat(removalTracker.accept(REMOVED_AT_INDEX_10, 11, /* isInConfiguration= */ true)).isFalse();
+        assertThat(removalTracker.accept(REMOVED_AT_INDEX_10, 11, /* isInConfiguration= */ true))
+                .isFalse();
         assertThat(removalTracker.isRemoved()).isFalse();
     }
 
     @Test
-    void aLaterConfigurationThatNamesTheNodeClearsTheRemoval() {
+    void aLaterConfigurationThatIncludesTheNodeClearsTheRemoval() {
         removalTracker.accept(REMOVED_AT_INDEX_10, 7, /* isInConfiguration= */ true);
-        assertThat(removalTracker.clearIfReadded(10, /* isInConfiguration= */ false)).isFalse();
-        assertThat(removalTracker.clearIfReadded(10, /* isInConfiguration= */ true)).isFalse();
-        assertThat(removalTracker.clearIfReadded(12, /* isInConfiguration= */ false)).isFalse();
-        assertThat(removalTracker.clearIfReadded(12, /* isInConfiguration= */ true)).isTrue();
+        assertThat(removalTracker.clearIfReadded(10, /* isInConfiguration= */ false))
+                .isFalse();
+        assertThat(removalTracker.clearIfReadded(10, /* isInConfiguration= */ true))
+                .isFalse();
+        assertThat(removalTracker.clearIfReadded(12, /* isInConfiguration= */ false))
+                .isFalse();
+        assertThat(removalTracker.clearIfReadded(12, /* isInConfiguration= */ true))
+                .isTrue();
         assertThat(removalTracker.isRemoved()).isFalse();
     }
 }

@@ -42,10 +42,10 @@ class ThreeNodesIT {
             assertThat(InProcessNodes.propose(follower, "one")).isEqualTo("1");
             assertThat(follower.state()).containsExactly("one");
             RequestId id = new RequestId("r-1");
-            String firstResult = WordListStateMachine.text(InProcessNodes.retryWhileNotProposed(() ->
+            String firstResult = WordListStateMachine.text(InProcessNodes.retryUntilAccepted(() ->
                     InProcessNodes.awaitResult(follower.propose(WordListStateMachine.bytes("two"), Optional.of(id)))));
             String retryResult =
-                    WordListStateMachine.text(InProcessNodes.retryWhileNotProposed(() -> InProcessNodes.awaitResult(
+                    WordListStateMachine.text(InProcessNodes.retryUntilAccepted(() -> InProcessNodes.awaitResult(
                             nodes.leader().propose(WordListStateMachine.bytes("two"), Optional.of(id)))));
             assertThat(firstResult).isEqualTo("2").isEqualTo(retryResult);
             assertThat(nodes.leader().state()).containsExactly("one", "two");
@@ -90,7 +90,7 @@ class ThreeNodesIT {
             nodes.addresses().forEach(nodes::stop);
             nodes.startAll();
             RaftNode<List<String>> follower = nodes.follower();
-            InProcessNodes.retryWhileNotProposed(
+            InProcessNodes.retryUntilAccepted(
                     () -> Optional.ofNullable(InProcessNodes.awaitResult(follower.readBarrier())));
             assertThat(follower.state()).hasSize(50);
         }

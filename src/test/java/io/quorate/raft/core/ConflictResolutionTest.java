@@ -1,7 +1,7 @@
 package io.quorate.raft.core;
 
 import static io.quorate.raft.core.ManualCluster.configuration;
-import static io.quorate.raft.core.ManualCluster.disk;
+import static io.quorate.raft.core.ManualCluster.diskWithLog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.raft.core.log.DurableState;
@@ -59,7 +59,7 @@ class ConflictResolutionTest {
     }
 
     private static DurableState diskInTermTen(long... terms) {
-        return disk(configuration("a", "b", "c"), terms).with(new Write.HardState(10, Optional.empty()));
+        return diskWithLog(configuration("a", "b", "c"), terms).with(new Write.HardState(10, Optional.empty()));
     }
 
     private static long[] terms(String text) {

@@ -51,7 +51,7 @@ class CpuStarvationTest {
         }
         cluster.nodes.values().stream()
                 .filter(node -> node != leader())
-                .forEach(node -> assertThat(node.collectOutputs(Output::reads))
+                .forEach(node -> assertThat(node.collectOutputs(Output::readAnswers))
                         .hasSize(120)
                         .allMatch(ReadAnswer.Granted.class::isInstance));
     }

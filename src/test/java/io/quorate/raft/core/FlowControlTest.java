@@ -79,11 +79,14 @@ class FlowControlTest {
     }
 
     @Test
-    void theCommitIndexIsSentOnTheNextTickOrAtOnceIfAFollowerAwaitsIt() {
+    void theCommitIndexIsSentAtOnceForAForwardedProposalAndOtherwiseOnTheNextTick() {
         ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
         cluster.elect();
         cluster.run(Duration.ofMillis(500));
-        cluster.step("a", new Input.Propose(List.of(new Input.Proposal(1, Optional.empty(), Bytes.EMPTY, /* isForwarded= */ true)), 0));
+        cluster.step(
+                "a",
+                new Input.Propose(
+                        List.of(new Input.Proposal(1, Optional.empty(), Bytes.EMPTY, /* isForwarded= */ true)), 0));
         cluster.deliverAll();
         assertThat(cluster.state("b").commitIndex()).isEqualTo(2);
         cluster.step("a", new Input.Propose(List.of(new Input.Proposal(2, Optional.empty(), Bytes.EMPTY)), 0));

@@ -140,7 +140,7 @@ final class ManualCluster {
      * A disk whose log has one entry for each given term. The first entry holds the configuration, and the node's
      * current term is the term of the last entry.
      */
-    static DurableState disk(Configuration configuration, long... terms) {
+    static DurableState diskWithLog(Configuration configuration, long... terms) {
         List<Entry> entries = new ArrayList<>();
         for (int i = 0; i < terms.length; i++) {
             Entry.Content content = i == 0

@@ -50,7 +50,7 @@ final class ManualNode {
         output.applyUpToIndex().ifPresent(this::apply);
         output.snapshotToRestore().ifPresent(meta -> step(new Input.Applied(meta.index())));
         output.snapshotTransfersToStart().forEach(this::sendSnapshot);
-        output.chunk().ifPresent(chunk -> step(new Input.SnapshotReceived(chunk.snapshot())));
+        output.receivedSnapshotChunk().ifPresent(chunk -> step(new Input.SnapshotReceived(chunk.snapshot())));
         if (input instanceof Input.Tick && cluster.now / ManualCluster.TICK.toNanos() % 20 == 0) {
             resendSnapshots();
         }

@@ -47,7 +47,10 @@ class RaftChaosTest {
             this.seed = seed;
             this.random = new Random(seed);
             this.cluster = ManualCluster.bootstrapped(
-                    ManualCluster.settings(/* snapshotEntries= */ 20, /* retainedEntries= */ 5), NODE_NAMES[0], NODE_NAMES[1], NODE_NAMES[2]);
+                    ManualCluster.settings(/* snapshotEntries= */ 20, /* retainedEntries= */ 5),
+                    NODE_NAMES[0],
+                    NODE_NAMES[1],
+                    NODE_NAMES[2]);
             cluster.elect();
             cluster.start("d");
             cluster.start("e");

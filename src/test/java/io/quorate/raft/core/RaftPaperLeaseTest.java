@@ -21,9 +21,9 @@ class RaftPaperLeaseTest {
         long index = cluster.propose("a", "x");
         cluster.deliverAll();
         Output output = cluster.step("a", new Input.ReadIndex(7));
-        assertThat(output.reads()).isEmpty();
+        assertThat(output.readAnswers()).isEmpty();
         cluster.deliverAll();
-        assertThat(leader.collectOutputs(Output::reads)).containsExactly(new ReadAnswer.Granted(7, index));
+        assertThat(leader.collectOutputs(Output::readAnswers)).containsExactly(new ReadAnswer.Granted(7, index));
     }
 
     @Test
@@ -34,7 +34,7 @@ class RaftPaperLeaseTest {
             cluster.step("a", new Input.ReadIndex(i));
         }
         cluster.deliverAll();
-        assertThat(leader.collectOutputs(Output::reads)).hasSize(100);
+        assertThat(leader.collectOutputs(Output::readAnswers)).hasSize(100);
         assertThat(cluster.sentTo("b", AppendRequest.class)).hasSizeLessThanOrEqualTo(requestsSentBefore + 2);
     }
 
@@ -44,7 +44,7 @@ class RaftPaperLeaseTest {
         cluster.isolate("a");
         cluster.step("a", new Input.ReadIndex(1));
         cluster.run(Duration.ofSeconds(4));
-        assertThat(leader.collectOutputs(Output::reads))
+        assertThat(leader.collectOutputs(Output::readAnswers))
                 .containsExactly(new ReadAnswer.Refused(1, "leadership was lost"));
     }
 
@@ -62,11 +62,11 @@ class RaftPaperLeaseTest {
         ManualNode newLeader = cluster.leader().get();
         newLeader.step(new Input.ReadIndex(1));
         cluster.deliverAll();
-        assertThat(newLeader.collectOutputs(Output::reads)).isEmpty();
+        assertThat(newLeader.collectOutputs(Output::readAnswers)).isEmpty();
         assertThat(newLeader.state.leaseUntilNanos()).isEmpty();
         cluster.heal();
         cluster.run(Duration.ofMillis(300));
-        assertThat(newLeader.collectOutputs(Output::reads)).containsExactly(new ReadAnswer.Granted(1, index + 1));
+        assertThat(newLeader.collectOutputs(Output::readAnswers)).containsExactly(new ReadAnswer.Granted(1, index + 1));
         assertThat(newLeader.state.holdsLeaseAt(cluster.now)).isTrue();
     }
 
@@ -78,10 +78,11 @@ class RaftPaperLeaseTest {
         cluster.dropFilter = packet -> packet.message() instanceof ReadIndexResponse;
         cluster.step("b", new Input.ReadIndex(3));
         cluster.deliverAll();
-        assertThat(cluster.node("b").collectOutputs(Output::reads)).isEmpty();
+        assertThat(cluster.node("b").collectOutputs(Output::readAnswers)).isEmpty();
         cluster.heal();
         cluster.run(Duration.ofMillis(400));
-        assertThat(cluster.node("b").collectOutputs(Output::reads)).containsExactly(new ReadAnswer.Granted(3, index));
+        assertThat(cluster.node("b").collectOutputs(Output::readAnswers))
+                .containsExactly(new ReadAnswer.Granted(3, index));
     }
 
     @Test
@@ -90,11 +91,11 @@ class RaftPaperLeaseTest {
         cluster.isolate("b");
         cluster.step("b", new Input.ReadIndex(3));
         cluster.run(Duration.ofMillis(3100));
-        assertThat(cluster.node("b").collectOutputs(Output::reads))
+        assertThat(cluster.node("b").collectOutputs(Output::readAnswers))
                 .singleElement()
                 .isInstanceOf(ReadAnswer.Refused.class);
         cluster.run(Duration.ofSeconds(2));
-        assertThat(cluster.step("b", new Input.ReadIndex(4)).reads())
+        assertThat(cluster.step("b", new Input.ReadIndex(4)).readAnswers())
                 .containsExactly(new ReadAnswer.Refused(4, "no leader is known"));
     }
 
@@ -204,7 +205,8 @@ class RaftPaperLeaseTest {
         RaftSettings leaseReadSettings = new RaftSettings(
                 defaults.electionTimeout(),
                 defaults.heartbeat(),
-                defaults.lease(), /* leaseReads= */ true,
+                defaults.lease(),
+                /* leaseReads= */ true,
                 1000,
                 10,
                 10,
@@ -216,7 +218,7 @@ class RaftPaperLeaseTest {
                 10);
         ManualCluster leaseReadCluster = ManualCluster.bootstrapped(leaseReadSettings, "a", "b", "c");
         leaseReadCluster.elect();
-        assertThat(leaseReadCluster.step("a", new Input.ReadIndex(1)).reads())
+        assertThat(leaseReadCluster.step("a", new Input.ReadIndex(1)).readAnswers())
                 .containsExactly(new ReadAnswer.Granted(1, 1));
     }
 

@@ -1,7 +1,7 @@
 package io.quorate.raft.core;
 
 import static io.quorate.raft.core.ManualCluster.configuration;
-import static io.quorate.raft.core.ManualCluster.disk;
+import static io.quorate.raft.core.ManualCluster.diskWithLog;
 import static io.quorate.raft.core.ManualCluster.id;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -30,7 +30,7 @@ class RaftPaperLogTest {
 
     private ManualNode startFollower(long... terms) {
         cluster.start("b");
-        return cluster.start("a", disk(configuration("a", "b", "c"), terms));
+        return cluster.start("a", diskWithLog(configuration("a", "b", "c"), terms));
     }
 
     private AppendResponse responseTo(AppendRequest request) {
@@ -121,9 +121,9 @@ class RaftPaperLogTest {
     /** Raft paper, figure 8. */
     @Test
     void anEntryOfAnEarlierTermIsNotCommittedByCountingReplicas() {
-        cluster.start("a", disk(configuration("a", "b", "c"), 1, 2));
-        cluster.start("b", disk(configuration("a", "b", "c"), 1));
-        cluster.start("c", disk(configuration("a", "b", "c"), 1));
+        cluster.start("a", diskWithLog(configuration("a", "b", "c"), 1, 2));
+        cluster.start("b", diskWithLog(configuration("a", "b", "c"), 1));
+        cluster.start("c", diskWithLog(configuration("a", "b", "c"), 1));
         cluster.dropFilter = packet -> packet.message() instanceof AppendRequest request
                 && request.entries().stream().anyMatch(e -> e.content() instanceof Entry.NoOp);
         while (cluster.leader().isEmpty()) {

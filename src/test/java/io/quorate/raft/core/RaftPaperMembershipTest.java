@@ -31,7 +31,7 @@ class RaftPaperMembershipTest {
     private ChangeAnswer requestChange(MembershipChange change) {
         cluster.step("a", new Input.ChangeMembership(++lastRequestNumber, change));
         cluster.deliverAll();
-        List<ChangeAnswer> answers = cluster.node("a").collectOutputs(Output::changes);
+        List<ChangeAnswer> answers = cluster.node("a").collectOutputs(Output::membershipChangeAnswers);
         return answers.get(answers.size() - 1);
     }
 
@@ -100,7 +100,7 @@ class RaftPaperMembershipTest {
         }
         ManualNode newLeader = cluster.leader().get();
         Output output = newLeader.step(new Input.ChangeMembership(1, new Remove(id("a"))));
-        assertThat(output.changes())
+        assertThat(output.membershipChangeAnswers())
                 .containsExactly(new ChangeAnswer.Deferred(1, "the leader has not committed an entry in its term yet"));
     }
 
@@ -122,9 +122,10 @@ class RaftPaperMembershipTest {
         cluster.elect();
         Input.ChangeMembership request = new Input.ChangeMembership(1, new AddLearner(learner("d")));
         cluster.step("a", request);
-        assertThat(cluster.step("a", request).changes()).isEmpty();
+        assertThat(cluster.step("a", request).membershipChangeAnswers()).isEmpty();
         cluster.deliverAll();
-        assertThat(cluster.node("a").collectOutputs(Output::changes)).containsExactly(new ChangeAnswer.Done(1));
+        assertThat(cluster.node("a").collectOutputs(Output::membershipChangeAnswers))
+                .containsExactly(new ChangeAnswer.Done(1));
     }
 
     @Test
@@ -134,7 +135,7 @@ class RaftPaperMembershipTest {
         cluster.step("a", new Input.ChangeMembership(1, new Remove(id("b"))));
         assertThat(voters("a")).containsExactly(id("a"), id("c"));
         cluster.run(Duration.ofSeconds(4));
-        assertThat(cluster.node("a").collectOutputs(Output::changes))
+        assertThat(cluster.node("a").collectOutputs(Output::membershipChangeAnswers))
                 .containsExactly(
                         new ChangeAnswer.Failed(1, "leadership was lost before the change was committed", true));
         cluster.heal();
@@ -213,7 +214,7 @@ class RaftPaperMembershipTest {
         singleNodeCluster.elect();
         assertThat(singleNodeCluster
                         .step("a", new Input.ChangeMembership(1, new Remove(id("a"))))
-                        .changes()
+                        .membershipChangeAnswers()
                         .toString())
                 .contains("a is the last voter");
     }
@@ -272,7 +273,7 @@ class RaftPaperMembershipTest {
         ManualNode leader = threeVoterCluster.elect();
         leader.step(new Input.ChangeMembership(1, new BindIncarnation(id("c"), incarnation("c"))));
         threeVoterCluster.deliverAll();
-        assertThat(leader.collectOutputs(Output::changes)).containsExactly(new ChangeAnswer.Done(1));
+        assertThat(leader.collectOutputs(Output::membershipChangeAnswers)).containsExactly(new ChangeAnswer.Done(1));
         threeVoterCluster.nodes.values().stream()
                 .filter(n -> !n.equals(leader) && !n.id.equals(id("c")))
                 .forEach(ManualNode::crash);

@@ -26,7 +26,8 @@ class RaftPaperTransferTest {
         cluster.deliverAll();
         assertThat(cluster.state("b").role()).isEqualTo(Role.LEADER);
         assertThat(cluster.state("b").holdsLeaseAt(cluster.now)).isTrue();
-        assertThat(oldLeader.collectOutputs(Output::transfers)).containsExactly(new TransferAnswer.Done(1, id("b")));
+        assertThat(oldLeader.collectOutputs(Output::leadershipTransferAnswers))
+                .containsExactly(new TransferAnswer.Done(1, id("b")));
     }
 
     @Test
@@ -55,7 +56,7 @@ class RaftPaperTransferTest {
         cluster.isolate("b");
         transfer("a", "b");
         cluster.run(Duration.ofMillis(1100));
-        assertThat(leader.collectOutputs(Output::transfers))
+        assertThat(leader.collectOutputs(Output::leadershipTransferAnswers))
                 .containsExactly(new TransferAnswer.Refused(1, "b did not take over within an election timeout"));
         assertThat(leader.state.role()).isEqualTo(Role.LEADER);
         assertThat(cluster.propose("a", "again")).isPositive();
@@ -105,9 +106,9 @@ class RaftPaperTransferTest {
         ManualNode leader = cluster.elect();
         transfer("a", "z");
         transfer("b", "c");
-        assertThat(leader.collectOutputs(Output::transfers))
+        assertThat(leader.collectOutputs(Output::leadershipTransferAnswers))
                 .containsExactly(new TransferAnswer.Refused(1, "z is not a member"));
-        assertThat(cluster.node("b").collectOutputs(Output::transfers))
+        assertThat(cluster.node("b").collectOutputs(Output::leadershipTransferAnswers))
                 .containsExactly(new TransferAnswer.Failed(1, "this node is not the leader"));
     }
 
@@ -115,7 +116,8 @@ class RaftPaperTransferTest {
     void aTransferToTheCurrentLeaderSucceedsAtOnce() {
         ManualNode leader = cluster.elect();
         transfer("a", "a");
-        assertThat(leader.collectOutputs(Output::transfers)).containsExactly(new TransferAnswer.Done(1, id("a")));
+        assertThat(leader.collectOutputs(Output::leadershipTransferAnswers))
+                .containsExactly(new TransferAnswer.Done(1, id("a")));
         assertThat(leader.state.holdsLeaseAt(cluster.now)).isTrue();
     }
 

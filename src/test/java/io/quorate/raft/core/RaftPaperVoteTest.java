@@ -1,7 +1,7 @@
 package io.quorate.raft.core;
 
 import static io.quorate.raft.core.ManualCluster.configuration;
-import static io.quorate.raft.core.ManualCluster.disk;
+import static io.quorate.raft.core.ManualCluster.diskWithLog;
 import static io.quorate.raft.core.ManualCluster.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,10 +24,10 @@ class RaftPaperVoteTest {
 
     private final ManualCluster cluster = new ManualCluster(ManualCluster.SETTINGS);
 
-    private ManualNode startVoter(long... terms) {
+    private ManualNode startVoter(long... logEntryTerms) {
         cluster.start("b");
         cluster.start("c");
-        return cluster.start("a", disk(configuration("a", "b", "c"), terms));
+        return cluster.start("a", diskWithLog(configuration("a", "b", "c"), logEntryTerms));
     }
 
     private static VoteRequest request(long term, boolean preVote, long lastIndex, long lastTerm) {
@@ -130,7 +130,7 @@ class RaftPaperVoteTest {
     @Test
     void aNodeOutsideItsOwnConfigurationStillGrantsVotes() {
         cluster.start("b");
-        cluster.start("a", disk(configuration("b", "c"), 1, 2));
+        cluster.start("a", diskWithLog(configuration("b", "c"), 1, 2));
         assertThat(responseTo("b", request(5, false, 2, 2)).granted()).isTrue();
     }
 
@@ -146,7 +146,7 @@ class RaftPaperVoteTest {
 
     @Test
     void anotherIncarnationOfAVoterIsNotCounted() {
-        cluster.start("a", disk(configuration("a", "b", "c"), 1, 2));
+        cluster.start("a", diskWithLog(configuration("a", "b", "c"), 1, 2));
         cluster.start("b", ManualCluster.incarnation("another disk of b"));
         cluster.start("c");
         cluster.run(Duration.ofSeconds(3));

@@ -69,14 +69,17 @@ class RollbackTest {
         long lastIndex = cluster.propose("a", "key");
         cluster.deliverAll();
 
-        cluster.deliver("a", "b", new AppendResponse(cluster.state("a").term(), /* accepted= */ false, lastIndex - 1, 1, round));
+        cluster.deliver(
+                "a",
+                "b",
+                new AppendResponse(cluster.state("a").term(), /* accepted= */ false, lastIndex - 1, 1, round));
 
         assertThat(cluster.peer("a", "b").matchIndex()).isEqualTo(lastIndex);
         assertThat(cluster.state("a").logReport().rolledBack()).isEmpty();
     }
 
     @Test
-    void aNodeThatLacksEntriesReportedAsCommittedIsNotElected() {
+    void aNodeIsNotElectedIfItLacksEntriesThatAnotherNodeReportsAsCommitted() {
         long lastIndex = rollBackFollowerWhileAnotherLags();
         cluster.isolate("a");
         restart("b");
@@ -130,7 +133,7 @@ class RollbackTest {
 
     @Test
     void aRestartedNodeGrantsNoVoteInATermThatBeganBeforeItsRestart() {
-        cluster.start("b", ManualCluster.disk(ManualCluster.configuration("a", "b", "c"), 1, 1));
+        cluster.start("b", ManualCluster.diskWithLog(ManualCluster.configuration("a", "b", "c"), 1, 1));
         cluster.step("b", new Input.Rejoining());
         LogPosition logEnd = new LogPosition(1, 2);
         cluster.step("b", new Input.LogReportReceived(id("a"), new LogReport(5, logEnd, logEnd, List.of())));
@@ -140,7 +143,9 @@ class RollbackTest {
         cluster.deliver("b", "c", new VoteRequest(6, /* preVote= */ false, 2, 1, OptionalLong.empty()));
 
         assertThat(cluster.sentTo("c", VoteResponse.class))
-                .containsExactly(new VoteResponse(5, false, /* granted= */ false), new VoteResponse(6, false, /* granted= */ true));
+                .containsExactly(
+                        new VoteResponse(5, false, /* granted= */ false),
+                        new VoteResponse(6, false, /* granted= */ true));
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.quorate.raft.core;
 
 import static io.quorate.raft.core.ManualCluster.chunk;
 import static io.quorate.raft.core.ManualCluster.configuration;
-import static io.quorate.raft.core.ManualCluster.disk;
+import static io.quorate.raft.core.ManualCluster.diskWithLog;
 import static io.quorate.raft.core.ManualCluster.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -136,7 +136,7 @@ class SnapshotTest {
     void aSnapshotIsAcknowledgedOnceItIsDurable() {
         ManualCluster unbootstrappedCluster = new ManualCluster(ManualCluster.SETTINGS);
         unbootstrappedCluster.start("b");
-        ManualNode node = unbootstrappedCluster.start("a", disk(configuration("a", "b", "c"), 1, 1));
+        ManualNode node = unbootstrappedCluster.start("a", diskWithLog(configuration("a", "b", "c"), 1, 1));
         unbootstrappedCluster.deliver("a", "b", new AppendRequest(2, 2, 1, List.of(), 0, 1));
         node.isDiskStalled = true;
         unbootstrappedCluster.deliver("a", "b", chunk(2, snapshotMeta(9, 2), 1));
@@ -156,20 +156,20 @@ class SnapshotTest {
     void aChunkOfTheCurrentTermCountsAsLeaderContactAndIsPassedToTheActor() {
         ManualCluster unbootstrappedCluster = new ManualCluster(ManualCluster.SETTINGS);
         unbootstrappedCluster.start("b");
-        ManualNode node = unbootstrappedCluster.start("a", disk(configuration("a", "b", "c"), 1, 1));
+        ManualNode node = unbootstrappedCluster.start("a", diskWithLog(configuration("a", "b", "c"), 1, 1));
         SnapshotChunk chunk = chunk(2, snapshotMeta(9, 2), 1);
         Transition currentTermTransition = node.core.step(
                 node.state,
                 unbootstrappedCluster.now,
                 new Input.Received(id("b"), ManualCluster.incarnation("b"), chunk));
-        assertThat(currentTermTransition.output().chunk()).contains(chunk);
+        assertThat(currentTermTransition.output().receivedSnapshotChunk()).contains(chunk);
         assertThat(currentTermTransition.state().leader()).contains(id("b"));
         assertThat(currentTermTransition.state().lastLeaderContactAtNanos()).hasValue(unbootstrappedCluster.now);
         Transition staleTermTransition = node.core.step(
                 currentTermTransition.state(),
                 unbootstrappedCluster.now,
                 new Input.Received(id("c"), ManualCluster.incarnation("c"), chunk(1, snapshotMeta(9, 2), 1)));
-        assertThat(staleTermTransition.output().chunk()).isEmpty();
+        assertThat(staleTermTransition.output().receivedSnapshotChunk()).isEmpty();
         assertThat(staleTermTransition.output().sendNow())
                 .singleElement()
                 .extracting(outbound -> outbound.message().term())
@@ -178,7 +178,7 @@ class SnapshotTest {
 
     /** A snapshot carries its configuration, which applies when the log contains none. */
     @Test
-    void anInstalledSnapshotsConfigurationTakesEffect() {
+    void theConfigurationInAnInstalledSnapshotTakesEffect() {
         ManualCluster unbootstrappedCluster = new ManualCluster(ManualCluster.SETTINGS);
         unbootstrappedCluster.start("b");
         ManualNode node = unbootstrappedCluster.start("a");

@@ -33,7 +33,7 @@ class UnhealthyLeaderTest {
 
         assertThat(cluster.leaseHolders()).containsExactly(id("c"));
         assertThat(cluster.state("c").commitIndex()).isGreaterThan(index);
-        assertThat(cluster.node("a").collectOutputs(Output::transfers))
+        assertThat(cluster.node("a").collectOutputs(Output::leadershipTransferAnswers))
                 .contains(new Output.TransferAnswer.Done(2, id("c")));
     }
 

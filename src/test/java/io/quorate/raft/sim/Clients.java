@@ -16,7 +16,7 @@ final class Clients {
     private long lastOperationId;
 
     Clients(World world) {
-        this.registers = new Registers(world.plan().keys());
+        this.registers = new Registers(world.plan().registerCount());
         for (int i = 1; i <= world.plan().clients(); i++) {
             SimulatedClient client = new SimulatedClient(world, this, "client" + i);
             clients.add(client);

@@ -28,7 +28,7 @@ final class CoreMutants {
             new Mutant.Core(
                     "vote sent before it is durable",
                     "Votes",
-                    "step.out.sendAfterPersist(from, new VoteResponse(state.term(), false, granted));",
+                    "step.out.sendAfterPersist(from, new VoteResponse(state.term(), /* preVote= */ false, granted));",
                     "step.out.sendNow(from, new VoteResponse(state.term(), false, granted));"),
             new Mutant.Core(
                     "vote request sent before the candidate's own vote is durable",
@@ -158,8 +158,8 @@ final class CoreMutants {
             new Mutant.Core(
                     "lease kept during a leadership transfer",
                     "Heartbeats",
-                    "rounds.leaseStart();\n        if (leaseStart.isEmpty()\n                || Transfers.isTimeoutNowSent(state)",
-                    "rounds.confirmedRoundStartedAt();\n        if (leaseStart.isEmpty()"),
+                    "heartbeatRounds.leaseStart();\n        if (leaseStart.isEmpty()\n                || Transfers.isTimeoutNowSent(state)",
+                    "heartbeatRounds.confirmedRoundStartedAt();\n        if (leaseStart.isEmpty()"),
             // Snapshots
             new Mutant.Core(
                     "snapshot installed over a newer state",

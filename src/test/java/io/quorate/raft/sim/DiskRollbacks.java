@@ -120,6 +120,6 @@ final class DiskRollbacks {
                 .filter(state -> state.configurationIndex() <= state.commitIndex())
                 .findFirst()
                 .flatMap(RaftState::configuration)
-                .filter(configuration -> operator.hasEnoughVotersAndNeedsNoRepair(configuration));
+                .filter(configuration -> operator.hasEnoughVotersAndNeedsNoChange(configuration));
     }
 }

@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 
 /**
  * Bootstraps the cluster from a random subset of the voters. Each bootstrapping node lists all voters in its
- * configuration, but records only the incarnations (storage identities) that it knows. It always knows its own and those of a majority.
+ * configuration, but records only the incarnations (storage identities) that it knows. It always knows its own and
+ * those of a majority.
  */
 final class InitialBootstrap {
 
@@ -55,8 +56,9 @@ final class InitialBootstrap {
                 .filter(id -> !id.equals(bootstrapNode.id()))
                 .toList());
         random.shuffle(otherVoters);
-        Set<NodeId> votersWithUnknownIncarnation =
-                otherVoters.stream().limit(world.plan().unboundVoters()).collect(Collectors.toSet());
+        Set<NodeId> votersWithUnknownIncarnation = otherVoters.stream()
+                .limit(world.plan().votersWithUnknownIncarnation())
+                .collect(Collectors.toSet());
         List<Member> members = voters.stream()
                 .map(machine -> new Member(
                         machine.id(),

@@ -9,7 +9,7 @@ sealed interface Mutant {
     String bug();
 
     /** A bug in the shell, which is the I/O code that connects the core to the disk and the network. */
-    record Shell(String bug, Tampering tampering) implements Mutant {}
+    record Shell(String bug, BugInjector tampering) implements Mutant {}
 
     /**
      * A bug in the core, made by replacing one piece of text in a copy of a source file.

@@ -11,10 +11,10 @@ public final class MutantTrial implements LongFunction<String> {
 
     @Override
     public String apply(long seed) {
-        return run(seed, Tampering.NONE);
+        return run(seed, BugInjector.NONE);
     }
 
-    static String run(long seed, Tampering tampering) {
+    static String run(long seed, BugInjector tampering) {
         return SeededRun.of(seed, FAULT_PHASE_EVENTS, tampering)
                 .failure()
                 .map(SeededRun.Failure::invariant)

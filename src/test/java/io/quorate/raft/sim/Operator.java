@@ -77,7 +77,7 @@ final class Operator {
     }
 
     private Optional<MembershipChange> chooseChange(Configuration configuration) {
-        List<MembershipChange> choices = new ArrayList<>(repairChanges(configuration));
+        List<MembershipChange> choices = new ArrayList<>(automaticChanges(configuration));
         if (choices.isEmpty()
                 && world.plan().has(Fault.MEMBERSHIP)
                 && !world.isHealed()
@@ -91,7 +91,7 @@ final class Operator {
      * The changes that real nodes request automatically: recording an unknown incarnation, replacing the
      * incarnation of a wiped node, and promoting a learner.
      */
-    private List<MembershipChange> repairChanges(Configuration configuration) {
+    private List<MembershipChange> automaticChanges(Configuration configuration) {
         List<MembershipChange> choices = new ArrayList<>();
         for (Member member : configuration.members()) {
             SimulatedMachine machine = world.machine(member.id());
@@ -149,12 +149,12 @@ final class Operator {
     }
 
     private boolean isStable(Configuration configuration) {
-        return hasEnoughVotersAndNeedsNoRepair(configuration)
+        return hasEnoughVotersAndNeedsNoChange(configuration)
                 && world.schedule().now() - requestedAt >= CHANGE_TIMEOUT;
     }
 
-    boolean hasEnoughVotersAndNeedsNoRepair(Configuration configuration) {
+    boolean hasEnoughVotersAndNeedsNoChange(Configuration configuration) {
         return configuration.voters().size() >= 3
-                && repairChanges(configuration).isEmpty();
+                && automaticChanges(configuration).isEmpty();
     }
 }

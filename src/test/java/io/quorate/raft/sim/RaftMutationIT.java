@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Injects one bug at a time into the Raft core or the code around it (the "shell"). The simulation must detect each bug with one of the
- * seeds that {@link RaftSimulationIT} runs.
+ * Injects one bug at a time into the Raft core or the code around it (the "shell"). The simulation must detect each bug
+ * with one of the seeds that {@link RaftSimulationIT} runs.
  * {@code -Dsimulation.writeTable=true} regenerates the table in the documentation.
  */
 class RaftMutationIT {

@@ -31,7 +31,7 @@ final class RaftProcess {
 
     /** Output that waits until the writes with this sequence number ({@code Output.token()}) are synced to disk. */
     private record UnsyncedOutput(
-            long token, List<Output.Outbound> messages, Optional<SnapshotMeta> snapshotToRestore) {}
+            long writeSequence, List<Output.Outbound> messages, Optional<SnapshotMeta> snapshotToRestore) {}
 
     private final World world;
     private final SimulatedMachine machine;
@@ -43,8 +43,8 @@ final class RaftProcess {
     private final Map<Long, Request> pendingReads = new HashMap<>();
     private final Map<Long, Operator> pendingChanges = new HashMap<>();
     private RaftState state;
-    private long persistedToken;
-    private long lastToken;
+    private long persistedWriteSequence;
+    private long lastWriteSequence;
     private long lastRequestNumber;
 
     RaftProcess(World world, SimulatedMachine machine, DurableState durableState, long seed) {
@@ -54,7 +54,7 @@ final class RaftProcess {
         this.applier = new SimulatedApplier(world, machine);
         this.snapshotManager = new SimulatedSnapshotManager(world, machine, this);
         this.state = core.start(durableState, machine.clock().nanos(), seed);
-        world.rules().onStart(machine, state);
+        world.invariantChecker().onStart(machine, state);
         durableState.snapshot().ifPresent(applier::restore);
     }
 
@@ -72,7 +72,7 @@ final class RaftProcess {
 
     /** Whether this node would claim leadership now. */
     boolean holdsLease() {
-        return world.tampering().claimsLeadership(this, machine.clock().nanos());
+        return world.bugInjector().claimsLeadership(this, machine.clock().nanos());
     }
 
     void scheduleNextTick() {
@@ -89,7 +89,9 @@ final class RaftProcess {
     }
 
     private void sendLogReports() {
-        world.machines().stream().filter(other -> other != machine).forEach(other -> sendLogReport(other, /* wantsAnswer= */ true));
+        world.machines().stream()
+                .filter(other -> other != machine)
+                .forEach(other -> sendLogReport(other, /* wantsAnswer= */ true));
         boolean hasRejoined = state.leader().isPresent() && !state.isRejoining();
         machine.deliverLater(
                 (hasRejoined ? 5_000 : 250) * Schedule.MILLI, "sends log reports", RaftProcess::sendLogReports);
@@ -136,15 +138,15 @@ final class RaftProcess {
         }
     }
 
-    void onPersisted(long token) {
-        persistedToken = Math.max(persistedToken, token);
+    void onPersisted(long writeSequence) {
+        persistedWriteSequence = Math.max(persistedWriteSequence, writeSequence);
         releaseSyncedOutputs();
-        step(new Input.Persisted(token));
+        step(new Input.Persisted(writeSequence));
     }
 
     void handleRequest(Request request) {
         long requestNumber = ++lastRequestNumber;
-        if (request.isRead() && !world.tampering().readsUseReadIndex()) {
+        if (request.isRead() && !world.bugInjector().readsUseReadIndex()) {
             applier.awaitRead(0, request);
         } else if (request.isRead()) {
             pendingReads.put(requestNumber, request);
@@ -169,22 +171,22 @@ final class RaftProcess {
 
     void step(Input input) {
         RaftState before = state;
-        Input tamperedInput = world.tampering().input(before, input);
+        Input effectiveInput = world.bugInjector().input(before, input);
         Transition transition;
         try {
-            transition = core.step(before, machine.clock().nanos(), tamperedInput);
+            transition = core.step(before, machine.clock().nanos(), effectiveInput);
         } catch (RuntimeException | AssertionError e) {
             throw new SimulationFailure("no assertion in the core fails", machine.id() + " at " + input + ": " + e, e);
         }
         state = transition.state();
-        Output output = world.tampering().output(before, state, tamperedInput, transition.output());
-        world.rules().onStep(machine, before, state, tamperedInput, output);
+        Output output = world.bugInjector().output(before, state, effectiveInput, transition.output());
+        world.invariantChecker().onStep(machine, before, state, effectiveInput, output);
         execute(output);
     }
 
     private void execute(Output output) {
-        if (output.token() > lastToken) {
-            lastToken = output.token();
+        if (output.token() > lastWriteSequence) {
+            lastWriteSequence = output.token();
             machine.writeToJournal(output.token(), output.writes());
         }
         output.sendNow().forEach(this::send);
@@ -194,7 +196,7 @@ final class RaftProcess {
             output.snapshotToRestore().ifPresent(applier::expectRestore);
             releaseSyncedOutputs();
         }
-        output.chunk().ifPresent(snapshotManager::onChunk);
+        output.receivedSnapshotChunk().ifPresent(snapshotManager::onChunk);
         output.applyUpToIndex().ifPresent(index -> applier.scheduleApply(state.log(), index));
         snapshotManager.stopTransfers(output.snapshotTransfersToStop());
         snapshotManager.startTransfers(output.snapshotTransfersToStart());
@@ -202,12 +204,12 @@ final class RaftProcess {
             snapshotManager.takeSnapshot();
         }
         output.proposalResults().forEach(this::onProposalAnswer);
-        output.reads().forEach(this::onReadAnswer);
-        output.changes().forEach(this::onChangeAnswer);
+        output.readAnswers().forEach(this::onReadAnswer);
+        output.membershipChangeAnswers().forEach(this::onChangeAnswer);
     }
 
     private void releaseSyncedOutputs() {
-        while (!unsyncedOutputs.isEmpty() && unsyncedOutputs.peek().token() <= persistedToken) {
+        while (!unsyncedOutputs.isEmpty() && unsyncedOutputs.peek().writeSequence() <= persistedWriteSequence) {
             UnsyncedOutput syncedOutput = unsyncedOutputs.remove();
             syncedOutput.snapshotToRestore().ifPresent(meta -> {
                 applier.restore(meta);
@@ -218,7 +220,7 @@ final class RaftProcess {
     }
 
     void send(Output.Outbound outbound) {
-        world.rules().onSend(machine, outbound);
+        world.invariantChecker().onSend(machine, outbound);
         Incarnation senderIncarnation = machine.incarnation();
         world.network()
                 .send(

@@ -26,8 +26,8 @@ class RaftSimulationTest {
 
     @Test
     void theSameSeedGivesTheSameRun() {
-        SeededRun first = SeededRun.of(4, 1_500, Tampering.NONE);
-        SeededRun second = SeededRun.of(4, 1_500, Tampering.NONE);
+        SeededRun first = SeededRun.of(4, 1_500, BugInjector.NONE);
+        SeededRun second = SeededRun.of(4, 1_500, BugInjector.NONE);
         assertThat(second).isEqualTo(first);
     }
 }

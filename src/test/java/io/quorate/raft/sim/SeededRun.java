@@ -14,11 +14,11 @@ record SeededRun(long seed, Optional<Simulation.Outcome> outcome, Optional<Failu
      */
     record Failure(String invariant, long eventNumber, String report) {}
 
-    static SeededRun of(long seed, int faultPhaseEvents, Tampering tampering) {
+    static SeededRun of(long seed, int faultPhaseEvents, BugInjector tampering) {
         return of(SimulationPlan.of(seed, faultPhaseEvents), tampering);
     }
 
-    static SeededRun of(SimulationPlan plan, Tampering tampering) {
+    static SeededRun of(SimulationPlan plan, BugInjector tampering) {
         Simulation simulation = new Simulation(plan, tampering);
         try {
             return new SeededRun(plan.seed(), Optional.of(simulation.run()), Optional.empty());

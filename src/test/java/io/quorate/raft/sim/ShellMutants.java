@@ -18,7 +18,7 @@ import java.util.WeakHashMap;
 final class ShellMutants {
 
     static final List<Mutant.Shell> ALL = List.of(
-            new Mutant.Shell("vote not persisted", new Tampering() {
+            new Mutant.Shell("vote not persisted", new BugInjector() {
                 @Override
                 public List<Write> writes(List<Write> writes) {
                     return writes.stream()
@@ -28,7 +28,7 @@ final class ShellMutants {
                             .toList();
                 }
             }),
-            new Mutant.Shell("term not persisted", new Tampering() {
+            new Mutant.Shell("term not persisted", new BugInjector() {
                 @Override
                 public List<Write> writes(List<Write> writes) {
                     return writes.stream()
@@ -36,44 +36,44 @@ final class ShellMutants {
                             .toList();
                 }
             }),
-            new Mutant.Shell("vote forgotten by a restart", new Tampering() {
+            new Mutant.Shell("vote forgotten by a restart", new BugInjector() {
                 @Override
                 public DurableState recoveredState(DurableState durable) {
                     return new DurableState(durable.term(), Optional.empty(), durable.snapshot(), durable.log());
                 }
             }),
-            new Mutant.Shell("all messages sent before their writes are durable", new Tampering() {
+            new Mutant.Shell("all messages sent before their writes are durable", new BugInjector() {
                 @Override
                 public Output output(RaftState before, RaftState after, Input input, Output output) {
                     return withAllMessagesSentImmediately(output);
                 }
             }),
             new Mutant.Shell("lease kept after stepping down", new StaleLeaseTampering()),
-            new Mutant.Shell("repeated request takes effect twice", new Tampering() {
+            new Mutant.Shell("repeated request takes effect twice", new BugInjector() {
                 @Override
-                public boolean remembersRequests() {
+                public boolean deduplicatesRequests() {
                     return false;
                 }
             }),
-            new Mutant.Shell("entry applied twice", new Tampering() {
+            new Mutant.Shell("entry applied twice", new BugInjector() {
                 @Override
                 public boolean appliesTwice(long index) {
                     return index % 20 == 0;
                 }
             }),
-            new Mutant.Shell("read does not wait until its index is applied", new Tampering() {
+            new Mutant.Shell("read does not wait until its index is applied", new BugInjector() {
                 @Override
                 public boolean readsWaitForApply() {
                     return false;
                 }
             }),
-            new Mutant.Shell("read answered from local state without a read index", new Tampering() {
+            new Mutant.Shell("read answered from local state without a read index", new BugInjector() {
                 @Override
                 public boolean readsUseReadIndex() {
                     return false;
                 }
             }),
-            new Mutant.Shell("snapshot labelled with an earlier index than its content", new Tampering() {
+            new Mutant.Shell("snapshot labelled with an earlier index than its content", new BugInjector() {
                 @Override
                 public boolean labelsSnapshotsWithPreviousIndex() {
                     return true;
@@ -92,19 +92,19 @@ final class ShellMutants {
                 List.of(),
                 output.applyUpToIndex(),
                 output.snapshotToRestore(),
-                output.chunk(),
+                output.receivedSnapshotChunk(),
                 output.snapshotTransfersToStart(),
                 output.snapshotTransfersToStop(),
                 output.wantsSnapshot(),
                 output.leadership(),
                 output.proposalResults(),
-                output.reads(),
-                output.changes(),
-                output.transfers());
+                output.readAnswers(),
+                output.membershipChangeAnswers(),
+                output.leadershipTransferAnswers());
     }
 
     /** Trusts the last lease that it saw, even after the node has stepped down. */
-    private static final class StaleLeaseTampering implements Tampering {
+    private static final class StaleLeaseTampering implements BugInjector {
         private final Map<RaftProcess, Long> leases = new WeakHashMap<>();
 
         @Override

@@ -13,7 +13,7 @@ import java.util.OptionalLong;
 
 /**
  * The applier of one process: its state machine, and the requests that wait for entries to be applied.
- * {@link Tampering} injects deliberate bugs, to test that the simulation detects them.
+ * {@link BugInjector} injects deliberate bugs, to test that the simulation detects them.
  */
 final class SimulatedApplier {
 
@@ -51,7 +51,7 @@ final class SimulatedApplier {
 
     /** Empty until the first entry is applied. */
     Optional<SnapshotMeta> appliedPosition() {
-        return world.tampering().labelsSnapshotsWithPreviousIndex() ? previousAppliedPosition : appliedPosition;
+        return world.bugInjector().labelsSnapshotsWithPreviousIndex() ? previousAppliedPosition : appliedPosition;
     }
 
     /** Suspends applying until the snapshot is restored. */
@@ -75,7 +75,7 @@ final class SimulatedApplier {
         configuration = Optional.of(meta.configuration());
         configurationIndex = meta.configurationIndex();
         scheduledIndex = Math.max(scheduledIndex, meta.index());
-        world.rules().onRestore(machine, meta, store);
+        world.invariantChecker().onRestore(machine, meta, store);
         if (restoringIndex.isPresent() && restoringIndex.getAsLong() <= meta.index()) {
             restoringIndex = OptionalLong.empty();
             List<Entry> queuedEntries = queuedDuringRestore;
@@ -107,7 +107,7 @@ final class SimulatedApplier {
             return;
         }
         applyOnce(entry);
-        if (world.tampering().appliesTwice(entry.index())) {
+        if (world.bugInjector().appliesTwice(entry.index())) {
             applyOnce(entry);
         }
     }
@@ -117,7 +117,7 @@ final class SimulatedApplier {
         boolean isFirstApplication = false;
         if (entry.content() instanceof Entry.Command command) {
             RegisterStore.ApplyResult applyResult =
-                    store.apply(entry, command, world.tampering().remembersRequests());
+                    store.apply(entry, command, world.bugInjector().deduplicatesRequests());
             answer = applyResult.answer();
             isFirstApplication = applyResult.isFirstApplication();
         } else if (entry.content() instanceof Entry.Membership membership) {
@@ -127,7 +127,7 @@ final class SimulatedApplier {
         Configuration activeConfiguration = configuration.orElseThrow(() -> new SimulationFailure(
                 "the first entry is a configuration",
                 machine.id() + " applies " + entry + " before any configuration"));
-        world.rules().onApply(machine, appliedIndex(), entry, store, answer, isFirstApplication);
+        world.invariantChecker().onApply(machine, appliedIndex(), entry, store, answer, isFirstApplication);
         previousAppliedPosition = appliedPosition;
         appliedPosition = Optional.of(new SnapshotMeta(
                 entry.index(), entry.term(), entry.stampMillis(), activeConfiguration, configurationIndex));
@@ -159,7 +159,7 @@ final class SimulatedApplier {
     }
 
     void awaitRead(long index, Request request) {
-        pendingReads.add(new PendingRead(world.tampering().readsWaitForApply() ? index : 0, request));
+        pendingReads.add(new PendingRead(world.bugInjector().readsWaitForApply() ? index : 0, request));
         answerReads();
     }
 

@@ -196,7 +196,7 @@ final class SimulatedClient {
                 readValue,
                 applied));
         if (done.isPresent() && !isRead) {
-            world.rules()
+            world.invariantChecker()
                     .stateRules()
                     .checkAcknowledged(name + "-" + operation.id, done.get().result());
         }

@@ -108,7 +108,7 @@ final class SimulatedMachine {
 
     void start() {
         clock.boot(random.between(1, 1_000_000_000_000L));
-        DurableState recoveredState = world.tampering().recoveredState(disk.durableState());
+        DurableState recoveredState = world.bugInjector().recoveredState(disk.durableState());
         RaftProcess newProcess = new RaftProcess(world, this, recoveredState, random.nextLong());
         raftProcess = newProcess;
         newProcess.scheduleNextTick();
@@ -124,7 +124,7 @@ final class SimulatedMachine {
             raftProcess = null;
             DurableState stateBefore = disk.durableState();
             disk.crash(random.nextInt(3));
-            world.rules().onSync(this, stateBefore, disk.durableState());
+            world.invariantChecker().onSync(this, stateBefore, disk.durableState());
         }
         paused = false;
         backlog = new ArrayList<>();
@@ -183,7 +183,7 @@ final class SimulatedMachine {
         for (QueuedEvent event : queuedEvents) {
             world.trace().add("                after the pause: " + id + " " + event.eventName());
             deliver(event.eventName(), event.detail(), event.action());
-            world.rules().afterEvent();
+            world.invariantChecker().afterEvent();
         }
     }
 
@@ -245,7 +245,7 @@ final class SimulatedMachine {
     }
 
     void writeToJournal(long token, List<Write> writes) {
-        disk.queue(token, world.tampering().writes(writes));
+        disk.queue(token, world.bugInjector().writes(writes));
         if (!disk.isSyncing()) {
             sync();
         }
@@ -270,7 +270,7 @@ final class SimulatedMachine {
         }
         DurableState stateBefore = disk.durableState();
         long token = disk.finishSync();
-        world.rules().onSync(this, stateBefore, disk.durableState());
+        world.invariantChecker().onSync(this, stateBefore, disk.durableState());
         long oldestNeededSnapshotIndex = disk.durableState().snapshotIndex();
         deliver("persisted", token, process -> {
             if (!disk.isSyncing() && disk.hasWritesAfter(token)) {

@@ -120,7 +120,11 @@ final class SimulatedSnapshotManager {
     private void acknowledge(SnapshotChunk chunk, long nextOffset) {
         raftProcess.state().leader().ifPresent(leader -> {
             SnapshotAck ack = new SnapshotAck(
-                    raftProcess.state().term(), chunk.snapshot().index(), nextOffset, /* installed= */ false, chunk.round());
+                    raftProcess.state().term(),
+                    chunk.snapshot().index(),
+                    nextOffset,
+                    /* installed= */ false,
+                    chunk.round());
             raftProcess.send(new Output.Outbound(leader, ack));
         });
     }

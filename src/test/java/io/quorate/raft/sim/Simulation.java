@@ -22,7 +22,7 @@ final class Simulation {
     private final FaultInjector faultInjector;
     private long eventCount;
 
-    Simulation(SimulationPlan plan, Tampering tampering) {
+    Simulation(SimulationPlan plan, BugInjector tampering) {
         world = new World(plan, tampering);
         for (int i = 1; i <= plan.voters() + plan.spares(); i++) {
             world.add(new SimulatedMachine(world, new NodeId("n" + i)));
@@ -55,7 +55,7 @@ final class Simulation {
         return new Outcome(
                 eventCount,
                 clients.answeredOperationCount(),
-                world.rules().commitRules().lastCommittedIndex(),
+                world.invariantChecker().commitRules().lastCommittedIndex(),
                 lastTerm(),
                 operator.completedChanges(),
                 faultInjector.rollbackCount(),
@@ -69,7 +69,7 @@ final class Simulation {
         Schedule.Event event = world.schedule().advanceToNextEvent();
         world.trace().add(event);
         event.action().run();
-        world.rules().afterEvent();
+        world.invariantChecker().afterEvent();
     }
 
     private void awaitRecovery() {

@@ -11,9 +11,9 @@ import java.util.Set;
  *
  * @param voters the number of voters at bootstrap
  * @param spares the number of additional machines that may join
- * @param unboundVoters the number of voters whose incarnation is unknown at bootstrap
+ * @param votersWithUnknownIncarnation the number of voters whose incarnation is unknown at bootstrap
  * @param faultPhaseEvents the number of events before all faults end
- * @param keys the number of registers (keys that the clients read and write) in use at a time
+ * @param registerCount the number of registers (keys that the clients read and write) in use at a time
  * @param syncMillis the mean sync time of a healthy disk
  * @param messageLossRate the fraction of peer messages that are lost, if {@link Fault#MESSAGE_LOSS} is enabled
  */
@@ -21,12 +21,12 @@ record SimulationPlan(
         long seed,
         int voters,
         int spares,
-        int unboundVoters,
+        int votersWithUnknownIncarnation,
         Set<Fault> faults,
         RaftSettings settings,
         int faultPhaseEvents,
         int clients,
-        int keys,
+        int registerCount,
         int chunkBytes,
         long syncMillis,
         double messageLossRate) {
@@ -49,12 +49,12 @@ record SimulationPlan(
                 seed,
                 voters,
                 spares,
-                unboundVoters,
+                votersWithUnknownIncarnation,
                 extendedFaults,
                 settings,
                 faultPhaseEvents,
                 clients,
-                keys,
+                registerCount,
                 chunkBytes,
                 syncMillis,
                 messageLossRate);

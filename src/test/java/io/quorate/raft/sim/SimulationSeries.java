@@ -43,7 +43,8 @@ final class SimulationSeries {
 
     private SimulationSeries run(UnaryOperator<SimulationPlan> planModifier) {
         for (long seed = firstSeed; seed < firstSeed + seeds && failedRuns.size() < MAX_FAILURES; seed++) {
-            SeededRun run = SeededRun.of(planModifier.apply(SimulationPlan.of(seed, faultPhaseEvents)), Tampering.NONE);
+            SeededRun run =
+                    SeededRun.of(planModifier.apply(SimulationPlan.of(seed, faultPhaseEvents)), BugInjector.NONE);
             run.outcome().ifPresent(this::addToTotals);
             if (run.failure().isPresent()) {
                 failedRuns.add(run);

@@ -10,28 +10,28 @@ import java.util.TreeMap;
 final class World {
 
     private final SimulationPlan plan;
-    private final Tampering tampering;
+    private final BugInjector bugInjector;
     private final Schedule schedule = new Schedule();
     private final Trace trace = new Trace();
     private final Network network;
-    private final Rules rules;
+    private final InvariantChecker invariantChecker;
     private final NavigableMap<NodeId, SimulatedMachine> machines = new TreeMap<>();
     private boolean healed;
     private boolean areFaultsSuspended;
 
-    World(SimulationPlan plan, Tampering tampering) {
+    World(SimulationPlan plan, BugInjector bugInjector) {
         this.plan = plan;
-        this.tampering = tampering;
+        this.bugInjector = bugInjector;
         this.network = new Network(schedule, plan);
-        this.rules = new Rules(this);
+        this.invariantChecker = new InvariantChecker(this);
     }
 
     SimulationPlan plan() {
         return plan;
     }
 
-    Tampering tampering() {
-        return tampering;
+    BugInjector bugInjector() {
+        return bugInjector;
     }
 
     Schedule schedule() {
@@ -46,8 +46,8 @@ final class World {
         return network;
     }
 
-    Rules rules() {
-        return rules;
+    InvariantChecker invariantChecker() {
+        return invariantChecker;
     }
 
     void add(SimulatedMachine machine) {

@@ -10,6 +10,6 @@ public final class LastResortFixtures {
     }
 
     public static LastResort withFilteredReplicasAllowed(LastResort base, boolean isAllowed) {
-        return new LastResort(base.isPrevented(), isAllowed);
+        return new LastResort(base.isPromotionPrevented(), isAllowed);
     }
 }

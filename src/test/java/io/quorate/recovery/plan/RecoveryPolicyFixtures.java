@@ -31,7 +31,8 @@ public final class RecoveryPolicyFixtures {
                 base.failsOnHookFailure());
     }
 
-    public static RecoveryPolicy withOtherFailures(RecoveryPolicy base, RecoveryPolicy.OtherFailures newOtherFailures) {
+    public static RecoveryPolicy withOtherFailuresPolicy(
+            RecoveryPolicy base, RecoveryPolicy.OtherFailures newOtherFailures) {
         return new RecoveryPolicy(
                 base.scope(),
                 base.constraints(),

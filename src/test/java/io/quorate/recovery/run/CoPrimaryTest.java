@@ -1,7 +1,7 @@
 package io.quorate.recovery.run;
 
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSourceFilter;
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailuresPolicy;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.recovery.run.Incident.result;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,7 +44,7 @@ class CoPrimaryTest {
     private static Incident incident(String topologyText, boolean mustPromoteOtherCoPrimary) {
         Incident incident =
                 new Incident(EXECUTOR, topologyText).withFailure(RecoveryKind.CO_PRIMARY, "DeadCoMaster", "db1");
-        incident.policy = withOtherFailures(
+        incident.policy = withOtherFailuresPolicy(
                 incident.policy,
                 new RecoveryPolicy.OtherFailures(mustPromoteOtherCoPrimary, false, OperationPolicy.DEFAULTS));
         return incident;

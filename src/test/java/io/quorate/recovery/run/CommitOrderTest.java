@@ -31,7 +31,7 @@ class CommitOrderTest {
     @Test
     void theRecoveryIsRegisteredDirectlyAfterTheDetection() {
         incident.recover();
-        assertThat(incident.log.changes().subList(0, 4))
+        assertThat(incident.log.acceptedChanges().subList(0, 4))
                 .hasExactlyElementsOfTypes(
                         RegisterDetection.class, RegisterRecovery.class, RecordSteps.class, RecordIntent.class);
         assertThat(incident.timeline()).containsAll(incident.failure().evidence());
@@ -40,7 +40,7 @@ class CommitOrderTest {
     @Test
     void candidateVerdictsAreCommittedInOneChangeAfterThePromotionIntent() {
         incident.recover();
-        List<Change> changesFromPromotionIntent = incident.log.changes().stream()
+        List<Change> changesFromPromotionIntent = incident.log.acceptedChanges().stream()
                 .dropWhile(change -> !(change instanceof RecordIntent intent
                         && intent.intent().successor().isPresent()))
                 .toList();
@@ -53,7 +53,7 @@ class CommitOrderTest {
     void failureEvidenceIsStoredWithoutWaitingForADetectionHook() {
         incident.withHook(HookPoint.ON_FAILURE_DETECTION, "true", Duration.ofMinutes(1))
                 .recover();
-        assertThat(incident.log.changes().get(1)).isInstanceOf(RecordSteps.class);
+        assertThat(incident.log.acceptedChanges().get(1)).isInstanceOf(RecordSteps.class);
     }
 
     @Test

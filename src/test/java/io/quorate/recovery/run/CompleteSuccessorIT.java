@@ -35,11 +35,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** If the preferred replica lacks rows or cannot apply them, a replica with all rows is promoted instead. */
 class CompleteSuccessorIT {
 
-    private final RealRecovery recovery = new RealRecovery();
+    private final RealRecovery recoveryFixture = new RealRecovery();
 
     @AfterEach
     void stop() {
-        recovery.close();
+        recoveryFixture.close();
     }
 
     @ParameterizedTest
@@ -77,8 +77,8 @@ class CompleteSuccessorIT {
             awaitSameCoordinates(restoredServer, completeReplica);
             assertThat(rowCount(restoredServer)).isEqualTo(5 + rowsWrittenAfterFailover);
 
-            Topology topology = recovery.probe(newPrimary, restoredServer, completeReplica);
-            RecoveryRecord.Result result = recovery.failOver(newPrimary, topology);
+            Topology topology = recoveryFixture.probe(newPrimary, restoredServer, completeReplica);
+            RecoveryRecord.Result result = recoveryFixture.failOver(newPrimary, topology);
 
             assertThat(result.successor()).contains(completeReplica.key());
             assertThat(rowCount(completeReplica)).isEqualTo(35 + rowsWrittenAfterFailover);
@@ -129,8 +129,8 @@ class CompleteSuccessorIT {
                                     + " WHERE state LIKE 'Waiting for semi-sync ACK%'")
                             .isPresent());
 
-            RecoveryRecord.Result result = recovery.failOver(
-                    servers.primary(), recovery.probe(servers.primary(), stuckReplica, completeReplica));
+            RecoveryRecord.Result result = recoveryFixture.failOver(
+                    servers.primary(), recoveryFixture.probe(servers.primary(), stuckReplica, completeReplica));
 
             assertThat(result.successor()).contains(completeReplica.key());
             assertThat(result.lostReplicas()).isEmpty();
@@ -154,12 +154,12 @@ class CompleteSuccessorIT {
             insert(servers.primary(), 3);
             SandboxTopology.awaitCaughtUp(completeReplica, servers.primary(), TIMEOUT);
 
-            RecoveryRecord.Result result = recovery.failOver(
-                    servers.primary(), recovery.probe(servers.primary(), stuckReplica, completeReplica));
+            RecoveryRecord.Result result = recoveryFixture.failOver(
+                    servers.primary(), recoveryFixture.probe(servers.primary(), stuckReplica, completeReplica));
 
             assertThat(result.successor()).contains(completeReplica.key());
             assertThat(rowCount(completeReplica)).isEqualTo(3);
-            assertThat(recovery.timeline())
+            assertThat(recoveryFixture.timeline())
                     .anyMatch(line -> line.contains(stuckReplica
                             .replication()
                             .status("Slave_SQL_Running_State")
@@ -178,7 +178,7 @@ class CompleteSuccessorIT {
             SandboxServer catchUpSource = servers.server("replica2");
             createTable(servers.primary());
             servers.awaitCaughtUp(TIMEOUT);
-            Topology probedTopology = recovery.probe(servers.primary(), stuckReplica, catchUpSource);
+            Topology probedTopology = recoveryFixture.probe(servers.primary(), stuckReplica, catchUpSource);
             stuckReplica.execute("STOP REPLICA IO_THREAD");
             insert(servers.primary(), 3);
             SandboxTopology.awaitCaughtUp(catchUpSource, servers.primary(), TIMEOUT);
@@ -188,7 +188,9 @@ class CompleteSuccessorIT {
                 statement.execute("BEGIN");
                 statement.execute("SELECT * FROM work.t FOR SHARE");
 
-                assertThat(recovery.failOver(servers.primary(), probedTopology).successor())
+                assertThat(recoveryFixture
+                                .failOver(servers.primary(), probedTopology)
+                                .successor())
                         .contains(catchUpSource.key());
             }
             insert(catchUpSource, 1);
@@ -208,7 +210,7 @@ class CompleteSuccessorIT {
             String earlierPosition = chosenReplica.replication().position();
             insert(servers.primary(), 3);
             servers.awaitCaughtUp(TIMEOUT);
-            recovery.onHook(
+            recoveryFixture.onHook(
                     HookPoint.FENCING,
                     () -> chosenReplica.execute(
                             "STOP SLAVE",
@@ -216,8 +218,8 @@ class CompleteSuccessorIT {
                             "RESET MASTER",
                             "SET GLOBAL gtid_slave_pos = '" + earlierPosition + "'"));
 
-            RecoveryRecord.Result result = recovery.failOver(
-                    servers.primary(), recovery.probe(servers.primary(), chosenReplica, completeReplica));
+            RecoveryRecord.Result result = recoveryFixture.failOver(
+                    servers.primary(), recoveryFixture.probe(servers.primary(), chosenReplica, completeReplica));
 
             assertThat(result.successor()).contains(completeReplica.key());
             Awaitility.await().atMost(TIMEOUT).until(() -> rowCount(chosenReplica) == 3);

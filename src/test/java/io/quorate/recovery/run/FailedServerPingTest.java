@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class FailedServerPingTest {
     @Test
-    void aPingThatWaitsForAThreadDoesNotCountAsUnanswered() {
+    void aPingDelayedByABusyExecutorDoesNotCountAsUnanswered() {
         ServerGateway respondingGateway = (ServerGateway) java.lang.reflect.Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {ServerGateway.class},

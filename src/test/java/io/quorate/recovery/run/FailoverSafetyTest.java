@@ -39,7 +39,7 @@ class FailoverSafetyTest {
 
     @ParameterizedTest
     @CsvSource({"filtered", "no-log-updates", "delay=1h gtid=1-100 retrieved=1-1000"})
-    void isUnsuccessfulAndKeepsTheRelayLogsIfAReplicasTransactionsCannotBeCopied(String replicaAttributes) {
+    void reportsFailureAndKeepsTheRelayLogsIfTransactionsCannotBeCopiedFromAReplica(String replicaAttributes) {
         Incident incident =
                 incident("db1 primary refused\n+ db2 io-error " + replicaAttributes + "\n+ db3 io-error gtid=1-970");
         incident.servers.server("db2").pauseApplier();
@@ -53,7 +53,7 @@ class FailoverSafetyTest {
     }
 
     @Test
-    void succeedsIfOnlyACommitWithoutASemiSyncAcknowledgementIsLost() {
+    void succeedsIfTheOnlyLostCommitWasNeverAcknowledgedBySemiSync() {
         Incident incident = incident("db1 primary refused semi-sync-active semi-sync-timeout=1h clients=1\n"
                 + "+ db2 io-error filtered\n+ db3 io-error semi-sync-replica gtid=1-999");
 

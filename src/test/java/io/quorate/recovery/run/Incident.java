@@ -62,7 +62,7 @@ public final class Incident {
     public String clusterDomain = "";
     String alias = "orders";
     /** The reason why other nodes dispute the failure; empty if they do not. */
-    volatile Optional<String> refutation = Optional.empty();
+    volatile Optional<String> disputeReason = Optional.empty();
 
     private final ExecutorService executor;
     private final Topology topology;
@@ -115,7 +115,8 @@ public final class Incident {
     }
 
     public RecoveryRequest forcedRequest(Optional<String> candidate) {
-        return RecoveryRequest.forced(UID, failure(), kind, topology, candidate.map(Topologies::key), /* skipsHooks= */ false);
+        return RecoveryRequest.forced(
+                UID, failure(), kind, topology, candidate.map(Topologies::key), /* skipsHooks= */ false);
     }
 
     public RecoveryOutcome recover() {
@@ -171,7 +172,7 @@ public final class Incident {
                 new ThreadTasks(executor, InstantSource.system()),
                 executor,
                 new RecoveryActivity((phase, duration) -> {}),
-                failure -> refutation);
+                failure -> disputeReason);
     }
 
     /** Hooks that belong to one named hook set. Running them without selecting that set fails the test. */
@@ -183,7 +184,7 @@ public final class Incident {
         }
 
         @Override
-        public RecoveryServices.Hooks ofSet(String name) {
+        public RecoveryServices.Hooks forHookSet(String name) {
             return name.equals(HOOK_SET) ? delegate : this;
         }
     }

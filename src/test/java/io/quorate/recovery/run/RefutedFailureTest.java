@@ -28,7 +28,7 @@ class RefutedFailureTest {
     @EnumSource(names = {"PRE_FAILOVER", "FENCING"})
     void noReplicaIsPromotedIfOtherNodesRefuteTheFailureDuringAHook(HookPoint hookPoint) {
         incident.hookPointActions.put(
-                hookPoint, () -> incident.refutation = Optional.of("other nodes reach the primary"));
+                hookPoint, () -> incident.disputeReason = Optional.of("other nodes reach the primary"));
         RecoveryRecord.Result result = Incident.result(incident.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(result.errors()).anyMatch(error -> error.contains("other nodes reach the primary"));
@@ -36,7 +36,7 @@ class RefutedFailureTest {
 
     @Test
     void aManualRecoveryProceedsEvenIfOtherNodesRefuteTheFailure() {
-        incident.refutation = Optional.of("other nodes reach the primary");
+        incident.disputeReason = Optional.of("other nodes reach the primary");
         assertThat(Incident.result(incident.recover(incident.forcedRequest(Optional.empty())))
                         .successor())
                 .isPresent();

@@ -62,7 +62,7 @@ class RelocationTest {
     }
 
     @Test
-    void allReplicasFollowTheSiblingAndThePrimaryIsNotTouched() {
+    void movesAllReplicasBelowTheSiblingWithoutChangingThePrimary() {
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.isSuccessful()).isTrue();
         assertThat(result.successor()).contains(key("db3"));

@@ -44,7 +44,7 @@ class ResumedFailoverTest {
         EXECUTOR.shutdownNow();
     }
 
-    private final Incident incident = new Incident(EXECUTOR, TOPOLOGY);
+    private final Incident fixture = new Incident(EXECUTOR, TOPOLOGY);
 
     @ParameterizedTest(name = "the leader dies before {1} on {0}")
     @CsvSource({
@@ -64,15 +64,13 @@ class ResumedFailoverTest {
 
         RecoveryRecord.Result result = Incident.result(outcome);
         String timeline =
-                String.join("\n", incident.timeline()) + "\n--\n" + String.join("\n", incident.log.steps("uid-2"));
+                String.join("\n", fixture.timeline()) + "\n--\n" + String.join("\n", fixture.log.steps("uid-2"));
         assertThat(result.successor()).as(timeline).contains(key("db2"));
         assertThat(result.lostReplicas()).as(timeline).isEmpty();
-        assertThat(incident.servers.countWritableReachableServers())
-                .as(timeline)
-                .isEqualTo(1);
-        assertThat(incident.servers.server("db2").isWritable()).as(timeline).isTrue();
+        assertThat(fixture.servers.countWritableReachableServers()).as(timeline).isEqualTo(1);
+        assertThat(fixture.servers.server("db2").isWritable()).as(timeline).isTrue();
         for (String replica : List.of("db3", "db4")) {
-            FakeServer replicaServer = incident.servers.server(replica);
+            FakeServer replicaServer = fixture.servers.server(replica);
             assertThat(replicaServer.source()).as(timeline).contains(key("db2"));
             assertThat(replicaServer.isReplicating()).as(timeline).isTrue();
         }
@@ -86,12 +84,12 @@ class ResumedFailoverTest {
     @Test
     void aRepointedReplicaIsNotLostIfItHasNewWritesFromTheSuccessor() {
         killLeaderBefore("db4", "start");
-        FakeServer successor = incident.servers.server("db2");
-        FakeServer replica = incident.servers.server("db3");
+        FakeServer successor = fixture.servers.server("db2");
+        FakeServer replica = fixture.servers.server("db3");
         GtidSet newerGtids = GtidSet.parse("00000000-0000-0000-0000-000000000001:906-912");
         successor.beforeCall("probe", () -> replica.beforeCall("readStatus", () -> successor.commit(newerGtids)));
         RecoveryRecord.Result result =
-                Incident.result(resume(incident.automaticRequest().topology()));
+                Incident.result(resume(fixture.automaticRequest().topology()));
         assertThat(result.successor()).contains(key("db2"));
         assertThat(result.lostReplicas()).isEmpty();
         assertThat(replica.source()).contains(key("db2"));
@@ -102,8 +100,8 @@ class ResumedFailoverTest {
     @Test
     void aPromotedCandidateIsProbedAgainIfItStillAnswersPings() {
         killLeaderBefore("db4", "start");
-        Topology topology = incident.servers.observedTopology("db1:3306", Topologies.NOW);
-        FakeServer successor = incident.servers.server("db2");
+        Topology topology = fixture.servers.observedTopology("db1:3306", Topologies.NOW);
+        FakeServer successor = fixture.servers.server("db2");
         successor.failOn("probe", ProbeFailure.Kind.TIMEOUT);
         successor.beforeCall("probe", () -> successor.beforeCall("probe", () -> successor.stopFailing("probe")));
 
@@ -111,45 +109,45 @@ class ResumedFailoverTest {
 
         assertThat(result.successor()).contains(key("db2"));
         assertThat(result.lostReplicas()).isEmpty();
-        assertThat(incident.servers.server("db4").isReplicating()).isTrue();
+        assertThat(fixture.servers.server("db4").isReplicating()).isTrue();
     }
 
     @Test
     void theInterruptedRecoveryIsEndedAndAcknowledged() {
         killLeaderBefore("db3", "stop");
         resume();
-        RecoveryRecord interruptedRecovery = incident.record();
+        RecoveryRecord interruptedRecovery = fixture.record();
         assertThat(interruptedRecovery.isRunning()).isFalse();
         assertThat(interruptedRecovery.result().orElseThrow().isSuccessful()).isFalse();
         assertThat(interruptedRecovery.acknowledgement()).isPresent();
-        assertThat(incident.log.steps("uid-2")).first().asString().contains("interrupted on n1");
+        assertThat(fixture.log.steps("uid-2")).first().asString().contains("interrupted on n1");
     }
 
     @Test
     void anotherReplicaIsPromotedIfTheCandidateDiedWithTheLeader() {
         killLeaderBefore("db2", "setReadOnly");
-        incident.servers.server("db2").makeUnreachable();
+        fixture.servers.server("db2").makeUnreachable();
         RecoveryRecord.Result result = Incident.result(resume());
         assertThat(result.successor()).contains(key("db4"));
         assertThat(result.lostReplicas()).containsExactly(key("db2"));
-        assertThat(incident.servers.server("db3").source()).contains(key("db4"));
-        assertThat(incident.servers.countWritableReachableServers()).isEqualTo(1);
-        assertThat(incident.log.steps("uid-2")).contains(FenceAttempts.candidateFenceMessage(Topologies.key("db2")));
+        assertThat(fixture.servers.server("db3").source()).contains(key("db4"));
+        assertThat(fixture.servers.countWritableReachableServers()).isEqualTo(1);
+        assertThat(fixture.log.steps("uid-2")).contains(FenceAttempts.candidateFenceMessage(Topologies.key("db2")));
     }
 
     /** Clients may already use the candidate, and a newly promoted primary is not replaced automatically. */
     @Test
     void noOtherReplicaIsPromotedIfTheDeadCandidateWasAlreadyThePrimary() {
         killLeaderBefore("db4", "start");
-        incident.servers.server("db2").makeUnreachable();
+        fixture.servers.server("db2").makeUnreachable();
         RecoveryRecord.Result result = Incident.result(resume());
         assertThat(result.isSuccessful()).isFalse();
         assertThat(result.errors())
                 .containsExactly("db2:3306 was promoted before the previous leader failed, and is now unreachable:"
                         + " acknowledge this recovery to allow another failover");
-        assertThat(incident.servers.countWritableReachableServers()).isZero();
+        assertThat(fixture.servers.countWritableReachableServers()).isZero();
         RecoveryRecord record =
-                incident.log.state().recoveries().recovery("uid-2").orElseThrow();
+                fixture.log.state().recoveries().recovery("uid-2").orElseThrow();
         assertThat(record.isActiveAt(record.ended().orElseThrow().plus(Duration.ofMinutes(50))))
                 .as("the recovery blocks another failover")
                 .isTrue();
@@ -158,12 +156,12 @@ class ResumedFailoverTest {
     @Test
     void stoppedIoThreadsAreRestartedIfThePrimaryIsBack() {
         killLeaderBefore("db4", "stop");
-        incident.servers.server("db1").makeReachable();
+        fixture.servers.server("db1").makeReachable();
         RecoveryRecord.Result result = Incident.result(resume());
         assertThat(result.successor()).isEmpty();
         for (String replica : List.of("db2", "db3", "db4")) {
-            assertThat(incident.servers.server(replica).isIoThreadRunning()).isTrue();
-            assertThat(incident.servers.server(replica).source()).contains(key("db1"));
+            assertThat(fixture.servers.server(replica).isIoThreadRunning()).isTrue();
+            assertThat(fixture.servers.server(replica).source()).contains(key("db1"));
         }
     }
 
@@ -171,105 +169,95 @@ class ResumedFailoverTest {
     @Test
     void anUnreachableCandidateRemainsAParticipantIfThePrimaryIsBack() {
         killLeaderBefore("db2", "setReadOnly");
-        incident.servers.server("db2").makeUnreachable();
-        Topology topology = incident.servers.observedTopology("db1:3306", Topologies.NOW);
-        incident.servers.server("db1").makeReachable();
+        fixture.servers.server("db2").makeUnreachable();
+        Topology topology = fixture.servers.observedTopology("db1:3306", Topologies.NOW);
+        fixture.servers.server("db1").makeReachable();
         RecoveryRecord.Result result = Incident.result(resume(topology));
         assertThat(result.successor()).isEmpty();
         assertThat(result.participants()).contains(key("db2"));
-        assertThat(incident.servers.server("db3").isIoThreadRunning()).isTrue();
-        assertThat(incident.servers.server("db4").isIoThreadRunning()).isTrue();
+        assertThat(fixture.servers.server("db3").isIoThreadRunning()).isTrue();
+        assertThat(fixture.servers.server("db4").isIoThreadRunning()).isTrue();
     }
 
     @Test
     void aDeposedLeaderPromotesNoReplicaBecauseTheRaftLogRefusesItsPromotionIntent() {
-        incident.servers.server("db3").beforeCall("stop", () -> {
+        fixture.servers.server("db3").beforeCall("stop", () -> {
             // Another leader has abandoned the recovery, and this node does not know yet.
-            incident.log.propose(new AbandonRecovery(Incident.UID, "taken over", Instant.EPOCH));
+            fixture.log.propose(new AbandonRecovery(Incident.UID, "taken over", Instant.EPOCH));
         });
-        RecoveryOutcome outcome = incident.recover();
+        RecoveryOutcome outcome = fixture.recover();
         assertThat(outcome).isInstanceOf(RecoveryOutcome.Interrupted.class);
-        assertThat(incident.servers.countWritableReachableServers()).isZero();
-        assertThat(incident.servers.server("db2").source()).contains(key("db1"));
+        assertThat(fixture.servers.countWritableReachableServers()).isZero();
+        assertThat(fixture.servers.server("db2").source()).contains(key("db1"));
     }
 
     @Test
     void theNextLeaderRunsHooksThatWereNotRecordedAsCompleted() throws Exception {
-        incident.hookPointActions.put(HookPoint.POST_PRIMARY_FAILOVER, incident.log::loseQuorum);
-        Incident.result(incident.recover());
-        assertThat(incident.record().hasPendingHooks()).isTrue();
-        incident.hookPointActions.clear();
-        incident.hookPointsRun.clear();
+        fixture.hookPointActions.put(HookPoint.POST_PRIMARY_FAILOVER, fixture.log::loseQuorum);
+        Incident.result(fixture.recover());
+        assertThat(fixture.record().hasPendingHooks()).isTrue();
+        fixture.hookPointActions.clear();
+        fixture.hookPointsRun.clear();
 
-        incident.log.becomeLeader(9);
+        fixture.log.becomeLeader(9);
         assertThat(uidsWithPendingHooks()).containsExactly(Incident.UID);
         InterruptedRecoveries interruptedRecoveries =
-                new InterruptedRecoveries(incident.services(), incident.runner(), recovery -> {}, node -> false);
+                new InterruptedRecoveries(fixture.services(), fixture.runner(), recovery -> {}, node -> false);
         Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> {
             interruptedRecoveries.check(Map.of());
-            return !incident.record().hasPendingHooks();
+            return !fixture.record().hasPendingHooks();
         });
-        incident.runner().allEnded().toCompletableFuture().get(60, TimeUnit.SECONDS);
+        fixture.runner().allEnded().toCompletableFuture().get(60, TimeUnit.SECONDS);
 
-        assertThat(incident.hookPointsRun)
+        assertThat(fixture.hookPointsRun)
                 .containsExactly(HookPoint.POST_TAKE_PRIMARY, HookPoint.POST_PRIMARY_FAILOVER, HookPoint.POST_FAILOVER);
-        assertThat(incident.hookContexts.get(HookPoint.POST_FAILOVER))
-                .asString()
-                .contains("db2", Incident.UID);
-        assertThat(incident.record().hasPendingHooks()).isFalse();
+        assertThat(fixture.hookContexts.get(HookPoint.POST_FAILOVER)).asString().contains("db2", Incident.UID);
+        assertThat(fixture.record().hasPendingHooks()).isFalse();
         assertThat(uidsWithPendingHooks()).isEmpty();
-        assertThat(incident.timeline()).anyMatch(step -> step.contains("some may run twice"));
+        assertThat(fixture.timeline()).anyMatch(step -> step.contains("some may run twice"));
     }
 
     @Test
     void aCompletedRecoveryHasNoPendingHooks() {
-        Incident.result(incident.recover());
-        assertThat(incident.record().hasPendingHooks()).isFalse();
+        Incident.result(fixture.recover());
+        assertThat(fixture.record().hasPendingHooks()).isFalse();
     }
 
     @Test
     void anAbandonedRecoveryHasNoPendingHooks() {
-        incident.log.propose(new RecoveryChange.RegisterRecovery(
-                "old",
-                RecoveryKind.PRIMARY,
-                incident.failure(),
-                "n0",
-                6,
-                0,
-                false,
-                Instant.now(),
-                Duration.ofHours(1)));
-        incident.log.propose(new RecoveryChange.MarkHooksPending("old"));
-        incident.log.propose(new AbandonRecovery("old", "replaced", Instant.now()));
+        fixture.log.propose(new RecoveryChange.RegisterRecovery(
+                "old", RecoveryKind.PRIMARY, fixture.failure(), "n0", 6, 0, false, Instant.now(), Duration.ofHours(1)));
+        fixture.log.propose(new RecoveryChange.MarkHooksPending("old"));
+        fixture.log.propose(new AbandonRecovery("old", "replaced", Instant.now()));
         assertThat(uidsWithPendingHooks()).isEmpty();
     }
 
     private void killLeaderBefore(String server, String call) {
-        incident.servers.server(server).beforeCall(call, incident.log::loseQuorum);
-        incident.recover();
-        assertThat(incident.record().isRunning()).isTrue();
+        fixture.servers.server(server).beforeCall(call, fixture.log::loseQuorum);
+        fixture.recover();
+        assertThat(fixture.record().isRunning()).isTrue();
     }
 
     /** Resumes the recovery as the next leader's supervisor does. */
     private RecoveryOutcome resume() {
-        return resume(incident.servers.observedTopology("db1:3306", Topologies.NOW));
+        return resume(fixture.servers.observedTopology("db1:3306", Topologies.NOW));
     }
 
     /** @param topology the next leader's view of the servers */
     private RecoveryOutcome resume(Topology topology) {
-        incident.log.becomeLeader(9);
-        return incident.recover(RecoveryRequest.resuming("uid-2", incident.record(), topology));
+        fixture.log.becomeLeader(9);
+        return fixture.recover(RecoveryRequest.resuming("uid-2", fixture.record(), topology));
     }
 
     private List<String> uidsWithPendingHooks() {
-        return incident.log.state().recoveries().recoveries().stream()
+        return fixture.log.state().recoveries().recoveries().stream()
                 .filter(recovery -> !recovery.isRunning() && recovery.hasPendingHooks())
                 .map(RecoveryRecord::uid)
                 .toList();
     }
 
     private List<RecoveryRecord> successfulRecoveries() {
-        return incident.log.state().recoveries().recoveries().stream()
+        return fixture.log.state().recoveries().recoveries().stream()
                 .filter(r -> r.result().map(RecoveryRecord.Result::isSuccessful).orElse(false))
                 .toList();
     }

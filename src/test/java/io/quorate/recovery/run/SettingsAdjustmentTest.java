@@ -1,6 +1,6 @@
 package io.quorate.recovery.run;
 
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailuresPolicy;
 import static io.quorate.recovery.run.Incident.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -57,7 +57,7 @@ class SettingsAdjustmentTest {
                 defaults.pseudoGtidSettings(),
                 ReplicaRanking.NONE,
                 anyPrimary -> true);
-        incident.policy = withOtherFailures(
+        incident.policy = withOtherFailuresPolicy(
                 RecoveryPolicy.DEFAULT, new RecoveryPolicy.OtherFailures(true, false, operationPolicy));
         return incident;
     }
@@ -65,7 +65,7 @@ class SettingsAdjustmentTest {
     private static Incident readOnlyIncident(String topologyText, boolean makesWritable) {
         Incident incident = new Incident(EXECUTOR, topologyText)
                 .withFailure(RecoveryKind.WRITABILITY, "NoWriteableMasterStructureWarning", "db1");
-        incident.policy = withOtherFailures(
+        incident.policy = withOtherFailuresPolicy(
                 RecoveryPolicy.DEFAULT,
                 new RecoveryPolicy.OtherFailures(true, makesWritable, OperationPolicy.DEFAULTS));
         return incident;
@@ -78,7 +78,7 @@ class SettingsAdjustmentTest {
     }
 
     @Test
-    void semiSyncRuleEnoughEnablesOnlyAsManyReplicasAsNeeded() {
+    void semiSyncRuleAtLeastEnablesOnlyAsManyReplicasAsNeeded() {
         Incident incident = semiSyncIncident(LOCKED_SEMI_SYNC, SemiSyncRule.AT_LEAST);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.isSuccessful()).as("%s", incident.timeline()).isTrue();

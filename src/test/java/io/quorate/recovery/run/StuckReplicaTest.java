@@ -94,7 +94,7 @@ class StuckReplicaTest {
     }
 
     @Test
-    void aHungStopReplicaDelaysNeitherTheHooksNorPublishingTheSuccessor() {
+    void hooksAndPublishingDoNotWaitForAHungStopReplicaStatement() {
         CompletableFuture<Boolean> stopMayFinish = new CompletableFuture<>();
         server("db2").beforeCall("reset", () -> server("db3").beforeCall("stop", stopMayFinish::join));
 
@@ -232,7 +232,7 @@ class StuckReplicaTest {
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {"STOP_PENDING", "TABLE_LOCK"})
-    void aReplicaWhoseIoThreadStopsLateIsPreferredToABlockedReplica(Blockage cause) {
+    void prefersAReplicaThatIsSlowToStopOverABlockedReplica(Blockage cause) {
         incident = incident(TWO_REPLICAS_WITH_BACKLOG);
         server("db2").blockSqlThread(cause);
         failFirstStop(server("db3"));
@@ -263,7 +263,7 @@ class StuckReplicaTest {
     }
 
     @Test
-    void aReplicaWhoseIoThreadStopsLateIsPreferredToAFilteredReplica() {
+    void prefersAReplicaThatIsSlowToStopOverAFilteredReplica() {
         incident = incident("db1 primary refused\n+ db2 io-error filtered\n+ db3 io-error");
         incident.policy = incident.policy.with(
                 incident.policy.constraints().with(withFilteredReplicasAllowed(LastResort.DEFAULT, true)));

@@ -175,7 +175,8 @@ class RestoreTest {
                 new RecoveryChange.SetRecoveriesDisabled(true),
                 new MetadataChange.PutTag(key("db9"), IncompleteData.TAG, "filtered"),
                 new MetadataChange.PutTag(key("db9"), "t", ""));
-        assertThat(restore(/* replaceExisting= */ false).kept()).isEqualTo(Map.of("keys", 2, "tags", 1, "recoveriesDisabled", 1));
+        assertThat(restore(/* replaceExisting= */ false).kept())
+                .isEqualTo(Map.of("keys", 2, "tags", 1, "recoveriesDisabled", 1));
         assertThat(restoredLog.state().keyValues().get("k")).contains("new");
         assertThat(restoredLog.state().recoveries().areRecoveriesDisabled()).isTrue();
 
@@ -264,7 +265,9 @@ class RestoreTest {
     void restoresRecoveriesOnlyAfterTheFormatUpgradeIsComplete() {
         failOver();
         restoredLog.limitFormat(Formats.V2);
-        assertThat(restore(/* replaceExisting= */ false).restored()).containsKey("servers").doesNotContainKey("recoveries");
+        assertThat(restore(/* replaceExisting= */ false).restored())
+                .containsKey("servers")
+                .doesNotContainKey("recoveries");
         restoredLog.limitFormat(Formats.V3);
         assertThat(restore(/* replaceExisting= */ false).restored()).containsOnlyKeys("recoveries");
     }

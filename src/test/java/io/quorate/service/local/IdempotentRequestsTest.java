@@ -136,7 +136,7 @@ class IdempotentRequestsTest {
     }
 
     @Test
-    void aRequestThatAnotherNodeLeftUnfinishedIsNotRepeated() {
+    void doesNotRepeatARequestThatAnotherNodeLeftUnfinished() {
         submit(firstNode, REQUEST, new CompletableFuture<>());
         awaitStart();
         assertThatThrownBy(() -> submit(secondNode, REQUEST, CompletableFuture.completedFuture("u2"))

@@ -23,7 +23,7 @@ class CancelledRecoveryTest {
             sim.configure(RecoveryKeys.RECOVER_INTERMEDIATE_MASTER_CLUSTER_FILTERS, List.of("*"));
             sim.hooks().set(HookPoint.PRE_FAILOVER, Duration.ofSeconds(45), values -> true);
             sim.start();
-            cluster.awaitRows(20);
+            cluster.awaitMoreRows(20);
             sim.faults().kill("middle");
             cluster.awaitHook(HookPoint.PRE_FAILOVER);
             // Only the hook that has already started is slow.

@@ -39,7 +39,7 @@ class CandidateTest {
             sim.start();
             if (flavor != Flavor.MYSQL) {
                 // Later writes would hide the errant transaction in MariaDB's position.
-                cluster.awaitRows(1);
+                cluster.awaitMoreRows(1);
                 cluster.stopLoad();
             }
             sim.faults().writeErrantTransaction("replica1");

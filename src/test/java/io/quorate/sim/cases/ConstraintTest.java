@@ -93,7 +93,7 @@ class ConstraintTest {
             sim.configure(RecoveryKeys.FAIL_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE, true);
             sim.start();
             sim.faults().slowApplier("replica1", Duration.ofSeconds(2));
-            cluster.awaitRows(20);
+            cluster.awaitMoreRows(20);
 
             sim.faults().kill("primary");
 

@@ -13,7 +13,7 @@ class DoubleFailureTest {
     private static SimCluster startAndKill(Simulation sim, String... servers) {
         SimCluster cluster = new SimCluster(sim, "replica1", "replica2", "replica3");
         sim.start();
-        cluster.awaitRows(20);
+        cluster.awaitMoreRows(20);
         Stream.of(servers).forEach(sim.faults()::kill);
         return cluster;
     }

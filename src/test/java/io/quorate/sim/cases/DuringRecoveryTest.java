@@ -27,7 +27,7 @@ class DuringRecoveryTest {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, flavor, "replica1", "replica2");
             start(sim);
-            cluster.awaitRows(20);
+            cluster.awaitMoreRows(20);
             sim.faults().kill("primary");
             cluster.awaitHook(HookPoint.PRE_FAILOVER);
 

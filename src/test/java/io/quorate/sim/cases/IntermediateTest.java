@@ -22,7 +22,7 @@ class IntermediateTest {
     private static SimCluster start(Simulation sim, boolean hasSibling, String... leaves) {
         SimCluster cluster = create(sim, hasSibling, leaves);
         sim.start();
-        cluster.awaitRows(20);
+        cluster.awaitMoreRows(20);
         return cluster;
     }
 
@@ -63,7 +63,7 @@ class IntermediateTest {
             sim.addReplica("late", "middle").setSqlDelay(Duration.ofHours(1));
             sim.configure(RecoveryKeys.POSTPONE_REPLICA_RECOVERY_ON_LAG_MINUTES, 5);
             sim.start();
-            cluster.awaitRows(20);
+            cluster.awaitMoreRows(20);
             List<String> replicasMovedEarlier = new ArrayList<>();
             sim.faults()
                     .beforeStatement(

@@ -57,7 +57,7 @@ class ManualSwitchoverTest {
 
     @ParameterizedTest
     @EnumSource
-    void aForcedFailoverWaitsForAHealthyReplicaAlthoughABrokenOneHasReceivedEverything(Flavor flavor) {
+    void aForcedFailoverWaitsForALaggingReplicaInsteadOfPromotingABrokenReplica(Flavor flavor) {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, flavor, "broken", "healthy");
             sim.start();

@@ -18,7 +18,7 @@ class RejoinTest {
             SimCluster cluster = new SimCluster(sim, "replica1", "replica2", "replica3");
             sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
             sim.start();
-            cluster.awaitRows(1);
+            cluster.awaitMoreRows(1);
             cluster.stopLoad();
             sim.faults().kill("replica3");
             sim.faults().kill("primary");

@@ -108,7 +108,7 @@ final class SimCluster {
         });
     }
 
-    void awaitRows(int count) {
+    void awaitMoreRows(int count) {
         int targetCount = acknowledgedWrites().size() + count;
         await(count + " more rows", () -> acknowledgedWrites().size() >= targetCount);
     }
@@ -129,7 +129,7 @@ final class SimCluster {
     /** Stops the I/O threads of these replicas, writes some rows and ends the load. */
     void writeRowsNotReplicatedTo(String... laggingReplicas) {
         Stream.of(laggingReplicas).forEach(name -> sim.server(name).stopReplication(ReplicationThreads.IO));
-        awaitRows(20);
+        awaitMoreRows(20);
         stopLoad();
     }
 
@@ -251,7 +251,7 @@ final class SimCluster {
 
     /** Asserts that the replicas have this source, and receive all rows of the running load. */
     void assertReplicateFrom(String source, String... replicas) {
-        awaitRows(20);
+        awaitMoreRows(20);
         List<Write> writes = acknowledgedWrites();
         for (String name : replicas) {
             SimServer replica = sim.server(name);

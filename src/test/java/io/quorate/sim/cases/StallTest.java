@@ -15,7 +15,7 @@ class StallTest {
     private static final String[] REPLICAS = {"replica1", "replica2"};
 
     private static void assertPrimaryKeepsItsRoleAfterAStall(Simulation sim, SimCluster cluster) {
-        cluster.awaitRows(10);
+        cluster.awaitMoreRows(10);
 
         sim.faults().beginOutage("primary", Outage.HANG);
         cluster.awaitFailingFor("primary", Duration.ofSeconds(4));

@@ -14,7 +14,7 @@ class StuckReplicaTest {
             SimCluster cluster = new SimCluster(sim, "replica1", "replica2");
             sim.start();
             sim.faults().beginOutage("replica1", Outage.HANG);
-            cluster.awaitRows(20);
+            cluster.awaitMoreRows(20);
             cluster.stopLoad();
             sim.faults().kill("primary");
             RecoveryRecord recovery = cluster.awaitRecovery();

@@ -21,17 +21,17 @@ final class Mutants {
                     46,
                     new Patch("recovery/run/RecoveryContext", "lease.and(cancellation)", "cancellation")),
             new Mutant(
-                    "A failover changes servers before the Raft log has committed its intent",
+                    "A failover changes servers before its intent is in the Raft log",
                     Invariant.INTENT,
                     15,
-                    new Patch(FAILOVER, "Aborted.throwIfInterrupted(tasks.await(intent.committed()));", "")),
+                    new Patch(FAILOVER, "Aborted.throwIfInterrupted(tasks.await(intentWriter.committed()));", "")),
             new Mutant(
                     "An old primary that returns is not fenced",
                     Invariant.FENCE,
                     89,
                     new Patch(
                             "reconcile/plan/FenceRules",
-                            "Optional.of(new ServerRepair.EnforceFence(status, server, wasChangedBySql))",
+                            "Optional.of(new ServerRepair.EnforceFence(status, server, wasMadeWritableWithoutRestart))",
                             "Optional.empty()")),
             new Mutant(
                     "A failover does not check that the candidate has all transactions",
@@ -60,7 +60,7 @@ final class Mutants {
                             "new Step.SetReadOnly(primary.key(), true, true, timeout),",
                             "")),
             new Mutant(
-                    "A takeover does not wait for the target",
+                    "A takeover does not wait for the target to catch up",
                     Invariant.COMPLETE_SUCCESSOR,
                     42,
                     new Patch(TAKEOVER, "catchUp(executed, outage);", "new Cutover(executed, Optional.empty());")),
@@ -73,7 +73,7 @@ final class Mutants {
                             "obtainableAmount(donor, reachedProgress) > 0",
                             "obtainableAmount(donor, reachedProgress) < 0")),
             new Mutant(
-                    "Readiness ignores that semi-sync can fall back",
+                    "Readiness ignores that semi-sync can fall back to asynchronous replication",
                     Invariant.READINESS,
                     85,
                     new Patch("recovery/plan/readiness/LossForecast", "semiSyncGuarantee.mayFallBack() ?", "false ?")),

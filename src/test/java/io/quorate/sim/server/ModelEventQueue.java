@@ -49,7 +49,7 @@ final class ModelEventQueue {
         return version;
     }
 
-    void after(long delayNanos, Runnable action) {
+    void scheduleAfter(long delayNanos, Runnable action) {
         events.add(new Event(now + Math.max(0, delayNanos), nextSequence++, action));
     }
 

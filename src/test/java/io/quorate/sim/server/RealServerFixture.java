@@ -96,8 +96,8 @@ final class RealServerFixture implements ContractServerFixture {
     }
 
     @Override
-    public InstanceKey key(int server) {
-        return servers.get(server).key();
+    public InstanceKey key(int serverIndex) {
+        return servers.get(serverIndex).key();
     }
 
     @Override
@@ -166,13 +166,13 @@ final class RealServerFixture implements ContractServerFixture {
     }
 
     @Override
-    public void replicate(int replica, int source) {
-        servers.get(replica).replication().replicateFrom(servers.get(source), ChannelSpec.standard());
+    public void replicate(int replicaIndex, int sourceIndex) {
+        servers.get(replicaIndex).replication().replicateFrom(servers.get(sourceIndex), ChannelSpec.standard());
     }
 
     @Override
-    public Supplier<Write.State> insert(int server, long row) {
-        String url = "jdbc:mysql://" + key(server) + "/contract?user=app&sslMode=DISABLED&socketTimeout=60000";
+    public Supplier<Write.State> insert(int serverIndex, long row) {
+        String url = "jdbc:mysql://" + key(serverIndex) + "/contract?user=app&sslMode=DISABLED&socketTimeout=60000";
         CompletableFuture<Write.State> outcome = tasks.fork(() -> {
             try (var connection = DriverManager.getConnection(url);
                     var statement = connection.createStatement()) {
@@ -189,43 +189,43 @@ final class RealServerFixture implements ContractServerFixture {
     }
 
     @Override
-    public Set<Long> rows(int server) {
-        return servers.get(server).queryOne("SELECT GROUP_CONCAT(id) FROM contract.t").stream()
+    public Set<Long> rows(int serverIndex) {
+        return servers.get(serverIndex).queryOne("SELECT GROUP_CONCAT(id) FROM contract.t").stream()
                 .flatMap(ids -> Arrays.stream(ids.split(",")))
                 .map(Long::valueOf)
                 .collect(Collectors.toSet());
     }
 
     @Override
-    public void setNetTimeout(int server, Duration timeout) {
-        servers.get(server).execute("SET GLOBAL slave_net_timeout = " + timeout.toSeconds());
+    public void setNetTimeout(int serverIndex, Duration timeout) {
+        servers.get(serverIndex).execute("SET GLOBAL slave_net_timeout = " + timeout.toSeconds());
     }
 
     @Override
-    public void disableGtidStrictMode(int server) {
-        servers.get(server).execute("SET GLOBAL gtid_strict_mode = 0");
+    public void disableGtidStrictMode(int serverIndex) {
+        servers.get(serverIndex).execute("SET GLOBAL gtid_strict_mode = 0");
     }
 
     @Override
-    public void kill(int server) {
-        servers.get(server).kill();
+    public void kill(int serverIndex) {
+        servers.get(serverIndex).kill();
     }
 
     @Override
-    public void start(int server) {
-        servers.get(server).start();
+    public void start(int serverIndex) {
+        servers.get(serverIndex).start();
     }
 
     @Override
-    public void hang(int server) {
-        servers.get(server).pause();
-        hungServers.add(server);
+    public void hang(int serverIndex) {
+        servers.get(serverIndex).pause();
+        hungServers.add(serverIndex);
     }
 
     @Override
-    public void resume(int server) {
-        servers.get(server).resume();
-        hungServers.remove(server);
+    public void resume(int serverIndex) {
+        servers.get(serverIndex).resume();
+        hungServers.remove(serverIndex);
     }
 
     @Override

@@ -399,7 +399,7 @@ abstract class ServerContract {
     }
 
     @Test
-    void aSourceRejectsAReplicaThatHasTransactionsTheSourceWroteAndThenLost() throws ServerException {
+    void aSourceThatLostItsOwnTransactionsRejectsAReplicaThatHasThem() throws ServerException {
         promote(replicaA);
         commit(REPLICA_A_INDEX, 2);
         commit(REPLICA_A_INDEX, 3);
@@ -597,7 +597,9 @@ abstract class ServerContract {
         await(
                 "a pending STOP REPLICA",
                 () -> pendingStop.isDone()
-                        || replicaA.clients().findBlockage(/* hasBacklog= */ false).equals(Optional.of(Blockage.STOP_PENDING)));
+                        || replicaA.clients()
+                                .findBlockage(/* hasBacklog= */ false)
+                                .equals(Optional.of(Blockage.STOP_PENDING)));
         softly.assertThat(servers.tasks().waitFor(pendingStop, SHORT_TIMEOUT)).isFalse();
         secondConnection.close();
         softly.assertThat(servers.tasks().await(pendingStop)).contains(ProbeFailure.Kind.TIMEOUT);
@@ -697,8 +699,8 @@ abstract class ServerContract {
     void aKilledClientGetsNoAcknowledgementForItsWaitingCommit() throws ServerException {
         Supplier<Write.State> write = startWaitingCommit(2);
         ServerGateway secondConnection = connect(PRIMARY_INDEX);
-        CompletableFuture<Integer> setReadOnlyError =
-                servers.fork(() -> errorNumberOf(() -> secondConnection.setReadOnly(true, /* withSuperReadOnly= */ true, LONG_TIMEOUT)));
+        CompletableFuture<Integer> setReadOnlyError = servers.fork(() ->
+                errorNumberOf(() -> secondConnection.setReadOnly(true, /* withSuperReadOnly= */ true, LONG_TIMEOUT)));
         await("a pending SET read_only", () -> primary.clients().isSetReadOnlyPending());
 
         primary.clients().disconnect();
@@ -765,7 +767,9 @@ abstract class ServerContract {
 
         await(
                 "a waiting SQL thread",
-                () -> replicaA.clients().findBlockage(/* hasBacklog= */ true).equals(Optional.of(Blockage.SEMI_SYNC_WAIT)));
+                () -> replicaA.clients()
+                        .findBlockage(/* hasBacklog= */ true)
+                        .equals(Optional.of(Blockage.SEMI_SYNC_WAIT)));
         softly.assertThat(replicaA.probe().impairments().applierWaitState()).startsWith("Waiting for semi-sync ACK");
         softly.assertThat(servers.rows(REPLICA_A_INDEX)).containsExactly(1L);
         replicaA.setSemiSyncSource(false);

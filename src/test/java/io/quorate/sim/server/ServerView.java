@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds what a probe reads from a server. The last result is reused while nothing changes. */
 final class ServerView {
 
-    private record CacheKey(long version, long uptime, ReplicationLag lag, Optional<BinlogStart> logStart) {}
+    private record CacheKey(long version, long uptime, ReplicationLag lag, Optional<BinlogStart> binlogStart) {}
 
     private final SimServer server;
     private final ServerVersion version;
@@ -50,12 +50,12 @@ final class ServerView {
                 : Optional.of(new BinlogStart(file.name(), file.previousGtids().toSet()));
     }
 
-    Instance instance(Optional<BinlogStart> logStart) {
+    Instance instance(Optional<BinlogStart> binlogStart) {
         CacheKey key = new CacheKey(
                 server.network.eventQueue.version(),
                 TimeUnit.NANOSECONDS.toSeconds(server.now() - server.startedAt),
                 server.channel.applier.lag(),
-                logStart);
+                binlogStart);
         if (cachedInstance == null || !key.equals(cacheKey)) {
             cachedInstance = build(key);
             cacheKey = key;
@@ -77,7 +77,7 @@ final class ServerView {
                 server.commits.isReadOnly,
                 server.commits.isSuperReadOnly,
                 new BinaryLog(true, true, "ROW", "FULL", server.storage.binlog.endCoordinates()),
-                gtidState(key.logStart()),
+                gtidState(key.binlogStart()),
                 channels(),
                 key.lag(),
                 semiSync(),
@@ -109,7 +109,7 @@ final class ServerView {
                 server.commits.isSuperReadOnly);
     }
 
-    private GtidState gtidState(Optional<BinlogStart> logStart) {
+    private GtidState gtidState(Optional<BinlogStart> binlogStart) {
         Optional<GtidSet> executed = Optional.of(server.storage.executed());
         Binlog binlog = server.storage.binlog;
         return server.isMariaDb()
@@ -118,14 +118,14 @@ final class ServerView {
                         executed,
                         Optional.empty(),
                         Optional.empty(),
-                        logStart,
+                        binlogStart,
                         Optional.of(binlog.loggedGtids.toSet()))
                 : new GtidState(
                         "ON",
                         executed,
                         Optional.of(binlog.purgedGtids().toSet()),
                         Optional.empty(),
-                        logStart,
+                        binlogStart,
                         Optional.empty());
     }
 

@@ -67,7 +67,7 @@ public final class SimClient {
     }
 
     private void scheduleWrite(long interval, int expectedGeneration) {
-        network.eventQueue.after(interval, () -> {
+        network.eventQueue.scheduleAfter(interval, () -> {
             if (generation == expectedGeneration) {
                 writeNext();
                 scheduleWrite(interval, expectedGeneration);

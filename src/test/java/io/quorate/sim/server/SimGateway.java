@@ -44,12 +44,12 @@ public final class SimGateway implements ServerGateway {
     }
 
     /** Like {@link #probe}, but returns at once. */
-    public Reply<Instance> probeNow() {
+    public Reply<Instance> probeWithoutBlocking() {
         return connection.readNow(connection.callTimeout, this::probe);
     }
 
     /** Like {@link #ping}, but returns at once. */
-    public Reply<Boolean> pingNow(Duration timeout) {
+    public Reply<Boolean> pingWithoutBlocking(Duration timeout) {
         return connection.readNow(timeout, server -> true);
     }
 

@@ -47,7 +47,8 @@ record SimHistory(Connection connection, ReconnectCalls reconnectCalls) implemen
                     if (server.storage.binlog.loggedGtids.contains(id)) {
                         execution.succeed();
                     } else {
-                        server.commits.commit(new Transaction(id, null, server.now()), /* isReplicated= */ false, execution::succeed);
+                        server.commits.commit(
+                                new Transaction(id, null, server.now()), /* isReplicated= */ false, execution::succeed);
                     }
                 }));
     }

@@ -129,8 +129,8 @@ public final class SimNetwork {
     }
 
     /** The latency depends on the seed, the time and the link, but not on the order of simultaneous calls. */
-    long latency(int link) {
-        return new SplittableRandom(seed + 1_000_003 * eventQueue.now() + link)
+    long latency(int linkId) {
+        return new SplittableRandom(seed + 1_000_003 * eventQueue.now() + linkId)
                 .nextLong(minLatencyNanos, maxLatencyNanos + 1);
     }
 

@@ -91,8 +91,12 @@ class SimNetworkTest {
 
         network.cut("node", "db1");
 
-        assertThat(gateway.probeNow().elapsed()).as("the read timeout").hasSeconds(10);
-        assertThat(gateway.probeNow().elapsed()).as("the connect timeout").hasSeconds(2);
+        assertThat(gateway.probeWithoutBlocking().elapsed())
+                .as("the read timeout")
+                .hasSeconds(10);
+        assertThat(gateway.probeWithoutBlocking().elapsed())
+                .as("the connect timeout")
+                .hasSeconds(2);
         assertThat(failureOf(gateway::probe)).isEqualTo(ProbeFailure.Kind.TIMEOUT);
         assertThat(network.gateways("other", environmentTasks)
                         .forProbing(server.key())
@@ -137,7 +141,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void aReplicaThatLosesItsRelayLogInARestartLosesAReceivedCommit() {
+    void aReceivedCommitIsLostIfARestartDiscardsTheRelayLog() {
         SimServer primary = network.addServer("db1", Flavor.MYSQL);
         SimServer replica = addReplica("db2", primary);
         replica.setApplyTime(HOUR);
@@ -223,12 +227,12 @@ class SimNetworkTest {
     void anUnchangedServerReusesItsProbeResult() throws ServerException {
         SimServer server = network.addServer("db1", Flavor.MYSQL);
         SimGateway gateway = gateways.forProbing(server.key());
-        Instance firstProbeResult = gateway.probeNow().get();
-        assertThat(gateway.probeNow().get()).isSameAs(firstProbeResult);
+        Instance firstProbeResult = gateway.probeWithoutBlocking().get();
+        assertThat(gateway.probeWithoutBlocking().get()).isSameAs(firstProbeResult);
 
         client.write(server);
 
-        assertThat(gateway.probeNow().get().gtid()).isNotEqualTo(firstProbeResult.gtid());
+        assertThat(gateway.probeWithoutBlocking().get().gtid()).isNotEqualTo(firstProbeResult.gtid());
     }
 
     @Test

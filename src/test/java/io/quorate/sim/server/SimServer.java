@@ -147,7 +147,8 @@ public final class SimServer {
     public void setReadOnly(boolean isEnabled) {
         runAsOperator(
                 isEnabled
-                        ? () -> commits.setReadOnly(/* setsSuperReadOnly= */ true, Duration.ofDays(365), new StatementExecution())
+                        ? () -> commits.setReadOnly(
+                                /* setsSuperReadOnly= */ true, Duration.ofDays(365), new StatementExecution())
                         : commits::makeWritable);
     }
 
@@ -497,7 +498,7 @@ public final class SimServer {
     /** Schedules work of this process. The work waits while the process hangs, and is dropped if the process ends. */
     void schedule(long nanos, Runnable action) {
         int expectedIncarnation = incarnation;
-        network.eventQueue.after(nanos, () -> {
+        network.eventQueue.scheduleAfter(nanos, () -> {
             if (incarnation == expectedIncarnation && isHung()) {
                 deferredActions.add(action);
             } else if (incarnation == expectedIncarnation && isUp()) {

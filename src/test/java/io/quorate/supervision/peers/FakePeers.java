@@ -29,7 +29,13 @@ final class FakePeers {
 
     FakePeers() {
         PeerSettings settings = new PeerSettings(
-                PeerSettings.votableCodes(), Duration.ofSeconds(10), Duration.ofMillis(400), /* sharesProbes= */ true, 2, 1, Map.of());
+                PeerSettings.votableCodes(),
+                Duration.ofSeconds(10),
+                Duration.ofMillis(400),
+                /* sharesProbes= */ true,
+                2,
+                1,
+                Map.of());
         for (int i = 0; i < 3; i++) {
             nodes.add(new FakeNode(i, settings));
         }
@@ -61,7 +67,7 @@ final class FakePeers {
             this.clockSkew = Duration.ofHours(number);
             peers = new Peers(
                     this, this, () -> settings, (type, key, actor, message) -> auditEvents.add(type), this::time);
-            peers.serve();
+            peers.registerHandlers();
         }
 
         Instant time() {
@@ -111,12 +117,12 @@ final class FakePeers {
         }
 
         @Override
-        public CompletionStage<Observation> check(InstanceKey server) {
+        public CompletionStage<Observation> probeServer(InstanceKey server) {
             return probeResult;
         }
 
         @Override
-        public void offer(Observation result) {
+        public void acceptPeerResult(Observation result) {
             receivedResults.add(result);
         }
 

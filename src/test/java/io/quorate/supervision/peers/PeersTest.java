@@ -105,8 +105,8 @@ class PeersTest {
     }
 
     private void failAllProbes(FakeNode node) {
-        node.peers.sharing().assignRole(failedObservation, /* isSource= */ true);
-        node.peers.sharing().onProbed(failedObservation);
+        node.peers.probeSharing().assignRole(failedObservation, /* isSource= */ true);
+        node.peers.probeSharing().onProbed(failedObservation);
         node.probeResult.complete(failedObservation);
     }
 
@@ -130,13 +130,13 @@ class PeersTest {
 
     @Test
     void everyNodeReportsTheServersThatTheLeaderCannotReach() {
-        leader.peers.sharing().onPinged(DB1, false);
+        leader.peers.probeSharing().onPinged(DB1, false);
         fakePeers.advanceSeconds(2);
         assertThat(fakePeers.nodes)
                 .allMatch(node -> node.peers.report().unreachableFromLeader().equals(Set.of(DB1)));
 
-        leader.peers.sharing().onPinged(DB1, true);
-        secondNode.peers.sharing().onPinged(DB1, false);
+        leader.peers.probeSharing().onPinged(DB1, true);
+        secondNode.peers.probeSharing().onPinged(DB1, false);
         fakePeers.advanceSeconds(2);
         assertThat(fakePeers.nodes)
                 .allMatch(node -> node.peers.report().unreachableFromLeader().isEmpty());
@@ -144,7 +144,8 @@ class PeersTest {
 
     private List<FakeNode> probeOwners() {
         return fakePeers.nodes.stream()
-                .filter(node -> node.peers.sharing().assignRole(healthyObservation, /* isSource= */ false) == ProbeSharing.Role.OWNER)
+                .filter(node -> node.peers.probeSharing().assignRole(healthyObservation, /* isSource= */ false)
+                        == ProbeSharing.Role.OWNER)
                 .toList();
     }
 
@@ -161,11 +162,11 @@ class PeersTest {
     }
 
     @Test
-    void aDelayedProbeResultFromANodeWithClockSkewNeverAppearsNewerThanItIs() {
+    void clockSkewNeverMakesADelayedProbeResultAppearNewer() {
         Instant probeTime = leader.time();
         thirdNode
                 .peers
-                .sharing()
+                .probeSharing()
                 .onProbed(healthyObservation.succeeded(
                         healthyObservation.instance().orElseThrow(), thirdNode.time(), thirdNode.time()));
         fakePeers.replyDelay = Duration.ofMillis(300);
@@ -193,7 +194,7 @@ class PeersTest {
                 .toList();
         sentInstances.forEach(server -> thirdNode
                 .peers
-                .sharing()
+                .probeSharing()
                 .onProbed(Observation.unprobed(server.key()).succeeded(server, thirdNode.time(), thirdNode.time())));
         fakePeers.advanceSeconds(1);
         assertThat(leader.receivedResults.stream()

@@ -69,7 +69,7 @@ public final class MetricsRoutes {
     }
 
     /** Reports the number of concurrent probes in each second, in place of orchestrator's discovery queue. */
-    private List<ProbeConcurrency.Second> concurrentProbes(ApiRequest request) {
+    private List<ProbeConcurrency.ConcurrencySample> concurrentProbes(ApiRequest request) {
         int seconds = (int) Math.min(requireNonNegativeSeconds(request), MAX_SECONDS);
         if (request.hasPathParameter("queue") && !QUEUES.contains(request.path("queue"))) {
             throw new BadRequest("Unable to generate discovery queue aggregated metrics for unknown queue: '"

@@ -26,7 +26,8 @@ public record CompatibilityRoutes(PathLookup lookup) {
 
     public void addTo(EndpointTable table) {
         table.readAsync(
-                "can-replicate-from/:host/:port/:belowHost/:belowPort", request -> checkCanReplicate(request, /* byGtid= */ false));
+                "can-replicate-from/:host/:port/:belowHost/:belowPort",
+                request -> checkCanReplicate(request, /* byGtid= */ false));
         table.readAsync(
                 "can-replicate-from-gtid/:host/:port/:belowHost/:belowPort",
                 request -> checkCanReplicate(request, /* byGtid= */ true));

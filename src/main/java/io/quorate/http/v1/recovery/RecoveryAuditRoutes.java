@@ -100,15 +100,15 @@ public final class RecoveryAuditRoutes {
     }
 
     private ApiResponse listResponse(List<RecoveryRecord> recoveries) {
-        RecoveryJson writer = writer();
+        RecoveryJson writer = recoveryWriter();
         return ApiResponse.withoutEnvelope(Json.array(recoveries, (json, recovery) -> writer.write(json, recovery)));
     }
 
-    private RecoveryJson writer() {
-        return writer(settings, lookup);
+    private RecoveryJson recoveryWriter() {
+        return recoveryWriter(settings, lookup);
     }
 
-    static RecoveryJson writer(HttpSettings settings, PathLookup lookup) {
+    static RecoveryJson recoveryWriter(HttpSettings settings, PathLookup lookup) {
         FleetView view = lookup.view();
         return new RecoveryJson(
                 new RecoveryJson.AutoRecoveryFilter() {
@@ -168,7 +168,7 @@ public final class RecoveryAuditRoutes {
 
     private ApiResponse detections(ApiRequest request, Predicate<DetectionRecord> filter) {
         RecoveryHistory history = history();
-        RecoveryJson writer = writer();
+        RecoveryJson writer = recoveryWriter();
         List<DetectionRecord> listedEntries = page(
                 request,
                 history.detections().stream()

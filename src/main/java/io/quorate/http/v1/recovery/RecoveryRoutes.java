@@ -28,7 +28,8 @@ public record RecoveryRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
                 request -> recover(request, shouldSkipHooks(request)));
         table.changeWithDryRun("recover-lite/:host/:port", request -> recover(request, /* skipHooks= */ true));
         table.changeWithDryRun(
-                "recover-lite/:host/:port/:candidateHost/:candidatePort", request -> recover(request, /* skipHooks= */ true));
+                "recover-lite/:host/:port/:candidateHost/:candidatePort",
+                request -> recover(request, /* skipHooks= */ true));
         table.change("disable-global-recoveries", request -> setRecoveriesDisabled(request, true));
         table.change("enable-global-recoveries", request -> setRecoveriesDisabled(request, false));
         table.read("check-global-recoveries", this::globalRecoveriesStatus);

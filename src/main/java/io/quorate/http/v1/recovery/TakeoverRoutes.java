@@ -32,11 +32,13 @@ public record TakeoverRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
 
     public void addTo(EndpointTable table) {
         for (String clusterPath : new String[] {CLUSTER_HINT_PATH, SERVER_PATH}) {
-            table.changeWithDryRun("graceful-master-takeover" + clusterPath, request -> takeOver(request, /* isAuto= */ false));
+            table.changeWithDryRun(
+                    "graceful-master-takeover" + clusterPath, request -> takeOver(request, /* isAuto= */ false));
             table.changeWithDryRun(
                     "graceful-master-takeover" + clusterPath + DESIGNATED_SERVER_PATH,
                     request -> takeOver(request, /* isAuto= */ false));
-            table.changeWithDryRun("graceful-master-takeover-auto" + clusterPath, request -> takeOver(request, /* isAuto= */ true));
+            table.changeWithDryRun(
+                    "graceful-master-takeover-auto" + clusterPath, request -> takeOver(request, /* isAuto= */ true));
             table.changeWithDryRun(
                     "graceful-master-takeover-auto" + clusterPath + DESIGNATED_SERVER_PATH,
                     request -> takeOver(request, /* isAuto= */ true));
@@ -76,7 +78,7 @@ public record TakeoverRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
     ApiResponse toResponse(TakeoverOutcome outcome, String command) {
         if (outcome instanceof Refused refused) {
             return ApiResponse.error(OrchestratorPhrases.message(
-                    refused.obstacles().stream()
+                    refused.refusals().stream()
                             .flatMap(obstacle -> obstacle.causes().stream())
                             .toList(),
                     command,
@@ -108,7 +110,7 @@ public record TakeoverRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
     }
 
     private Json.Body recoveryJson(String uid) {
-        RecoveryJson writer = RecoveryAuditRoutes.writer(settings, lookup);
+        RecoveryJson writer = RecoveryAuditRoutes.recoveryWriter(settings, lookup);
         return lookup.fleet()
                 .state()
                 .recoveries()

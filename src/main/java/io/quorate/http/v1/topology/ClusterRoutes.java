@@ -39,7 +39,7 @@ public record ClusterRoutes(
 
     public void addTo(EndpointTable table) {
         table.change("snapshot-topologies", this::takeSnapshot);
-        table.read("clusters", this::names);
+        table.read("clusters", this::clusterNames);
         table.read("clusters-info", this::clusterInfos);
         table.read("cluster/:clusterHint", request -> topologyRenderer.members(lookup.cluster(request)));
         table.read("cluster/alias/:clusterAlias", request -> topologyRenderer.members(lookup.clusterByAlias(request)));
@@ -107,7 +107,7 @@ public record ClusterRoutes(
     }
 
     private ControlReplicas controlReplicaSelector(ClusterView cluster) {
-        return new ControlReplicas(cluster.topology(), settings.filters().hidesControlReplica());
+        return new ControlReplicas(cluster.topology(), settings.filters().isExcludedFromControlReplicas());
     }
 
     private ApiResponse listResponse(ClusterView cluster, List<Member> members) {
@@ -117,7 +117,7 @@ public record ClusterRoutes(
         return ApiResponse.withoutEnvelope(Json.array(listedServers, topologyRenderer.serverWriter()));
     }
 
-    private ApiResponse names(ApiRequest request) {
+    private ApiResponse clusterNames(ApiRequest request) {
         List<String> names =
                 lookup.view().clusters().stream().map(ClusterView::name).toList();
         return ApiResponse.withoutEnvelope(names.isEmpty() ? Json.nullValue() : Json.strings(names));

@@ -102,7 +102,7 @@ public final class InstanceRoutes {
                 server -> clusterNameFilter.test(server.cluster().name())
                         && !server.member().isDowntimedAt(now)
                         && !settings.filters()
-                                .hidesProblem()
+                                .isExcludedFromProblems()
                                 .test(server.member().key())
                         && !ServerCondition.of(server.member(), settings.thresholds(), now)
                                 .problems()

@@ -37,7 +37,10 @@ public record TagRoutes(PathLookup lookup, Tags tags) {
 
     private static TagSelector tagFromPath(ApiRequest request) {
         return new TagSelector(
-                request.path("tagName").strip(), request.path("tagValue").strip(), /* hasValue= */ true, /* isNegated= */ false);
+                request.path("tagName").strip(),
+                request.path("tagValue").strip(),
+                /* hasValue= */ true,
+                /* isNegated= */ false);
     }
 
     private CompletionStage<ApiResponse> list(ApiRequest request) {

@@ -88,7 +88,7 @@ public final class BackupRoutes {
     }
 
     private CompletionStage<ApiResponse> backup(ApiRequest request) {
-        boolean mayBeStale = validatedCall(LiveEndpoints.BACKUP, request).isSet("stale");
+        boolean mayBeStale = validatedCall(LiveEndpoints.BACKUP, request).isFlagSet("stale");
         return (mayBeStale ? CompletableFuture.<Void>completedFuture(null) : awaitCatchUp()).thenApply(ignored -> {
             Backup backup = Backup.of(ports.log().state(), ports.clock().instant());
             Source<ByteString, ?> bytes = StreamConverters.asOutputStream(STALL_TIMEOUT)
@@ -142,8 +142,8 @@ public final class BackupRoutes {
         awaitCatchUp().toCompletableFuture().join();
         Restore restore = new Restore(ports.log(), ports.operations().queries()::probe, keyValuePrefix, ports.clock());
         RestoreDocument report = call.isDryRun()
-                ? restore.preview(backup, call.isSet("replace"))
-                : restore.run(backup, call.isSet("replace"));
+                ? restore.preview(backup, call.isFlagSet("replace"))
+                : restore.run(backup, call.isFlagSet("replace"));
         ApiResponse apiResponse = ApiResponse.json(
                         DocumentCodec.toBytes(report),
                         "Restored the backup taken at " + report.takenAt() + ": wrote " + report.restored()

@@ -34,7 +34,7 @@ record AcknowledgementResource(FleetLookup fleet, Acknowledgements acknowledgeme
                         .takes(RecoverySettings.class)
                         .returns(RecoverySettings.class)
                         .supportsDryRun()
-                        .conditional()
+                        .supportsConditionalRequests()
                         .handledAsyncBy(this::updateSettings),
                 Endpoint.put("recoveries/:uid/acknowledgement", "Acknowledges a recovery")
                         .takes(AcknowledgementRequest.class)
@@ -63,7 +63,7 @@ record AcknowledgementResource(FleetLookup fleet, Acknowledgements acknowledgeme
     private CompletionStage<Reply> acknowledge(Call call) {
         AcknowledgementRequest request = call.body(AcknowledgementRequest.class);
         return acknowledgements
-                .acknowledgeRecovery(call, call.path("uid"), note(call, request.owner(), request.comment()))
+                .acknowledgeRecovery(call, call.path("uid"), ownerAndComment(call, request.owner(), request.comment()))
                 .thenApply(recovery -> Reply.of(RecoveryDocument.of(recovery)));
     }
 
@@ -78,17 +78,17 @@ record AcknowledgementResource(FleetLookup fleet, Acknowledgements acknowledgeme
                     "all",
                     "or 'cluster' or 'instance' is required; expected exactly one of them, but got " + scopeCount);
         }
-        Acknowledgements.Note note = note(call, request.owner(), request.comment());
+        Acknowledgements.Note ownerAndComment = ownerAndComment(call, request.owner(), request.comment());
         return request.cluster()
-                .map(clusterHint -> acknowledgements.acknowledgeCluster(call, clusterHint, note))
+                .map(clusterHint -> acknowledgements.acknowledgeCluster(call, clusterHint, ownerAndComment))
                 .or(() -> request.instance()
-                        .map(text ->
-                                acknowledgements.acknowledgeInstance(call, fleet.parseKey("instance", text), note)))
-                .orElseGet(() -> acknowledgements.acknowledgeAll(call, note))
+                        .map(text -> acknowledgements.acknowledgeInstance(
+                                call, fleet.parseKey("instance", text), ownerAndComment)))
+                .orElseGet(() -> acknowledgements.acknowledgeAll(call, ownerAndComment))
                 .thenApply(count -> Reply.of(new AcknowledgedCount(count)));
     }
 
-    private Acknowledgements.Note note(Call call, Optional<String> owner, String comment) {
+    private Acknowledgements.Note ownerAndComment(Call call, Optional<String> owner, String comment) {
         return new Acknowledgements.Note(
                 RequestFields.owner(owner, call, fleet), RequestFields.required("comment", comment));
     }

@@ -99,11 +99,11 @@ final class BinlogResource {
     }
 
     private CompletionStage<Reply> correlate(Call call) {
-        boolean isRelay = call.isSet(RELAY.name());
+        boolean isRelay = call.isFlagSet(RELAY.name());
         Optional<BinlogCoordinates> sourceCoordinates = call.query(FILE.name())
                 .map(file -> new BinlogCoordinates(
                         file,
-                        call.number(POSITION.name())
+                        call.numberParameter(POSITION.name())
                                 .orElseThrow(() -> Rejected.invalidParameter(POSITION.name(), "", "a whole number")),
                         isRelay ? Kind.RELAY_LOG : Kind.BINARY_LOG));
         return fleet.instance(call.path("instance"))

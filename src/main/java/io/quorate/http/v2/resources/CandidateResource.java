@@ -104,9 +104,10 @@ final class CandidateResource {
     private CompletionStage<Reply> awaitPosition(Call call) {
         String file = call.query(FILE.name())
                 .orElseThrow(() -> Rejected.invalidParameter(FILE.name(), "", "the name of a file"));
-        long position = call.number(POSITION.name())
+        long position = call.numberParameter(POSITION.name())
                 .orElseThrow(() -> Rejected.invalidParameter(POSITION.name(), "", "a whole number"));
-        long seconds = Math.min(call.number(SECONDS.name()).orElse(DEFAULT_TIMEOUT_SECONDS), MAX_TIMEOUT_SECONDS);
+        long seconds =
+                Math.min(call.numberParameter(SECONDS.name()).orElse(DEFAULT_TIMEOUT_SECONDS), MAX_TIMEOUT_SECONDS);
         return fleet.instance(call.path("instance")).thenCompose(knownServer -> {
             InstanceKey key = knownServer.member().key();
             return ports.operations()
@@ -121,7 +122,7 @@ final class CandidateResource {
     private Reply controlReplicas(Call call) {
         ClusterView cluster = fleet.cluster(call.path("cluster"));
         ControlReplicas replicas =
-                new ControlReplicas(cluster.topology(), settings.filters().hidesControlReplica());
+                new ControlReplicas(cluster.topology(), settings.filters().isExcludedFromControlReplicas());
         boolean isForRowEvents =
                 call.query(PURPOSE.name()).filter("rows"::equals).isPresent();
         List<InstanceKey> selectedKeys = (isForRowEvents ? replicas.rowLoggingReplicas() : replicas.selectedReplicas())

@@ -35,13 +35,13 @@ record ClusterDowntimeResource(FleetLookup fleet, Downtimes downtimes) {
                         .returns(ClusterDowntimeDocument.class)
                         .mayFailWith(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .supportsDryRun()
-                        .conditional()
+                        .supportsConditionalRequests()
                         .handledAsyncBy(call -> set(call, Optional.of(RequestFields.period(call, fleet)))),
                 Endpoint.delete(downtimePath, "Ends a cluster downtime; server downtimes are kept")
                         .returnsNoContent()
                         .mayFailWith(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .supportsDryRun()
-                        .conditional()
+                        .supportsConditionalRequests()
                         .handledAsyncBy(call -> set(call, Optional.empty())));
     }
 

@@ -126,7 +126,7 @@ final class ClusterResource {
                 List.of(fleet.cluster(call.path("cluster"))),
                 knownServer -> ClusterDocument.hasProblem(knownServer.member(), settings.thresholds(), fleet.now())
                         && !settings.filters()
-                                .hidesProblem()
+                                .isExcludedFromProblems()
                                 .test(knownServer.member().key()));
     }
 

@@ -47,7 +47,7 @@ final class ImportResource {
         ReplicatedLog log = services.ports().log();
         return CompletableFuture.supplyAsync(() -> ImportPlan.of(
                         request,
-                        call.isSet("replace"),
+                        call.isFlagSet("replace"),
                         log.state(),
                         services.options().policy().forCluster(Map.of()).values(),
                         services.ports().clock().instant()))

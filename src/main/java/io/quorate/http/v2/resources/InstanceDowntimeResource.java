@@ -37,13 +37,13 @@ record InstanceDowntimeResource(FleetLookup fleet, Downtimes downtimes) {
                         .returns(DowntimeDocument.class)
                         .mayFailWith(UNRESOLVABLE_NAME)
                         .supportsDryRun()
-                        .conditional()
+                        .supportsConditionalRequests()
                         .handledAsyncBy(this::beginDowntime),
                 Endpoint.delete(downtimePath, "Ends a server's downtime, if any")
                         .returnsNoContent()
                         .mayFailWith(UNRESOLVABLE_NAME)
                         .supportsDryRun()
-                        .conditional()
+                        .supportsConditionalRequests()
                         .handledAsyncBy(this::endDowntime),
                 Endpoint.get(maintenancePath, "A server's maintenance lock")
                         .returns(MaintenanceDocument.class)
@@ -56,13 +56,13 @@ record InstanceDowntimeResource(FleetLookup fleet, Downtimes downtimes) {
                         .returns(MaintenanceDocument.class)
                         .mayFailWith(REFUSED_BY_STATE, UNRESOLVABLE_NAME)
                         .supportsDryRun()
-                        .conditional()
+                        .supportsConditionalRequests()
                         .handledAsyncBy(this::beginMaintenance),
                 Endpoint.delete(maintenancePath, "Ends a server's maintenance, if any")
                         .returnsNoContent()
                         .mayFailWith(REFUSED_BY_STATE, UNRESOLVABLE_NAME)
                         .supportsDryRun()
-                        .conditional()
+                        .supportsConditionalRequests()
                         .handledAsyncBy(this::endMaintenance),
                 Endpoint.get("maintenances", "All active maintenance locks")
                         .returnsPage(MaintenanceDocument.class)

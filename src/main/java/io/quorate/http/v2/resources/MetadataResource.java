@@ -45,13 +45,13 @@ record MetadataResource(FleetLookup fleet, InstanceMetadata instances, Clusters 
                         .returns(CandidateDocument.class)
                         .mayFailWith(UNRESOLVABLE_NAME)
                         .supportsDryRun()
-                        .conditional()
+                        .supportsConditionalRequests()
                         .handledAsyncBy(this::registerRule),
                 Endpoint.delete(candidatePath, "Withdraws the registered rule; DetectPromotionRuleQuery applies again")
                         .returnsNoContent()
                         .mayFailWith(UNRESOLVABLE_NAME)
                         .supportsDryRun()
-                        .conditional()
+                        .supportsConditionalRequests()
                         .handledAsyncBy(this::withdrawRule),
                 Endpoint.get(hostPath, "The host name that replicas use for this source")
                         .returns(AdvertisedHostDocument.class)
@@ -62,13 +62,13 @@ record MetadataResource(FleetLookup fleet, InstanceMetadata instances, Clusters 
                         .returns(AdvertisedHostDocument.class)
                         .mayFailWith(UNRESOLVABLE_NAME)
                         .supportsDryRun()
-                        .conditional()
+                        .supportsConditionalRequests()
                         .handledAsyncBy(this::setAdvertisedHost),
                 Endpoint.delete(hostPath, "Removes the advertised host name")
                         .returnsNoContent()
                         .mayFailWith(UNRESOLVABLE_NAME)
                         .supportsDryRun()
-                        .conditional()
+                        .supportsConditionalRequests()
                         .handledAsyncBy(this::removeAdvertisedHost),
                 Endpoint.get(aliasPath, "A cluster's alias")
                         .returns(AliasDocument.class)
@@ -79,13 +79,13 @@ record MetadataResource(FleetLookup fleet, InstanceMetadata instances, Clusters 
                         .returns(AliasDocument.class)
                         .mayFailWith(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .supportsDryRun()
-                        .conditional()
+                        .supportsConditionalRequests()
                         .handledAsyncBy(this::setAlias),
                 Endpoint.delete(aliasPath, "Removes the alias override")
                         .returnsNoContent()
                         .mayFailWith(UNKNOWN_CLUSTER)
                         .supportsDryRun()
-                        .conditional()
+                        .supportsConditionalRequests()
                         .handledAsyncBy(this::removeAlias));
     }
 

@@ -43,7 +43,7 @@ final class NodeResource {
     }
 
     private Reply probes(Call call) {
-        long seconds = Math.min(call.number(SECONDS.name()).orElse(DEFAULT_SECONDS), MAX_SECONDS);
+        long seconds = Math.min(call.numberParameter(SECONDS.name()).orElse(DEFAULT_SECONDS), MAX_SECONDS);
         return Paging.byTime(
                 call,
                 ports.readModel().probes().since(fleet.now().minusSeconds(seconds)),

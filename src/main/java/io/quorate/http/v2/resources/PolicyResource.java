@@ -35,23 +35,26 @@ record PolicyResource(FleetLookup fleet, Clusters clusters) {
                         .returns(PolicyDocument.class)
                         .mayFailWith(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .supportsDryRun()
-                        .conditional()
+                        .supportsConditionalRequests()
                         .handledAsyncBy(call -> setOverrides(
-                                call, /* replaceAll= */ true, call.body(PolicyRequest.class).settings())),
+                                call,
+                                /* replaceAll= */ true,
+                                call.body(PolicyRequest.class).settings())),
                 Endpoint.patch(policyPath, "Changes some of a cluster's overrides")
                         .takes(PolicyChange.class)
                         .returns(PolicyDocument.class)
                         .mayFailWith(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .supportsDryRun()
-                        .conditional()
-                        .handledAsyncBy(call -> setOverrides(call, /* replaceAll= */ false, values(call.body(PolicyChange.class)))),
+                        .supportsConditionalRequests()
+                        .handledAsyncBy(call -> setOverrides(
+                                call, /* replaceAll= */ false, requestedSettings(call.body(PolicyChange.class)))),
                 Endpoint.delete(policyPath, "Removes all of a cluster's overrides")
                         .returnsNoContent()
                         .mayFailWith(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .supportsDryRun()
-                        .conditional()
-                        .handledAsyncBy(
-                                call -> setOverrides(call, /* replaceAll= */ true, Map.of()).thenApply(ignored -> Reply.noContent())));
+                        .supportsConditionalRequests()
+                        .handledAsyncBy(call -> setOverrides(call, /* replaceAll= */ true, Map.of())
+                                .thenApply(ignored -> Reply.noContent())));
     }
 
     private PolicyDocument document(ReplicatedState state, ClusterView cluster) {
@@ -65,10 +68,10 @@ record PolicyResource(FleetLookup fleet, Clusters clusters) {
     }
 
     /** Returns the requested settings. A JSON null becomes an empty string, which removes the override. */
-    private static Map<String, String> values(PolicyChange change) {
-        Map<String, String> values = new TreeMap<>();
-        change.settings().forEach((name, value) -> values.put(name, value.orElse("")));
-        return values;
+    private static Map<String, String> requestedSettings(PolicyChange change) {
+        Map<String, String> requestedSettings = new TreeMap<>();
+        change.settings().forEach((name, value) -> requestedSettings.put(name, value.orElse("")));
+        return requestedSettings;
     }
 
     private CompletionStage<Reply> setOverrides(Call call, boolean replaceAll, Map<String, String> settings) {

@@ -15,7 +15,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
-import io.quorate.operations.query.ServerQueries.Scripts;
+import io.quorate.operations.query.ServerQueries.ScriptPage;
 import io.quorate.readmodel.QuarantinedServer;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
@@ -72,7 +72,7 @@ final class QuarantineResource {
         });
     }
 
-    private static Reply reply(Call call, Scripts scriptPage, long total) {
+    private static Reply reply(Call call, ScriptPage scriptPage, long total) {
         return Paging.pageOf(
                 call,
                 scriptPage.scripts().stream().map(ErrantTransactionDocument::of).toList(),

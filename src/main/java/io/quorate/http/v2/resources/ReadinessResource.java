@@ -47,11 +47,11 @@ final class ReadinessResource {
                 Endpoint.get("nodes", "Each node's status, and its share of the servers to probe")
                         .returns(NodesDocument.class)
                         .handledBy(call -> Reply.of(NodesDocument.of(
-                                ports.recovery().readinessQueries().nodes()))),
+                                ports.recovery().readinessQueries().nodesReport()))),
                 Endpoint.get("votes", "The nodes' votes on unreachable sources")
                         .returns(VotesDocument.class)
                         .handledBy(call -> Reply.of(VotesDocument.of(
-                                ports.recovery().readinessQueries().nodes()))));
+                                ports.recovery().readinessQueries().nodesReport()))));
     }
 
     private Reply queryCluster(Call call, BiFunction<ReadinessQueries, ClusterView, Optional<?>> query) {

@@ -92,7 +92,7 @@ final class ServerQueryResource {
                             instance,
                             fleet.requireKnownServer(sourceKey).member().key());
                     Optional<Refusal> incompatibility =
-                            Compatibility.check(planContext, instance, sourceKey, call.isSet(BY_GTID.name()));
+                            Compatibility.check(planContext, instance, sourceKey, call.isFlagSet(BY_GTID.name()));
                     return Reply.of(new CompatibilityDocument(
                             instance.toString(),
                             sourceKey.toString(),

@@ -45,13 +45,13 @@ record TagResource(FleetLookup fleet, Tags tags) {
                         .returns(TagDocument.class)
                         .mayFailWith(UNRESOLVABLE_NAME)
                         .supportsDryRun()
-                        .conditional()
+                        .supportsConditionalRequests()
                         .handledAsyncBy(this::put),
                 Endpoint.delete(path + "/:tag", "Removes a tag, if it exists")
                         .returnsNoContent()
                         .mayFailWith(UNRESOLVABLE_NAME)
                         .supportsDryRun()
-                        .conditional()
+                        .supportsConditionalRequests()
                         .handledAsyncBy(this::remove),
                 Endpoint.delete("tags/:tag", "Removes a tag from all servers that have it")
                         .takes(VALUE)

@@ -62,7 +62,8 @@ record TakeoverResource(FleetLookup fleet, Recoveries recoveries) {
                                 cluster,
                                 target,
                                 /* mayChooseSuccessor= */ true,
-                                /* startsReplicationOnOldPrimary= */ !request.leaveStopped().orElse(false),
+                                /* startsReplicationOnOldPrimary= */ !request.leaveStopped()
+                                        .orElse(false),
                                 call.isDryRun(),
                                 request.planId())))
                 .thenApply(TakeoverResource::reply);
@@ -102,13 +103,13 @@ record TakeoverResource(FleetLookup fleet, Recoveries recoveries) {
 
     /** Reports all refusals with their remedies. The first refusal determines the problem code. */
     private static Rejected toRejection(Refused refused) {
-        Refusal firstRefusal = refused.obstacles().get(0);
-        String remedies = refused.obstacles().stream()
+        Refusal firstRefusal = refused.refusals().get(0);
+        String remedies = refused.refusals().stream()
                 .map(Refusal::remedy)
                 .filter(text -> !text.isEmpty())
                 .distinct()
                 .collect(Collectors.joining("; "));
-        String reasons = refused.obstacles().stream().map(Refusal::reason).collect(Collectors.joining("; "));
+        String reasons = refused.refusals().stream().map(Refusal::reason).collect(Collectors.joining("; "));
         ProblemCode code = problemCode(firstRefusal.code());
         return new Rejected(
                 code, firstRefusal.code().apiName(), reasons, remedies.isEmpty() ? code.remedy() : remedies);

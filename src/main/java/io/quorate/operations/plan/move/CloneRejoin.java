@@ -94,7 +94,7 @@ record CloneRejoin(Rejoin rejoin) {
                 .check(servers -> checkSingleSource(servers, planContext))
                 .check(this::checkSuccessorUpToDate)
                 .check(servers -> checkDonorAvailable(servers, planContext))
-                .check(servers -> checkAccountKnown(servers, planContext))
+                .check(servers -> checkReplicationAccountKnown(servers, planContext))
                 .plan(servers -> buildPlan(servers, planContext));
     }
 
@@ -172,8 +172,9 @@ record CloneRejoin(Rejoin rejoin) {
      * Refuses if no replication account will be available after the clone, which deletes the account stored on the
      * rejoining server.
      */
-    private Optional<Refusal> checkAccountKnown(RejoinServers pair, PlanContext planContext) {
-        return rejoin.accountSource(planContext).isPresent() || pair.successor().replicationCredentialsAvailable()
+    private Optional<Refusal> checkReplicationAccountKnown(RejoinServers pair, PlanContext planContext) {
+        return rejoin.replicaWithAccount(planContext).isPresent()
+                        || pair.successor().replicationCredentialsAvailable()
                 ? Optional.empty()
                 : Optional.of(new Refusal(
                         RefusalCode.NO_SUITABLE_SERVER,
@@ -193,7 +194,7 @@ record CloneRejoin(Rejoin rejoin) {
         stages.add(Stage.of("Replace all data of " + server, new ServerSteps(server, FailurePolicy.ABORT, steps)));
         // After the clone, the server has the donor's channel and the same credentials as the successor. The remaining
         // stages are therefore planned with the successor's probed state in place of the cloned server's.
-        Optional<Replica> accountSource = rejoin.accountSource(planContext);
+        Optional<Replica> accountSource = rejoin.replicaWithAccount(planContext);
         String channel = Replica.of(donor)
                 .value()
                 .or(() -> accountSource)

@@ -80,7 +80,7 @@ record GtidMove(Replica replica, Instance source) {
             FailurePolicy failurePolicy) {
         List<Step> steps = new ArrayList<>();
         steps.add(replica.stopStep());
-        if (mustNotBeAheadOfSource(replica)) {
+        if (mustWaitForSourceToCatchUp(replica)) {
             steps.add(new Step.ReadPositions(replica.key()));
             steps.add(new Step.AwaitSourceCatchUp(replica.key(), source, policy.replicaTimeout()));
         }
@@ -99,7 +99,7 @@ record GtidMove(Replica replica, Instance source) {
      * replica that is ahead of it. There is no wait if the replica has errant transactions, because the source will
      * never receive those.
      */
-    private static boolean mustNotBeAheadOfSource(Replica replica) {
+    private static boolean mustWaitForSourceToCatchUp(Replica replica) {
         return replica.positioning() == Positioning.MARIADB_GTID
                 && !replica.instance().gtid().hasErrant();
     }

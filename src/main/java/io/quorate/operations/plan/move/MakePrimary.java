@@ -127,7 +127,8 @@ public record MakePrimary(InstanceKey replica) implements Operation {
                 ServerSteps.of(
                         replica,
                         FailurePolicy.ABORT,
-                        new Step.SetReadOnly(replica, /* readOnly= */ false, /* superReadOnly= */ false, Step.STATEMENT_TIMEOUT)));
+                        new Step.SetReadOnly(
+                                replica, /* readOnly= */ false, /* superReadOnly= */ false, Step.STATEMENT_TIMEOUT)));
         return new PlanningResult.Ready(
                 Plan.of(
                         detachStage,

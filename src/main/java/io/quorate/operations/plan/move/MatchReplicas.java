@@ -59,7 +59,7 @@ public record MatchReplicas(InstanceKey source, InstanceKey below, String patter
             replica.refusal().ifPresent(refusal -> moveBatch.skip(key, refusal));
             replica.value().ifPresent(probedReplica -> addMove(probedReplica, target, planContext, moveBatch));
         }
-        return moveBatch.withChosen(below).toResult("Match replicas of " + source + " below " + below);
+        return moveBatch.withReportedNewSource(below).toResult("Match replicas of " + source + " below " + below);
     }
 
     /**

@@ -102,7 +102,7 @@ final class MoveBatch {
     }
 
     /** Records which server was chosen as the replicas' new source, so that the API response can report it. */
-    MoveBatch withChosen(InstanceKey chosenServer) {
+    MoveBatch withReportedNewSource(InstanceKey chosenServer) {
         prediction = prediction.withChosen(chosenServer);
         return this;
     }

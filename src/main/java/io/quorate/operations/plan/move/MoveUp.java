@@ -60,7 +60,7 @@ public record MoveUp(InstanceKey replica) implements Operation {
         return OperationScope.changing(serversToChange).alsoProbing(serversToProbe);
     }
 
-    private record Chain(Replica replica, Replica source, Instance grandparent) {}
+    private record ReplicationChain(Replica replica, Replica source, Instance grandparent) {}
 
     @Override
     public PlanningResult plan(PlanContext planContext) {
@@ -72,11 +72,11 @@ public record MoveUp(InstanceKey replica) implements Operation {
                                 requireChain(probedReplica, planContext).plan(chain -> plan(chain, planContext))));
     }
 
-    private static Checked<Chain> requireChain(Replica probedReplica, PlanContext planContext) {
+    private static Checked<ReplicationChain> requireChain(Replica probedReplica, PlanContext planContext) {
         return requireIntermediateSource(probedReplica, planContext)
                 .then(intermediate -> planContext
                         .requireReachable(intermediate.source())
-                        .map(grandparent -> new Chain(probedReplica, intermediate, grandparent)));
+                        .map(grandparent -> new ReplicationChain(probedReplica, intermediate, grandparent)));
     }
 
     /** Returns the replica's source, which must be reachable and itself a replica. */
@@ -92,7 +92,7 @@ public record MoveUp(InstanceKey replica) implements Operation {
                                 .because(Cause.SOURCE_NOT_A_REPLICA.of(intermediate.key()))));
     }
 
-    private PlanningResult plan(Chain chain, PlanContext planContext) {
+    private PlanningResult plan(ReplicationChain chain, PlanContext planContext) {
         InstanceKey grandparent = chain.grandparent().key();
         if (GtidMove.isPossible(chain.replica(), chain.grandparent())) {
             return new MoveByGtid(replica, grandparent).plan(planContext);
@@ -111,7 +111,7 @@ public record MoveUp(InstanceKey replica) implements Operation {
                 .plan(servers -> buildPlan(servers, planContext));
     }
 
-    private PlanningResult buildPlan(Chain chain, PlanContext planContext) {
+    private PlanningResult buildPlan(ReplicationChain chain, PlanContext planContext) {
         Replica probedReplica = chain.replica();
         Replica intermediate = chain.source();
         InstanceKey grandparent = chain.grandparent().key();

@@ -238,7 +238,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
     private Optional<Refusal> checkAccountKnown(RejoinServers pair, PlanContext planContext) {
         boolean isKnown = !pair.rejoiningServer().channels().isEmpty()
                 || pair.rejoiningServer().replicationCredentialsAvailable()
-                || accountSource(planContext)
+                || replicaWithAccount(planContext)
                         .filter(sibling -> sibling.instance().replicationCredentialsAvailable())
                         .isPresent();
         return isKnown
@@ -251,37 +251,39 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
     }
 
     private PlanningResult buildPlan(RejoinServers pair, PlanContext planContext) {
-        Optional<Replica> accountSource = accountSource(planContext);
+        Optional<Replica> replicaWithAccount = replicaWithAccount(planContext);
         String channel = Replica.of(pair.rejoiningServer())
                 .value()
-                .or(() -> accountSource)
+                .or(() -> replicaWithAccount)
                 .map(replica -> replica.channel().name())
                 .orElse("");
         return new PlanningResult.Ready(
-                new Plan(stages(pair, channel, accountSource, planContext)),
-                Prediction.of(server, below).withRisks(risks(pair, accountSource, planContext)));
+                new Plan(stages(pair, channel, replicaWithAccount, planContext)),
+                Prediction.of(server, below).withRisks(risks(pair, replicaWithAccount, planContext)));
     }
 
     /**
      * Builds the stages that attach the server to the successor.
      *
-     * @param accountSource the replica to copy the replication account from; if empty, the server's own credentials are
-     *     used
+     * @param replicaWithAccount the replica to copy the replication account from; if empty, the server's own
+     *     credentials are used
      */
-    List<Stage> stages(RejoinServers pair, String channel, Optional<Replica> accountSource, PlanContext planContext) {
+    List<Stage> stages(
+            RejoinServers pair, String channel, Optional<Replica> replicaWithAccount, PlanContext planContext) {
         List<Step> steps = new ArrayList<>();
-        steps.add(new Step.SetReadOnly(server, true, planContext.policy().useSuperReadOnly(), READ_ONLY_TIMEOUT, /* isForced= */ true));
+        steps.add(new Step.SetReadOnly(
+                server, true, planContext.policy().useSuperReadOnly(), READ_ONLY_TIMEOUT, /* isForced= */ true));
         steps.add(new Step.StopReplication(server, channel, Step.Threads.BOTH));
-        List<ScheduledEvents.Name> events = eventsToDisable(pair, accountSource, planContext);
+        List<ScheduledEvents.Name> events = eventsToDisable(pair, replicaWithAccount, planContext);
         if (!events.isEmpty()) {
             steps.add(new SettingStep.SetEventsEnabled(server, events, false));
         }
         steps.add(new Step.ReadPositions(server));
         steps.add(
                 new Step.AwaitSourceCatchUp(server, below, planContext.policy().replicaTimeout()));
-        accountSource.ifPresent(sibling -> steps.add(new Step.CopyAccount(
+        replicaWithAccount.ifPresent(sibling -> steps.add(new Step.CopyAccount(
                 server, channel, sibling.key(), sibling.channel().name())));
-        if (accountSource.isEmpty() && pair.rejoiningServer().replicationCredentialsAvailable()) {
+        if (replicaWithAccount.isEmpty() && pair.rejoiningServer().replicationCredentialsAvailable()) {
             steps.add(new ChannelStep.RenewAccount(server, channel, mustDisableTls(pair)));
         }
         if (pair.positioning() == Positioning.MARIADB_GTID) {
@@ -337,15 +339,15 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
      * the successor is not tied to the primary role and stays enabled.
      */
     private static List<ScheduledEvents.Name> eventsToDisable(
-            RejoinServers pair, Optional<Replica> accountSource, PlanContext planContext) {
-        if (!planContext.policy().movesEvents().test(pair.successor().key())
+            RejoinServers pair, Optional<Replica> replicaWithAccount, PlanContext planContext) {
+        if (!planContext.policy().movesScheduledEvents().test(pair.successor().key())
                 || pair.rejoiningServer().events().access() != ScheduledEvents.Access.FULL) {
             return List.of();
         }
-        Set<ScheduledEvents.Name> runningOnSibling = accountSource
+        Set<ScheduledEvents.Name> runningOnSibling = replicaWithAccount
                 .map(sibling -> Set.copyOf(sibling.instance().events().running()))
                 .orElse(Set.of());
-        return pair.rejoiningServer().events().withStatus(ScheduledEvents.Status.ENABLED).stream()
+        return pair.rejoiningServer().events().namesWithStatus(ScheduledEvents.Status.ENABLED).stream()
                 .filter(name -> !runningOnSibling.contains(name))
                 .toList();
     }
@@ -371,7 +373,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
     }
 
     /** Returns a replica of the successor that is replicating, which proves that its replication account works. */
-    Optional<Replica> accountSource(PlanContext planContext) {
+    Optional<Replica> replicaWithAccount(PlanContext planContext) {
         return planContext.replicasOf(below).stream()
                 .filter(Member::isLastCheckValid)
                 .map(Member::instance)
@@ -383,7 +385,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
                 .min(Comparator.comparing(replica -> !replica.instance().replicationCredentialsAvailable()));
     }
 
-    private List<String> risks(RejoinServers pair, Optional<Replica> accountSource, PlanContext planContext) {
+    private List<String> risks(RejoinServers pair, Optional<Replica> replicaWithAccount, PlanContext planContext) {
         List<String> risks = new ArrayList<>();
         if (!pair.rejoiningServer().isReadOnly()) {
             risks.add(server + " is writable now; its writers will get errors");
@@ -391,14 +393,14 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         if (pair.successor().isReadOnly()) {
             risks.add(below + " is read-only: it may not be the primary");
         }
-        if (accountSource.isEmpty() && !pair.rejoiningServer().replicationCredentialsAvailable()) {
+        if (replicaWithAccount.isEmpty() && !pair.rejoiningServer().replicationCredentialsAvailable()) {
             risks.add(below + " has no running replica whose replication account could be used; " + server
                     + " needs its own account");
         }
         List<ScheduledEvents.Name> runningEvents =
                 pair.rejoiningServer().events().running();
         if (!runningEvents.isEmpty()
-                && eventsToDisable(pair, accountSource, planContext).isEmpty()) {
+                && eventsToDisable(pair, replicaWithAccount, planContext).isEmpty()) {
             risks.add("scheduled events " + runningEvents + " stay enabled on " + server
                     + " and may write errant transactions");
         }

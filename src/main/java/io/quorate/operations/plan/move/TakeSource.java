@@ -76,7 +76,7 @@ public record TakeSource(InstanceKey replica) implements Operation {
                         MoveChecks.checkCompatible(planContext, chain.replica().instance(), chain.grandparent()))
                 .check(chain -> MoveChecks.checkCompatible(
                         planContext, chain.source().instance(), chain.replica().instance()))
-                .plan(chain -> isByGtid(chain)
+                .plan(chain -> canSwapByGtid(chain)
                         ? planByGtid(chain, planContext)
                         : checkAndPlanByCoordinates(chain, planContext));
     }
@@ -90,7 +90,7 @@ public record TakeSource(InstanceKey replica) implements Operation {
                 : Optional.empty();
     }
 
-    private static boolean isByGtid(Chain chain) {
+    private static boolean canSwapByGtid(Chain chain) {
         return GtidMove.isPossible(chain.replica(), chain.grandparent())
                 && GtidMove.isPossible(chain.source(), chain.replica().instance());
     }

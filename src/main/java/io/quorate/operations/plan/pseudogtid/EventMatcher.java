@@ -36,14 +36,14 @@ public final class EventMatcher {
     /** From MySQL 9 on, row events carry a flag for foreign keys that are handled in the SQL layer. */
     private static final Pattern FOREIGN_KEY_FLAG = Pattern.compile("[\\s|]*USE_SQL_FOREIGN_KEY_F");
 
-    private static final Pattern HEX = Pattern.compile(" X'([0-9A-Fa-f]*)' COLLATE");
+    private static final Pattern HEX_LITERAL = Pattern.compile(" X'([0-9A-Fa-f]*)' COLLATE");
     private static final Pattern COMMIT_ID = Pattern.compile("^(BEGIN GTID \\S+) cid=\\S+");
     /** MariaDB replicas may log DDL in an idempotent form, with {@code IF EXISTS} or {@code OR REPLACE}. */
-    private static final Pattern DROP = Pattern.compile(
+    private static final Pattern DROP_IF_EXISTS = Pattern.compile(
             "^(use `[^`]*`; )?DROP (TABLE|DATABASE|VIEW|TRIGGER|EVENT|FUNCTION|PROCEDURE|SEQUENCE) IF EXISTS ",
             Pattern.CASE_INSENSITIVE);
 
-    private static final Pattern CREATE =
+    private static final Pattern CREATE_OR_REPLACE_TABLE =
             Pattern.compile("^(use `[^`]*`; )?CREATE OR REPLACE TABLE ", Pattern.CASE_INSENSITIVE);
 
     private final List<String> skipTexts;
@@ -86,10 +86,10 @@ public final class EventMatcher {
         if (text.startsWith("table_id: #")) {
             return FOREIGN_KEY_FLAG.matcher(text).replaceAll("").strip();
         }
-        text = HEX.matcher(text).replaceAll(" 0x$1 COLLATE");
+        text = HEX_LITERAL.matcher(text).replaceAll(" 0x$1 COLLATE");
         text = COMMIT_ID.matcher(text).replaceFirst("$1");
-        text = DROP.matcher(text).replaceFirst("$1DROP $2 ");
-        return CREATE.matcher(text).replaceFirst("$1CREATE TABLE ");
+        text = DROP_IF_EXISTS.matcher(text).replaceFirst("$1DROP $2 ");
+        return CREATE_OR_REPLACE_TABLE.matcher(text).replaceFirst("$1CREATE TABLE ");
     }
 
     /** Whether the event starts a transaction that a later event ends. */

@@ -32,7 +32,8 @@ record RoleRestoration(List<Step> semiSyncSteps, Plan scheduledEventsPlan) {
                                 new SettingStep.ConfigureSemiSync(key, settings),
                                 new Step.SetSemiSync(key, Step.SetSemiSync.Side.SOURCE, true)))
                         .orElse(List.of()),
-                role.map(previousRole -> EventHandover.setEnabledPlan(key, previousRole.eventsToRunOn(server), /* isEnabled= */ true))
+                role.map(previousRole -> EventHandover.setEnabledPlan(
+                                key, previousRole.eventsToRunOn(server), /* isEnabled= */ true))
                         .orElse(Plan.EMPTY));
     }
 }

@@ -80,7 +80,16 @@ public final class PeerMessenger {
         UUID id = UUID.randomUUID();
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         pendingReplies.put(id, reply);
-        send(address, new PeerMessage(currentDirectory.clusterId(), self, node, id, /* isReply= */ false, topic, Bytes.wrap(request)));
+        send(
+                address,
+                new PeerMessage(
+                        currentDirectory.clusterId(),
+                        self,
+                        node,
+                        id,
+                        /* isReply= */ false,
+                        topic,
+                        Bytes.wrap(request)));
         return reply.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete((body, failure) -> pendingReplies.remove(id));
     }

@@ -143,7 +143,7 @@ public class LogWriter extends AbstractPersistentActor {
         durableState = replay.result();
         eventIndex = replay.eventIndex();
         Optional<JournalEvent.Identity> storedIdentity = replay.identity();
-        Optional<String> warning = storedIdentity.flatMap(this::reasonToDistrust);
+        Optional<String> warning = storedIdentity.flatMap(this::reasonToSuspectDataLoss);
         if (storedIdentity.isPresent() && warning.isEmpty()) {
             identity = storedIdentity.get();
             writeMarker();
@@ -173,7 +173,7 @@ public class LogWriter extends AbstractPersistentActor {
      * The reason to suspect that this journal has lost votes or acknowledged entries; empty if there is none. The
      * content of a suspect journal is still usable.
      */
-    private Optional<String> reasonToDistrust(JournalEvent.Identity storedIdentity) {
+    private Optional<String> reasonToSuspectDataLoss(JournalEvent.Identity storedIdentity) {
         if (!storedIdentity.node().equals(location.node())) {
             return Optional.of("the journal belongs to node " + storedIdentity.node()
                     + ": it was copied, or this node was renamed");

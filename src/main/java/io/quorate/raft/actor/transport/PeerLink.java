@@ -13,7 +13,7 @@ public final class PeerLink {
     private static final int MAX_UNANSWERED = 2_000;
 
     private final long unreachableAfterNanos;
-    private final long probeIntervalNanos;
+    private final long unreachableSendIntervalNanos;
     private boolean hasReceivedMessage;
     private long lastMessageAtNanos;
     private boolean hasSentMessage;
@@ -26,11 +26,12 @@ public final class PeerLink {
      *
      * @param unreachableAfterNanos the node is unreachable after this long without a message; for Raft, one election
      *     timeout
-     * @param probeIntervalNanos the interval between messages to an unreachable node; for Raft, one heartbeat interval
+     * @param unreachableSendIntervalNanos the interval between messages to an unreachable node; for Raft, one heartbeat
+     *     interval
      */
-    public PeerLink(long unreachableAfterNanos, long probeIntervalNanos) {
+    public PeerLink(long unreachableAfterNanos, long unreachableSendIntervalNanos) {
         this.unreachableAfterNanos = unreachableAfterNanos;
-        this.probeIntervalNanos = probeIntervalNanos;
+        this.unreachableSendIntervalNanos = unreachableSendIntervalNanos;
     }
 
     /** Records that a message arrived from the node. */
@@ -45,7 +46,7 @@ public final class PeerLink {
         boolean isUnreachable = !hasReceivedMessage || nowNanos - lastMessageAtNanos > unreachableAfterNanos;
         boolean isAllowed;
         if (isUnreachable) {
-            isAllowed = !hasSentMessage || nowNanos - lastSentAtNanos >= probeIntervalNanos;
+            isAllowed = !hasSentMessage || nowNanos - lastSentAtNanos >= unreachableSendIntervalNanos;
         } else {
             isAllowed = unansweredCount < MAX_UNANSWERED;
         }

@@ -108,7 +108,8 @@ public final class PemTlsEngines implements SSLEngineProvider {
         try {
             SSLContext context = TlsContexts.of(
                     Optional.of(TlsContexts.keyManager(certificate, privateKey, PassphrasePrompt::cachedPassphrase)),
-                    new DiagnosticTrustManager(TlsContexts.trustManager(Optional.of(caCertificates), /* skipVerify= */ false)));
+                    new DiagnosticTrustManager(
+                            TlsContexts.trustManager(Optional.of(caCertificates), /* skipVerify= */ false)));
             return new LoadedContext(context, Pem.certificates(certificate).get(0), modifiedTimes);
         } catch (IllegalArgumentException e) {
             // A renewal replaces the files one at a time, so they may not match for a moment.

@@ -17,7 +17,7 @@ public final class StaleMessageFilter {
 
     private final long maxExtraDelayNanos;
     private final long windowNanos;
-    private long connection;
+    private long connectionId;
     private long lastSequence;
     private boolean hasConnection;
     private long windowStartedAt;
@@ -32,8 +32,8 @@ public final class StaleMessageFilter {
     /** Whether the message may be delivered. */
     public boolean accept(WireMessage.Header header, long nowNanos) {
         long offset = nowNanos - header.sentNanos();
-        if (!hasConnection || header.connectionId() != connection) {
-            startConnection(header.connectionId(), offset, nowNanos);
+        if (!hasConnection || header.senderRunId() != connectionId) {
+            startConnection(header.senderRunId(), offset, nowNanos);
         } else if (header.sequence() <= lastSequence) {
             return false;
         }
@@ -49,9 +49,9 @@ public final class StaleMessageFilter {
         return !isLate;
     }
 
-    private void startConnection(long newConnection, long offset, long nowNanos) {
+    private void startConnection(long newConnectionId, long offset, long nowNanos) {
         hasConnection = true;
-        connection = newConnection;
+        connectionId = newConnectionId;
         lastSequence = Long.MIN_VALUE;
         windowStartedAt = nowNanos;
         minOffset = offset;

@@ -14,7 +14,7 @@ public record WireMessage(Header header, Payload payload) {
      * @param clusterId empty while the sender belongs to no Raft cluster
      * @param address the sender's {@code host:port}
      * @param to the intended recipient; if a different node receives the message, that node ignores it
-     * @param connectionId a random number that changes each time the sender starts
+     * @param senderRunId a random number that changes each time the sender starts
      * @param sequence increases with each message that has the same {@code senderRunId}
      * @param sentNanos the sender's monotonic clock; only differences are meaningful
      */
@@ -24,7 +24,7 @@ public record WireMessage(Header header, Payload payload) {
             Incarnation incarnation,
             String address,
             Optional<NodeId> to,
-            long connectionId,
+            long senderRunId,
             long sequence,
             long sentNanos) {}
 }

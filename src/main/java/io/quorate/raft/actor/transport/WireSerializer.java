@@ -67,7 +67,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
                 .putUuid(header.incarnation().id())
                 .putText(header.address())
                 .putOptional(header.to(), (output, node) -> output.putText(node.text()))
-                .putLong(header.connectionId())
+                .putLong(header.senderRunId())
                 .putLong(header.sequence())
                 .putLong(header.sentNanos());
     }
@@ -92,7 +92,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
         } else if (payload instanceof Payload.ForwardedProposal forward) {
             out.putByte(FORWARD).putText(forward.request().text()).putBytes(forward.data());
         } else {
-            out.putByte(CONTROL).putRaw(ControlCodec.encode(payload));
+            out.putByte(CONTROL).putByteArray(ControlCodec.encode(payload));
         }
     }
 
@@ -126,7 +126,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
     private static Payload getPayload(BinaryIn in) {
         byte kind = in.getByte();
         return switch (kind) {
-            case CONTROL -> ControlCodec.decode(in.getRaw());
+            case CONTROL -> ControlCodec.decode(in.getByteArray());
             case APPEND -> new Payload.Protocol(getAppend(in));
             case CHUNK -> new Payload.Protocol(getChunk(in));
             case FORWARD -> new Payload.ForwardedProposal(new RequestId(in.getText()), in.getBytes());

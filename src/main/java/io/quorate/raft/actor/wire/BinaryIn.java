@@ -51,17 +51,17 @@ public final class BinaryIn {
     }
 
     public Bytes getBytes() {
-        return Bytes.wrap(getRaw());
+        return Bytes.wrap(getByteArray());
     }
 
-    public byte[] getRaw() {
+    public byte[] getByteArray() {
         int length = getCount(1);
         byte[] value = Arrays.copyOfRange(bytes, position, position + length);
         position += length;
         return value;
     }
 
-    /** As {@link #getRaw}, without copying the bytes. */
+    /** As {@link #getByteArray}, without copying the bytes. */
     public InputStream getStream() {
         int length = getCount(1);
         position += length;
@@ -69,7 +69,7 @@ public final class BinaryIn {
     }
 
     public String getText() {
-        return new String(getRaw(), StandardCharsets.UTF_8);
+        return new String(getByteArray(), StandardCharsets.UTF_8);
     }
 
     public <T> Optional<T> getOptional(Function<BinaryIn, T> reader) {

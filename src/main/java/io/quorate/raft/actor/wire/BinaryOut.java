@@ -45,11 +45,11 @@ public final class BinaryOut {
     }
 
     public BinaryOut putBytes(Bytes value) {
-        return putRaw(value.unsafeArray());
+        return putByteArray(value.unsafeArray());
     }
 
     /** Writes the length, then the bytes. */
-    public BinaryOut putRaw(byte[] value) {
+    public BinaryOut putByteArray(byte[] value) {
         putInt(value.length);
         ensureCapacity(value.length);
         System.arraycopy(value, 0, bytes, size, value.length);
@@ -58,7 +58,7 @@ public final class BinaryOut {
     }
 
     public BinaryOut putText(String value) {
-        return putRaw(value.getBytes(StandardCharsets.UTF_8));
+        return putByteArray(value.getBytes(StandardCharsets.UTF_8));
     }
 
     public <T> BinaryOut putOptional(Optional<T> value, BiConsumer<BinaryOut, T> writer) {

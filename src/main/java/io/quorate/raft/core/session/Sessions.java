@@ -28,7 +28,7 @@ import org.pcollections.PQueue;
  */
 public final class Sessions {
 
-    /** The maximum number of requests in a table whose limits have not been raised by {@link #extended}. */
+    /** The maximum number of requests in a table whose limits have not been raised by {@link #withExtendedLimits}. */
     public static final int MAX_REQUESTS = 10_000;
 
     /** Measured in log time. */
@@ -91,7 +91,7 @@ public final class Sessions {
      * switch at the same log entry. Quorate's first release cannot decode an extended table, and therefore cannot read
      * a snapshot that contains one.
      */
-    public Sessions extended() {
+    public Sessions withExtendedLimits() {
         return limits.version() == EXTENDED_VERSION
                 ? this
                 : new Sessions(EXTENDED_LIMITS, bytes, results, resultsByAge);

@@ -62,7 +62,10 @@ public record SemiSyncAdjustment(InstanceKey key, SemiSyncRule rule) implements 
         }
         List<Stage> stages = new ArrayList<>();
         addStageIfNotEmpty(stages, "Disable source-side semi-sync on replicas", disableSourceSideSteps(planContext));
-        addStageIfNotEmpty(stages, "Enable semi-sync on replicas", stepsForChanges(requiredChanges, /* isEnabling= */ true, planContext));
+        addStageIfNotEmpty(
+                stages,
+                "Enable semi-sync on replicas",
+                stepsForChanges(requiredChanges, /* isEnabling= */ true, planContext));
         if (balance(planContext).countSemiSyncReplicas(semiSync) < semiSync.waitForReplicas()) {
             Step releaseStep = new ClientStep.ReleaseCommits(key);
             stages.add(Stage.of(

@@ -49,13 +49,15 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
     }
 
     private Optional<Refusal> findRefusal(Instance instance, PlanContext planContext) {
-        Optional<PrimaryRole> role = planContext.member(key).flatMap(PrimaryRole::pendingRestore);
+        Optional<PrimaryRole> roleBeforeRestart = planContext.member(key).flatMap(PrimaryRole::pendingRestore);
         if (!instance.isReadOnly()) {
-            if (role.filter(previousRole -> !previousRole.isRestoredOn(instance))
+            if (roleBeforeRestart
+                    .filter(previousRole -> !previousRole.isRestoredOn(instance))
                     .isEmpty()) {
                 return refusal(key + " is already writable");
             }
-            int requiredReplicaCount = role.flatMap(previousRole -> previousRole.semiSyncToRestoreOn(instance))
+            int requiredReplicaCount = roleBeforeRestart
+                    .flatMap(previousRole -> previousRole.semiSyncToRestoreOn(instance))
                     .map(SemiSyncSettings::waitForReplicas)
                     .orElse(0);
             if (semiSyncReplicaCount(planContext) < requiredReplicaCount) {
@@ -110,8 +112,9 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
 
     /**
      * Returns the transactions of an earlier primary that the replica has and the current primary lacks. This happens
-     * if a new primary restarts without its predecessor's last commits. Only server UUIDs or MariaDB domains that appear
-     * in the primary's GTID set are compared. Transactions that the replica wrote itself count as errant instead.
+     * if a new primary restarts without its predecessor's last commits. Only server UUIDs or MariaDB domains that
+     * appear in the primary's GTID set are compared. Transactions that the replica wrote itself count as errant
+     * instead.
      */
     private static Optional<GtidSet> missingTransactionsOfEarlierPrimary(Instance replica, Instance primary) {
         GtidSet executed = primary.gtid().executed().orElse(null);

@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
  *     not started
  * @param executed the executed GTID set; empty without GTIDs
  * @param errant executed transactions that the primary never had
- * @param binlogOwner the server whose binary log the replica reads, if replicas are compared by binlog coordinates;
- *     empty if they are compared by GTID
+ * @param binlogCoordinatesSource the server whose binary log the replica reads, if replicas are compared by binlog
+ *     coordinates; empty if they are compared by GTID
  * @param blockage a condition, such as a backup's lock, that would delay the replica's promotion
  * @param incompleteDataReason why the replica may lack rows of transactions that are in its GTID set
  * @param gap transactions that the replica lacks and cannot get by continuing to replicate
@@ -39,7 +39,7 @@ record Candidate(
         boolean wasStoppedByOperator,
         Optional<GtidSet> executed,
         Optional<GtidSet> errant,
-        Optional<InstanceKey> binlogOwner,
+        Optional<InstanceKey> binlogCoordinatesSource,
         Optional<Blockage> blockage,
         Optional<String> incompleteDataReason,
         Optional<ReplicationGap> gap) {
@@ -83,7 +83,7 @@ record Candidate(
                 wasStoppedByOperator,
                 executed,
                 errant,
-                binlogOwner,
+                binlogCoordinatesSource,
                 blockage,
                 incompleteDataReason,
                 newGap);
@@ -118,7 +118,7 @@ record Candidate(
 
     private Optional<ReplicationProgress> binlogPosition() {
         BinlogCoordinates readCoordinates = channel.readCoordinates();
-        return binlogOwner
+        return binlogCoordinatesSource
                 .filter(owner -> !readCoordinates.isEmpty())
                 .map(owner -> new ReplicationProgress.BinlogPosition(owner, readCoordinates));
     }
@@ -155,14 +155,14 @@ record Candidate(
     }
 
     /** As {@link #receivedProgress()}, without errant transactions. */
-    Optional<ReplicationProgress> progress() {
-        return progressGtids()
+    Optional<ReplicationProgress> progressWithoutErrant() {
+        return receivedGtidsWithoutErrant()
                 .<ReplicationProgress>map(ReplicationProgress.Transactions::new)
                 .or(this::binlogPosition);
     }
 
-    /** As {@link #progress()}; empty without GTIDs. */
-    Optional<GtidSet> progressGtids() {
+    /** As {@link #progressWithoutErrant()}; empty without GTIDs. */
+    Optional<GtidSet> receivedGtidsWithoutErrant() {
         return receivedGtids().map(this::withoutErrantGtids);
     }
 
@@ -210,7 +210,7 @@ record Candidate(
         return errant.isPresent() && !errant.get().isEmpty();
     }
 
-    /** Whether {@link #progress()} is free of errant transactions. */
+    /** Whether {@link #progressWithoutErrant()} is free of errant transactions. */
     boolean isProgressFreeOfErrantGtids() {
         return !hasErrantTransactions()
                 || receivedGtids()

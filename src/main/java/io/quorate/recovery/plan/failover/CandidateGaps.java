@@ -64,7 +64,7 @@ final class CandidateGaps {
     private static GtidSet gtidsOfMariaDbReplicas(PrimaryFailure failure, List<Candidate> candidates) {
         Stream<GtidSet> candidateGtids = candidates.stream()
                 .filter(Candidate::isProgressFreeOfErrantGtids)
-                .flatMap(c -> c.progressGtids().stream());
+                .flatMap(c -> c.receivedGtidsWithoutErrant().stream());
         Stream<GtidSet> indirectReplicaGtids = candidates.stream()
                 .filter(candidate -> !candidate.hasErrantTransactions())
                 .flatMap(candidate -> failure.topology().replicasOf(candidate.key()).stream())

@@ -22,8 +22,8 @@ final class CandidateOrder {
 
     static List<Candidate> sort(CandidateSet candidateSet, PrimaryFailure failure) {
         Member primary = failure.failedMember();
-        Optional<ReplicationProgress> primaryProgress =
-                LastWrites.of(primary.observation()).flatMap(lastWrites -> lastWrites.progress(primary, /* byCoordinates= */ false));
+        Optional<ReplicationProgress> primaryProgress = LastWrites.of(primary.observation())
+                .flatMap(lastWrites -> lastWrites.progress(primary, /* byCoordinates= */ false));
         Comparator<Candidate> order = Comparator.comparingLong(c -> amountBehind(c, candidateSet, primaryProgress));
         if (candidateSet.areComparedByCoordinates()) {
             order = order.thenComparing(c -> c.channel().readCoordinates(), Comparator.reverseOrder())
@@ -40,7 +40,7 @@ final class CandidateOrder {
         long missingAmount = candidateSet.missingAmount(replica);
         boolean hasKeptUp = !replica.wasStoppedByOperator()
                 && missingAmount < LARGE_BACKLOG
-                && replica.progress()
+                && replica.progressWithoutErrant()
                         .flatMap(progress -> primaryProgress.map(progress::covers))
                         .orElse(false);
         return hasKeptUp ? 0 : missingAmount;

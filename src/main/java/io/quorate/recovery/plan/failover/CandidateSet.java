@@ -31,14 +31,15 @@ final class CandidateSet {
     /**
      * Computes the combined progress.
      *
-     * @param binlogOwner without GTIDs, the server whose binlog coordinates count; replicas that read another log
-     *     cannot be compared
+     * @param binlogCoordinatesSource without GTIDs, the server whose binlog coordinates count; replicas that read
+     *     another log cannot be compared
      */
-    private CandidateSet(List<Candidate> candidates, Optional<InstanceKey> binlogOwner) {
+    private CandidateSet(List<Candidate> candidates, Optional<InstanceKey> binlogCoordinatesSource) {
         this.candidates = candidates;
         this.combinedProgress = candidates.stream()
-                .filter(c -> c.isProgressFreeOfErrantGtids() && c.binlogOwner().equals(binlogOwner))
-                .flatMap(c -> c.progress().stream())
+                .filter(c -> c.isProgressFreeOfErrantGtids()
+                        && c.binlogCoordinatesSource().equals(binlogCoordinatesSource))
+                .flatMap(c -> c.progressWithoutErrant().stream())
                 .reduce(ReplicationProgress::union);
     }
 
@@ -69,8 +70,9 @@ final class CandidateSet {
     /** The failed primary if any replica reads its binary log, otherwise the server whose log most replicas read. */
     private static Optional<InstanceKey> mainBinlogOwner(InstanceKey failed, List<Candidate> coordinateCandidates) {
         Map<InstanceKey, Long> readerCountByOwner = coordinateCandidates.stream()
-                .flatMap(c -> c.binlogOwner().stream())
-                .collect(Collectors.groupingBy(binlogOwner -> binlogOwner, TreeMap::new, Collectors.counting()));
+                .flatMap(c -> c.binlogCoordinatesSource().stream())
+                .collect(Collectors.groupingBy(
+                        binlogCoordinatesSource -> binlogCoordinatesSource, TreeMap::new, Collectors.counting()));
         return readerCountByOwner.containsKey(failed)
                 ? Optional.of(failed)
                 : readerCountByOwner.entrySet().stream()
@@ -96,7 +98,7 @@ final class CandidateSet {
                     executed,
                     failure.isOtherCoPrimary(member.key())
                             ? instance.gtid().errant()
-                            : ErrantSinceProbe.of(instance, executed, primary),
+                            : ReplicaErrantGtids.of(instance, executed, primary),
                     Optional.empty(),
                     replicaPosition.blockage(),
                     IncompleteData.describeFilteredRows(member, failure.failedMember(), failure.topology())
@@ -142,7 +144,7 @@ final class CandidateSet {
 
     /** Whether the replicas are compared by binlog coordinates, which is the case if none of them uses GTIDs. */
     boolean areComparedByCoordinates() {
-        return candidates.stream().anyMatch(c -> c.binlogOwner().isPresent());
+        return candidates.stream().anyMatch(c -> c.binlogCoordinatesSource().isPresent());
     }
 
     /** Orchestrator's name for the way replicas are compared and repointed. */
@@ -155,9 +157,12 @@ final class CandidateSet {
 
     /** Whether the replica read a different binary log from the others, so that their positions cannot be compared. */
     boolean isIncomparable(Candidate candidate) {
-        return candidate.binlogOwner().isPresent()
+        return candidate.binlogCoordinatesSource().isPresent()
                 && combinedProgress.isPresent()
-                && !candidate.progress().map(combinedProgress.get()::covers).orElse(false);
+                && !candidate
+                        .progressWithoutErrant()
+                        .map(combinedProgress.get()::covers)
+                        .orElse(false);
     }
 
     /** The union of what the replicas received from the primary; empty if unknown. */
@@ -171,7 +176,7 @@ final class CandidateSet {
      */
     long missingAmount(Candidate candidate) {
         return candidate
-                .progress()
+                .progressWithoutErrant()
                 .filter(progress -> !isIncomparable(candidate))
                 .flatMap(progress -> combinedProgress.map(combined -> combined.amountBeyond(progress)))
                 .orElse(Long.MAX_VALUE);

@@ -35,7 +35,7 @@ record CatchUp(List<Candidate> donors, Optional<ReplicationProgress> reachedProg
 
     static CatchUp of(Candidate candidate, CandidateSet candidateSet, RecoveryPolicy policy) {
         boolean isComparable = candidate.gtidPositioning().isPresent()
-                || candidate.binlogOwner().isPresent();
+                || candidate.binlogCoordinatesSource().isPresent();
         if (!isComparable || candidate.receivedProgress().isEmpty()) {
             return NONE;
         }
@@ -119,7 +119,7 @@ record CatchUp(List<Candidate> donors, Optional<ReplicationProgress> reachedProg
         boolean isExcluded = donor.promotionRule() == PromotionRule.MUST_NOT
                 || policy.constraints().ignoredHosts().stream()
                         .anyMatch(host -> host.mayBeFoundIn(donor.key().toString()));
-        return !policy.constraints().lastResort().isPrevented()
+        return !policy.constraints().lastResort().isPromotionPrevented()
                 && (!isExcluded || donor.instance().semiSync().replicaEnabled())
                 && !hasAmbiguousPosition(donor);
     }
@@ -141,7 +141,7 @@ record CatchUp(List<Candidate> donors, Optional<ReplicationProgress> reachedProg
 
     /** Whether the candidate will have everything that the other replica received. */
     boolean covers(Candidate other) {
-        return other.progress()
+        return other.progressWithoutErrant()
                 .flatMap(progress -> reachedProgress.map(ownProgress -> ownProgress.covers(progress)))
                 .orElse(false);
     }

@@ -110,7 +110,7 @@ final class CatchUpSteps {
             steps.add(new Step.StartReplication(replica.key(), channel, Step.Threads.SQL));
         }
         steps.add(new Step.AwaitRelayLogsApplied(replica.key(), channel, timeout));
-        replica.progressGtids()
+        replica.receivedGtidsWithoutErrant()
                 .ifPresent(expectedGtids ->
                         steps.add(new Step.AwaitExecuted(replica.key(), expectedGtids, VERIFY_TIMEOUT)));
         return steps;

@@ -79,7 +79,7 @@ public final class CompletionPlanner {
                 successor.isReadOnly() ? steps.makeWritable(successor.key()) : Plan.EMPTY,
                 planToStartRepointedReplicas(successor.key(), repointedReplicas)
                         .then(steps.repoint(successor, repointPlan.moves())),
-                policy.promotion().isApplied() ? steps.fencing() : Plan.EMPTY,
+                policy.promotion().appliesMySqlPromotion() ? steps.fencing() : Plan.EMPTY,
                 repointPlan.lostReplicas(),
                 List.of(),
                 remainingCandidates.candidates().stream()

@@ -56,7 +56,7 @@ public final class DeadPrimaryPlanner {
     /**
      * Reads all reachable replicas again, because their state may have changed since the diagnosis. Changes nothing.
      */
-    public Plan probeReplicas(PrimaryFailure failure) {
+    public Plan planPositionReads(PrimaryFailure failure) {
         List<ServerSteps> serverSteps = OrphanedReplicas.reachable(failure.topology(), failure.failed()).stream()
                 .map(replica -> ServerSteps.of(
                         replica.key(), ServerSteps.FailurePolicy.MARK_LOST, new Step.ReadPositions(replica.key())))
@@ -67,7 +67,8 @@ public final class DeadPrimaryPlanner {
     /** Returns the steps that stop and read the replicas, or a refusal before any server is changed. */
     public Preparation prepare(PrimaryFailure failure) {
         CandidateSet candidateSet = CandidateSet.of(failure, latestPositions(failure));
-        Eligibility eligibility = checkEligibility(failure, candidateSet, Measurement.of(Map.of()), /* isMeasured= */ false);
+        Eligibility eligibility =
+                checkEligibility(failure, candidateSet, Measurement.of(Map.of()), /* isMeasured= */ false);
         Optional<Refusal> refusal = refusal(failure, candidateSet, eligibility);
         // If the failover is going to be refused, refuse it now. After a later refusal the I/O threads would be
         // restarted, and MariaDB would discard the relay logs with the very transactions that the refusal protects.
@@ -103,9 +104,10 @@ public final class DeadPrimaryPlanner {
      */
     public List<InstanceKey> promotableReplicas(PrimaryFailure failure) {
         CandidateSet candidateSet = CandidateSet.of(failure, latestPositions(failure));
-        Eligibility eligibility = checkEligibility(failure, candidateSet, Measurement.of(Map.of()), /* isMeasured= */ false);
+        Eligibility eligibility =
+                checkEligibility(failure, candidateSet, Measurement.of(Map.of()), /* isMeasured= */ false);
         return candidateSet.candidates().stream()
-                .filter(c -> eligibility.mayBePromoted(c) || !eligibility.isIneligible(c))
+                .filter(c -> eligibility.mayBePromoted(c) || !eligibility.hasDisqualifyingDrawback(c))
                 .map(Candidate::key)
                 .toList();
     }
@@ -216,7 +218,7 @@ public final class DeadPrimaryPlanner {
                 steps.promotion(successor, catchUp, repointPlan.moves()),
                 steps.makeWritable(successor.key()),
                 steps.repoint(successor.instance(), repointPlan.moves()),
-                policy.promotion().isApplied() ? steps.fencing() : Plan.EMPTY,
+                policy.promotion().appliesMySqlPromotion() ? steps.fencing() : Plan.EMPTY,
                 repointPlan.lostReplicas(),
                 lossDescriptions,
                 selection.replicasAhead(winner).stream().map(Candidate::key).toList(),
@@ -255,7 +257,9 @@ public final class DeadPrimaryPlanner {
 
     /** Fences a candidate that may have been made writable, in the same way as a failed primary. */
     public Plan fence(PrimaryFailure failure, InstanceKey candidate) {
-        return policy.promotion().isApplied() ? new PromotionSteps(policy, failure).fencing(candidate) : Plan.EMPTY;
+        return policy.promotion().appliesMySqlPromotion()
+                ? new PromotionSteps(policy, failure).fencing(candidate)
+                : Plan.EMPTY;
     }
 
     /** As {@link #setReadOnly} with a short timeout, for a reachable primary whose commits hang. */
@@ -308,14 +312,17 @@ public final class DeadPrimaryPlanner {
         EligibilityRules rules = new EligibilityRules(failure, candidateSet, policy);
         Map<InstanceKey, List<Objection>> objections = new HashMap<>();
         for (Candidate candidate : candidateSet.candidates()) {
-            List<Objection> candidateObjections =
-                    new ArrayList<>(isMeasured ? rules.objections(candidate) : rules.staticObjections(candidate));
+            List<Objection> candidateObjections = new ArrayList<>(
+                    isMeasured ? rules.objections(candidate) : rules.objectionsKnownInAdvance(candidate));
             if (candidate.gtidPositioning().isEmpty() && !candidateSet.areComparedByCoordinates()) {
                 candidateObjections.add(Objection.overridable("it does not use GTIDs, while other replicas do"));
             }
             if (candidateSet.isIncomparable(candidate)) {
                 candidateObjections.add(Objection.overridable("it read the binary log of "
-                        + candidate.binlogOwner().map(InstanceKey::toString).orElse("an unknown source")
+                        + candidate
+                                .binlogCoordinatesSource()
+                                .map(InstanceKey::toString)
+                                .orElse("an unknown source")
                         + ", so its position cannot be compared with those of the other replicas"));
             }
             String exclusionReason = measurement.excludedCandidates().get(candidate.key());
@@ -356,7 +363,7 @@ public final class DeadPrimaryPlanner {
                 .ifPresentOrElse(
                         designated -> reasons.add(eligibility.describeRejection(
                                 designated,
-                                failure.isDesignatedByRule() ? "is the other co-primary" : "was requested")),
+                                failure.isDesignatedByCoPrimaryRule() ? "is the other co-primary" : "was requested")),
                         () -> reasons.add("no replica of " + failure.failed() + " may be promoted"));
         verdicts.forEach(v -> reasons.add(v.describe()));
         return Optional.of(new Refusal(reasons, verdicts));

@@ -35,7 +35,7 @@ record Eligibility(Map<InstanceKey, List<Objection>> objections, Optional<Instan
                 .collect(Collectors.toSet());
     }
 
-    boolean isIneligible(Candidate candidate) {
+    boolean hasDisqualifyingDrawback(Candidate candidate) {
         return drawbacks(candidate.key()).stream().anyMatch(Drawback::preventsAutomaticPromotion);
     }
 

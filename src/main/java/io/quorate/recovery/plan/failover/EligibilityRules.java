@@ -37,13 +37,13 @@ final class EligibilityRules {
     EligibilityRules(PrimaryFailure failure, CandidateSet candidateSet, RecoveryPolicy policy) {
         this.failedPrimary = failure.failedMember();
         this.constraints = policy.constraints();
-        this.makesWritable = policy.promotion().isApplied();
-        this.isLagLimitOverridable = !failure.isDesignatedByRule();
+        this.makesWritable = policy.promotion().appliesMySqlPromotion();
+        this.isLagLimitOverridable = !failure.isDesignatedByCoPrimaryRule();
         this.combinedProgress = candidateSet.combinedProgress();
         List<Instance> candidates = candidateSet.candidates().stream()
                 .filter(candidate -> !candidate.hasPermanentGap())
-                .filter(candidate ->
-                        standaloneObjections(candidate).stream().noneMatch(Objection::preventsAutomaticPromotion))
+                .filter(candidate -> objectionsIgnoringOtherReplicas(candidate).stream()
+                        .noneMatch(Objection::preventsAutomaticPromotion))
                 .map(Candidate::instance)
                 .toList();
         this.hasServerWithCompleteData = !candidates.isEmpty() || failedPrimary.isLastCheckValid();
@@ -52,7 +52,7 @@ final class EligibilityRules {
 
     /** All objections against a replica whose position was read after its I/O thread had been stopped. */
     List<Objection> objections(Candidate candidate) {
-        List<Objection> objections = staticObjections(candidate);
+        List<Objection> objections = objectionsKnownInAdvance(candidate);
         addBacklogObjection(candidate, objections);
         if (candidate.gap().isEmpty() && lacksSelfWrittenTransactions(candidate)) {
             objections.add(new Objection(
@@ -67,8 +67,8 @@ final class EligibilityRules {
     }
 
     /** The objections that do not depend on the relay logs, and so are known before any server is changed. */
-    List<Objection> staticObjections(Candidate candidate) {
-        List<Objection> objections = standaloneObjections(candidate);
+    List<Objection> objectionsKnownInAdvance(Candidate candidate) {
+        List<Objection> objections = objectionsIgnoringOtherReplicas(candidate);
         addVersionAndFormatObjections(candidate.instance(), objections);
         candidate.gap().map(this::gapObjection).ifPresent(objections::add);
         return objections;
@@ -98,7 +98,7 @@ final class EligibilityRules {
     }
 
     /** The objections that do not depend on the other replicas. */
-    private List<Objection> standaloneObjections(Candidate candidate) {
+    private List<Objection> objectionsIgnoringOtherReplicas(Candidate candidate) {
         List<Objection> objections = new ArrayList<>();
         addRuleObjections(candidate, objections);
         addBinlogObjections(candidate.instance(), objections);
@@ -114,7 +114,7 @@ final class EligibilityRules {
     }
 
     private Objection minorFlawObjection(String reason) {
-        return constraints.lastResort().isPrevented()
+        return constraints.lastResort().isPromotionPrevented()
                 ? Objection.overridable(
                         reason + " (" + constraints.describeSetting(RecoveryKeys.PREVENT_LAST_RESORT_PROMOTION) + ")")
                 : new Objection(reason, Drawback.MINOR_FLAW);

@@ -28,7 +28,8 @@ public record FailoverRanking(RecoveryPolicy policy) implements ReplicaRanking {
                 defaults.promotion(),
                 defaults.lostServers(),
                 operationPolicy.compatibility(),
-                new RecoveryPolicy.OtherFailures(/* mustPromoteOtherCoPrimary= */ true, /* makesPrimaryWritable= */ false, operationPolicy),
+                new RecoveryPolicy.OtherFailures(
+                        /* mustPromoteOtherCoPrimary= */ true, /* makesPrimaryWritable= */ false, operationPolicy),
                 /* failsOnHookFailure= */ false));
     }
 

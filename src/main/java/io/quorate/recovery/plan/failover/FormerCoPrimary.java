@@ -9,9 +9,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Recognizes a co-primary that is unreachable and was replaced by the other co-primary. The current primary keeps its channel to
- * that former co-primary, so that circular replication resumes when the server returns. Until then the former
- * co-primary can neither be promoted nor take writes.
+ * Recognizes a co-primary that is unreachable and was replaced by the other co-primary. The current primary keeps its
+ * channel to that former co-primary, so that circular replication resumes when the server returns. Until then the
+ * former co-primary can neither be promoted nor take writes.
  */
 final class FormerCoPrimary {
 

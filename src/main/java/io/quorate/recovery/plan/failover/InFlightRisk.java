@@ -48,7 +48,7 @@ public record InFlightRisk(
                 if (capableCandidates.isEmpty()) {
                     unusableDonors.add(replicaAhead);
                 }
-            } else if (replicaAhead.binlogOwner().isPresent() && eligible.contains(replicaAhead)) {
+            } else if (replicaAhead.binlogCoordinatesSource().isPresent() && eligible.contains(replicaAhead)) {
                 // Without GTIDs the most advanced replica ranks first, however small its lead.
                 alternativeSuccessors.add(replicaAhead);
             } else if (replicaAhead.hasErrantTransactions()) {

@@ -18,15 +18,15 @@ final class OrphanedReplicas {
 
     private OrphanedReplicas() {}
 
-    static List<Member> reachable(Topology topology, InstanceKey failed) {
+    static List<Member> reachable(Topology topology, InstanceKey failedServer) {
         List<Member> replicas = new ArrayList<>();
-        collectOrphans(topology, failed, replicas, new ArrayList<>(), new HashSet<>(Set.of(failed)));
+        collectOrphans(topology, failedServer, replicas, new ArrayList<>(), new HashSet<>(Set.of(failedServer)));
         return replicas;
     }
 
-    static List<Member> unreachable(Topology topology, InstanceKey failed) {
+    static List<Member> unreachable(Topology topology, InstanceKey failedServer) {
         List<Member> replicas = new ArrayList<>();
-        collectOrphans(topology, failed, new ArrayList<>(), replicas, new HashSet<>(Set.of(failed)));
+        collectOrphans(topology, failedServer, new ArrayList<>(), replicas, new HashSet<>(Set.of(failedServer)));
         return replicas;
     }
 

@@ -35,11 +35,14 @@ enum PositioningMethod {
                     ? Optional.of(GTID)
                     : Optional.empty();
         }
-        if (replica.binlogOwner().isEmpty() || donor.binlogOwner().isEmpty()) {
+        if (replica.binlogCoordinatesSource().isEmpty()
+                || donor.binlogCoordinatesSource().isEmpty()) {
             return Optional.empty();
         }
         if (donor.instance().isBinlogServer()) {
-            return donor.binlogOwner().equals(replica.binlogOwner()) ? Optional.of(SAME_LOG) : Optional.empty();
+            return donor.binlogCoordinatesSource().equals(replica.binlogCoordinatesSource())
+                    ? Optional.of(SAME_LOG)
+                    : Optional.empty();
         }
         boolean hasPseudoGtid = policy.otherFailures()
                         .operationPolicy()
@@ -71,7 +74,11 @@ enum PositioningMethod {
                 Replica replicaToCorrelate = new Replica(replica.instance(), replica.channel());
                 yield List.of(
                         Correlate.of(
-                                replicaToCorrelate, source, operationPolicy, operationPolicy.catchUpTimeout(), /* isPrecheck= */ false),
+                                replicaToCorrelate,
+                                source,
+                                operationPolicy,
+                                operationPolicy.catchUpTimeout(),
+                                /* isPrecheck= */ false),
                         Step.ChangeSource.at(
                                 key, channel, source.key(), new Position.CorrelatedWith(key, source.key())));
             }

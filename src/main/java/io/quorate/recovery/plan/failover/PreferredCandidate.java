@@ -73,7 +73,7 @@ final class PreferredCandidate {
     }
 
     private static boolean isPreferred(Candidate candidate) {
-        return candidate.promotionRule().isCandidate();
+        return candidate.promotionRule().isMustOrPrefer();
     }
 
     private static boolean isNeutral(Candidate candidate) {

@@ -144,7 +144,7 @@ public record PrimaryFailure(
      * Whether the designated successor is the other co-primary, as the co-primary rule requires, rather than a replica
      * of an operator's choice. The lag limit then cannot be overridden.
      */
-    boolean isDesignatedByRule() {
+    boolean isDesignatedByCoPrimaryRule() {
         return otherCoPrimary.isPresent() && designatedSuccessor.equals(otherCoPrimary);
     }
 

@@ -54,7 +54,7 @@ final class PromotionSteps {
         InstanceKey key = coPrimary.key();
         String channel = coPrimary.channel().name();
         List<Step> steps = new ArrayList<>();
-        if (coPrimary.binlogOwner().isPresent()) {
+        if (coPrimary.binlogCoordinatesSource().isPresent()) {
             steps.add(new Step.ReadLogEnd(key));
         }
         if (!catchUp.donors().isEmpty()) {
@@ -91,7 +91,7 @@ final class PromotionSteps {
 
     private Optional<Step> configureSemiSyncStep(Candidate successor, List<Move> moves) {
         return PrimaryRole.withIntendedSemiSync(failure.failedMember())
-                .filter(oldPrimary -> policy.promotion().isApplied())
+                .filter(oldPrimary -> policy.promotion().appliesMySqlPromotion())
                 .flatMap(oldPrimary -> SemiSyncSettings.forNewPrimary(
                         oldPrimary.semiSync(), successor.instance().semiSync(), semiSyncReplicaCount(moves)))
                 .map(settings -> new SettingStep.ConfigureSemiSync(successor.key(), settings));
@@ -101,7 +101,7 @@ final class PromotionSteps {
         boolean shouldEnable =
                 successor.instance().semiSync().priority() > 0 || inheritsSemiSyncSource(successor, moves);
         return shouldEnable
-                        && policy.promotion().isApplied()
+                        && policy.promotion().appliesMySqlPromotion()
                         && successor.instance().semiSync().isAvailable()
                 ? Optional.of(new Step.SetSemiSync(successor.key(), Step.SetSemiSync.Side.SOURCE, true))
                 : Optional.empty();
@@ -131,8 +131,9 @@ final class PromotionSteps {
     }
 
     Plan makeWritable(InstanceKey successor) {
-        Step makeWritableStep = new Step.SetReadOnly(successor, /* readOnly= */ false, /* superReadOnly= */ false, Step.STATEMENT_TIMEOUT);
-        return policy.promotion().isApplied()
+        Step makeWritableStep = new Step.SetReadOnly(
+                successor, /* readOnly= */ false, /* superReadOnly= */ false, Step.STATEMENT_TIMEOUT);
+        return policy.promotion().appliesMySqlPromotion()
                 ? Plan.of(requiredStage("Make " + successor + " writable", successor, List.of(makeWritableStep)))
                 : Plan.EMPTY;
     }
@@ -146,10 +147,10 @@ final class PromotionSteps {
         String channel = successor.channel().name();
         List<Step> steps = new ArrayList<>();
         steps.add(new Step.StopReplication(key, channel, Step.Threads.BOTH));
-        if (successor.binlogOwner().isPresent()) {
+        if (successor.binlogCoordinatesSource().isPresent()) {
             steps.add(new Step.ReadLogEnd(key));
         }
-        if (policy.promotion().isApplied()) {
+        if (policy.promotion().appliesMySqlPromotion()) {
             steps.add(new Step.ResetReplication(key, channel));
             configureSemiSyncStep(successor, moves).ifPresent(steps::add);
             enableSemiSyncSourceStep(successor, moves).ifPresent(steps::add);
@@ -211,7 +212,8 @@ final class PromotionSteps {
     /** As {@link #fencing()}, for any server that may be writable. */
     Plan fencing(InstanceKey server) {
         List<Step> steps = new ArrayList<>();
-        steps.add(new Step.SetReadOnly(server, /* readOnly= */ true, /* superReadOnly= */ true, FENCING_TIMEOUT, /* isForced= */ true));
+        steps.add(new Step.SetReadOnly(
+                server, /* readOnly= */ true, /* superReadOnly= */ true, FENCING_TIMEOUT, /* isForced= */ true));
         steps.add(new ClientStep.DisconnectClients(server));
         if (isSemiSyncSource(server)) {
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.SOURCE, false));
@@ -259,7 +261,8 @@ final class PromotionSteps {
                 ServerSteps.of(
                         failedPrimary,
                         FailurePolicy.REPORT_ONLY,
-                        new Step.SetReadOnly(failedPrimary, /* readOnly= */ true, /* superReadOnly= */ true, timeout, isForced))));
+                        new Step.SetReadOnly(
+                                failedPrimary, /* readOnly= */ true, /* superReadOnly= */ true, timeout, isForced))));
     }
 
     /**
@@ -283,7 +286,8 @@ final class PromotionSteps {
                 ServerSteps.of(
                         failedPrimary,
                         FailurePolicy.REPORT_ONLY,
-                        new Step.SetReadOnly(failedPrimary, /* readOnly= */ false, /* superReadOnly= */ false, FENCING_TIMEOUT))));
+                        new Step.SetReadOnly(
+                                failedPrimary, /* readOnly= */ false, /* superReadOnly= */ false, FENCING_TIMEOUT))));
         if (wasOfflineModeEnabled) {
             stages.add(Stage.of(
                     "Disable offline_mode on " + failedPrimary,

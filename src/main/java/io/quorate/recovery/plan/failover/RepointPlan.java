@@ -38,8 +38,8 @@ final class RepointPlan {
      * One replica to repoint.
      *
      * @param appliesRelayLogsFirst whether the replica must apply its relay logs first, because changing the source
-     *     discards them. True if the replica cannot fetch those transactions again, or if it starts at the end of the new
-     *     primary's binary log
+     *     discards them. True if the replica cannot fetch those transactions again, or if it starts at the end of the
+     *     new primary's binary log
      */
     record Move(Candidate replica, PositioningMethod positioningMethod, boolean appliesRelayLogsFirst) {}
 
@@ -86,7 +86,7 @@ final class RepointPlan {
         List<String> reasons = policy.compatibility().incompatibilities(replica.instance(), newPrimary.instance());
         if (!reasons.isEmpty()) {
             lostReplicas.put(replica.key(), String.join("; ", reasons));
-        } else if (replica.binlogOwner().isPresent()) {
+        } else if (replica.binlogCoordinatesSource().isPresent()) {
             addByCoordinates(replica);
         } else {
             addByGtid(replica);
@@ -127,7 +127,7 @@ final class RepointPlan {
      * Describes what the replica has and the new primary cannot get; empty if there is nothing, or if that is unknown.
      */
     private Optional<String> describeExtraTransactions(Candidate replica) {
-        Optional<ReplicationProgress> progress = replica.progress();
+        Optional<ReplicationProgress> progress = replica.progressWithoutErrant();
         return progress.flatMap(replicaProgress -> newPrimary
                 .progress()
                 .filter(primaryProgress -> replicaProgress.amountBeyond(primaryProgress) > 0)

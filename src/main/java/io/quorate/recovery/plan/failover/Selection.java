@@ -68,10 +68,11 @@ final class Selection {
         if (failure.designatedSuccessor().isPresent()) {
             return winner(
                     topRanked,
-                    failure.isDesignatedByRule() ? "it is the other co-primary" : "an operator requested it");
+                    failure.isDesignatedByCoPrimaryRule() ? "it is the other co-primary" : "an operator requested it");
         }
-        List<Candidate> alternatives =
-                bestCandidates.stream().filter(c -> canTakeOver(c, topRanked)).toList();
+        List<Candidate> alternatives = bestCandidates.stream()
+                .filter(c -> canReplaceTopRanked(c, topRanked))
+                .toList();
         Optional<PreferredCandidate.Choice> preferred =
                 new PreferredCandidate(topRanked, failedLocation(), alternatives).choose();
         return preferred
@@ -94,9 +95,9 @@ final class Selection {
                 .toList();
     }
 
-    private boolean canTakeOver(Candidate alternative, Candidate topRanked) {
+    private boolean canReplaceTopRanked(Candidate alternative, Candidate topRanked) {
         return (alternative.gtidPositioning().isPresent()
-                        || alternative.binlogOwner().isPresent())
+                        || alternative.binlogCoordinatesSource().isPresent())
                 && policy.compatibility().canReplicateFrom(alternative.instance(), topRanked.instance())
                 && policy.compatibility().canReplicateFrom(topRanked.instance(), alternative.instance());
     }
@@ -142,7 +143,7 @@ final class Selection {
      * them.
      */
     private String describeLoss(Candidate replicaAhead, CatchUp catchUp) {
-        Optional<ReplicationProgress> replicaProgress = replicaAhead.progress();
+        Optional<ReplicationProgress> replicaProgress = replicaAhead.progressWithoutErrant();
         Optional<ReplicationProgress> successorProgress = catchUp.reachedProgress();
         long amount = replicaProgress
                 .flatMap(p -> successorProgress.map(p::amountBeyond))

@@ -28,12 +28,13 @@ public record StalledCatchUp(DeadPrimaryPlanner planner, PrimaryFailure failure,
     public Optional<Measurement> measurementForAlternative(Measurement currentMeasurement, String threadState) {
         Map<InstanceKey, String> stalledCandidates = new HashMap<>(currentMeasurement.stalledCandidates());
         stalledCandidates.put(plan.successor(), threadState);
-        Measurement withAllStallsMarked = currentMeasurement.withStalled(stalledCandidates);
+        Measurement withAllStallsMarked = currentMeasurement.withStalledCandidates(stalledCandidates);
         if (acceptableAlternativePlan(withAllStallsMarked).isPresent()) {
             return Optional.of(withAllStallsMarked);
         }
         // Also consider the candidates that stalled earlier, but accept one only if it has caught up in the meantime.
-        Measurement withCurrentStallMarked = currentMeasurement.withStalled(Map.of(plan.successor(), threadState));
+        Measurement withCurrentStallMarked =
+                currentMeasurement.withStalledCandidates(Map.of(plan.successor(), threadState));
         return acceptableAlternativePlan(withCurrentStallMarked)
                 .filter(alternativePlan -> alternativePlan.firstWaitStep().isEmpty())
                 .map(alternativePlan -> withCurrentStallMarked);

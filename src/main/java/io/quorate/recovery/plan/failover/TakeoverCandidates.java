@@ -42,7 +42,7 @@ public final class TakeoverCandidates {
         this.primaryLocation = simulatedFailure.failedMember().location();
         if (!candidateSet.isEmpty()) {
             EligibilityRules rules = new EligibilityRules(simulatedFailure, candidateSet, policy);
-            candidateSet.candidates().forEach(c -> objections.put(c.key(), rules.staticObjections(c)));
+            candidateSet.candidates().forEach(c -> objections.put(c.key(), rules.objectionsKnownInAdvance(c)));
         }
     }
 

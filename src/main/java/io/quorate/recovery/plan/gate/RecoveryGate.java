@@ -126,24 +126,24 @@ public final class RecoveryGate {
                 .isPresent();
         return List.of(
                 checkRunningRecovery(),
-                checkKindSwitch(),
+                checkRecoveryKindEnabled(),
                 kindRule.isObserveOnly() ? OBSERVE_ONLY : Check.notReached(Gate.GLOBAL_SWITCH, BYPASSED_MESSAGE),
                 Check.notReached(Gate.CLUSTER_FILTER, BYPASSED_MESSAGE),
                 Check.notReached(Gate.DOWNTIME, BYPASSED_MESSAGE),
                 Check.notReached(Gate.MAINTENANCE, BYPASSED_MESSAGE),
-                isFenced ? checkReplaced() : Check.notReached(Gate.REPLACED, BYPASSED_MESSAGE),
+                isFenced ? checkNotFencedOrReplaced() : Check.notReached(Gate.REPLACED, BYPASSED_MESSAGE),
                 Check.notReached(Gate.EARLIER_RECOVERY, BYPASSED_MESSAGE));
     }
 
     private List<Check> checksForAutomaticRecovery() {
         return List.of(
                 checkRunningRecovery(),
-                checkKindSwitch(),
+                checkRecoveryKindEnabled(),
                 checkGlobalSwitch(),
                 checkClusterFilter(),
                 checkDowntime(),
                 checkMaintenance(),
-                checkReplaced(),
+                checkNotFencedOrReplaced(),
                 checkEarlierRecovery());
     }
 
@@ -160,7 +160,7 @@ public final class RecoveryGate {
                 .orElseGet(() -> Check.pass(Gate.RUNNING_RECOVERY, "no other recovery is running", ""));
     }
 
-    private Check checkKindSwitch() {
+    private Check checkRecoveryKindEnabled() {
         return kindRule.rejectionReason()
                 .map(rejectionReason -> Check.fail(Gate.KIND_SWITCH, rejectionReason, kindRule.settingName(), ""))
                 .orElseGet(() -> Check.pass(
@@ -246,7 +246,7 @@ public final class RecoveryGate {
     /**
      * Fails if the server is fenced or has been replaced. A recovery of such a server would create a second primary.
      */
-    private Check checkReplaced() {
+    private Check checkNotFencedOrReplaced() {
         Optional<ServerStatus> status =
                 Optional.ofNullable(gateState.serverStatuses().get(failure.key()));
         if (status.filter(ServerStatus::isFenced).isPresent()) {

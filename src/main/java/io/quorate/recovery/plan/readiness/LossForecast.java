@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The most that a failover could lose, as a {@code MaxLoss} value and as a sentence for operators. */
-record LossForecast(MaxLoss bound, String sentence) {
+record LossForecast(MaxLoss maxLoss, String sentence) {
 
     static LossForecast of(ReadinessEvaluator.ClusterSnapshot snapshot, ReadinessForecast primaryForecast) {
         Topology topology = snapshot.topology();

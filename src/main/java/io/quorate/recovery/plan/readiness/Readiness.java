@@ -65,7 +65,7 @@ public record Readiness(
         Optional<Defect> defect = primaryForecast.flatMap(
                 readinessForecast -> Defect.of(readinessEvaluator.snapshot(), readinessForecast));
         boolean hasObstacle =
-                primaryForecast.flatMap(ReadinessForecast::obstacle).isPresent();
+                primaryForecast.flatMap(ReadinessForecast::blockingCheck).isPresent();
         List<Warning> warnings = new ArrayList<>();
         defect.filter(clusterDefect -> hasObstacle)
                 .ifPresent(clusterDefect ->
@@ -85,7 +85,7 @@ public record Readiness(
                 sourceForecasts,
                 warnings,
                 loss.map(LossForecast::sentence).orElse(""),
-                loss.map(LossForecast::bound),
+                loss.map(LossForecast::maxLoss),
                 primary.map(member -> StallPolicy.of(
                         topology, member.key(), readinessEvaluator.rules().analysis())),
                 defect.filter(clusterDefect -> !hasObstacle));
@@ -96,7 +96,7 @@ public record Readiness(
             Optional<ReadinessForecast> primaryForecast,
             boolean hasDefect,
             ReadinessEvaluator readinessEvaluator) {
-        Optional<Check> obstacle = primaryForecast.flatMap(ReadinessForecast::obstacle);
+        Optional<Check> obstacle = primaryForecast.flatMap(ReadinessForecast::blockingCheck);
         if (primaryForecast.isPresent() && obstacle.isEmpty() && !hasDefect) {
             return State.READY;
         }
@@ -119,7 +119,7 @@ public record Readiness(
         if (defect.isPresent()) {
             return defect.get().sentence();
         }
-        Optional<Check> obstacle = primaryForecast.get().obstacle();
+        Optional<Check> obstacle = primaryForecast.get().blockingCheck();
         if (obstacle.isPresent()) {
             int otherFailedChecks = primaryForecast.get().failedCheckCount() - 1;
             boolean isAboutSimulatedFailure =

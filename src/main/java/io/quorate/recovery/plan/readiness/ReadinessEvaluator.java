@@ -134,13 +134,13 @@ public final class ReadinessEvaluator {
         SuccessorForecast successorForecast = recoveryKind(diagnosis)
                 .map(kind -> SuccessorForecast.of(
                         kind,
-                        failure(kind, diagnosis.key(), topology, isSimulated),
+                        plannerInput(kind, diagnosis.key(), topology, isSimulated),
                         rules.policy(),
                         snapshot.gateState().recoveries(),
                         snapshot.now()))
                 .orElseGet(() -> SuccessorForecast.none(NO_RECOVERY_REASON));
         List<Check> checks = new ArrayList<>();
-        checks.add(checkKind(diagnosis, isSimulated));
+        checks.add(checkHasAutomaticRecovery(diagnosis, isSimulated));
         checks.add(checkEvidence(diagnosis, isSimulated));
         checks.add(checkIgnoredHost(diagnosis));
         checks.addAll(runRecoveryGateChecks(diagnosis, topology));
@@ -158,7 +158,7 @@ public final class ReadinessEvaluator {
         return new ReadinessForecast(diagnosis, isSimulated, checks, successorForecast);
     }
 
-    private PrimaryFailure failure(RecoveryKind kind, InstanceKey failed, Topology topology, boolean isSimulated) {
+    private PrimaryFailure plannerInput(RecoveryKind kind, InstanceKey failed, Topology topology, boolean isSimulated) {
         PrimaryFailure failure =
                 new PrimaryFailure(topologyForRecovery(kind, failed, topology), failed, Optional.empty());
         return isSimulated ? failure : failure.withReprobedPositionsFromTopology();
@@ -185,7 +185,7 @@ public final class ReadinessEvaluator {
                 : diagnosis.code().recovery();
     }
 
-    private Check checkKind(Diagnosis diagnosis, boolean isSimulated) {
+    private Check checkHasAutomaticRecovery(Diagnosis diagnosis, boolean isSimulated) {
         if (isSimulated && diagnosis.code() == DiagnosisCode.NO_PROBLEM) {
             return Check.pass(
                     Gate.KIND,
@@ -356,7 +356,7 @@ public final class ReadinessEvaluator {
         List<String> missingPrivileges = snapshot.topology().member(successor.get()).flatMap(Member::instance).stream()
                 .flatMap(instance -> instance.impairments().missingPrivileges().stream())
                 .filter(privilege -> Privileges.isRequired(
-                        privilege, rules.policy().promotion().isApplied()))
+                        privilege, rules.policy().promotion().appliesMySqlPromotion()))
                 .toList();
         return missingPrivileges.isEmpty()
                 ? Check.pass(

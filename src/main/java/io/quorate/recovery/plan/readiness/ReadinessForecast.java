@@ -27,7 +27,7 @@ public record ReadinessForecast(
     }
 
     public boolean isRecoveredAutomatically() {
-        return obstacle().isEmpty();
+        return blockingCheck().isEmpty();
     }
 
     /**
@@ -35,7 +35,7 @@ public record ReadinessForecast(
      * undecided check; empty if there is neither. The block period after an earlier recovery is reported only if no
      * other check has failed, because that period expires automatically.
      */
-    public Optional<Check> obstacle() {
+    public Optional<Check> blockingCheck() {
         return Check.firstFailed(checks.stream()
                         .filter(check -> check.gate() != Gate.EARLIER_RECOVERY)
                         .toList())

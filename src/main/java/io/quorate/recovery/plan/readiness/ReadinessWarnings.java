@@ -156,7 +156,7 @@ final class ReadinessWarnings {
         topology.member(readinessForecast.server())
                 .flatMap(Member::instance)
                 .flatMap(oldPrimary -> successor.map(newPrimary -> new EventHandover(
-                        oldPrimary, newPrimary, promotion.movesScheduledEvents() && promotion.isApplied())))
+                        oldPrimary, newPrimary, promotion.movesScheduledEvents() && promotion.appliesMySqlPromotion())))
                 .flatMap(EventHandover::warning)
                 .ifPresent(sentence -> add(Kind.SCHEDULED_EVENTS, sentence));
     }
@@ -260,7 +260,7 @@ final class ReadinessWarnings {
     }
 
     private void checkIntermediateSource(ReadinessForecast readinessForecast) {
-        Optional<Check> obstacle = readinessForecast.obstacle();
+        Optional<Check> obstacle = readinessForecast.blockingCheck();
         if (obstacle.isPresent()) {
             add(
                     Kind.INTERMEDIATE_SOURCE,

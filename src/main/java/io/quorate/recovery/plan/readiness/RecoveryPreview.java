@@ -8,8 +8,8 @@ import io.quorate.recovery.plan.RecoveryPlan;
 import io.quorate.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.recovery.plan.failover.PrimaryFailure;
 import io.quorate.recovery.plan.relocation.RelocationPlanner;
+import io.quorate.recovery.plan.relocation.RelocationRound;
 import io.quorate.recovery.plan.relocation.RelocationState;
-import io.quorate.recovery.plan.relocation.Round;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -36,9 +36,9 @@ public record RecoveryPreview(Plan plan, Prediction prediction, List<String> not
      */
     public static RecoveryPreview of(
             PrimaryFailure failure, RecoveryPlan plan, DeadPrimaryPlanner planner, Plan initialSteps) {
-        Plan freeze = planner.prepare(failure).foldPreparation(f -> f.plan(), refusal -> Plan.EMPTY);
+        Plan preparationSteps = planner.prepare(failure).foldPreparation(f -> f.plan(), refusal -> Plan.EMPTY);
         Plan fullPlan = initialSteps
-                .then(freeze)
+                .then(preparationSteps)
                 .then(plan.stepsUntilWritable())
                 .then(plan.fencing())
                 .then(plan.repointing());
@@ -60,7 +60,7 @@ public record RecoveryPreview(Plan plan, Prediction prediction, List<String> not
     /** Previews the relocation of a dead server's replicas, assuming that each move succeeds at the first attempt. */
     static RecoveryPreview of(RelocationState relocationState, RelocationPlanner planner) {
         RelocationState remainingState = relocationState;
-        List<Round> rounds = new ArrayList<>();
+        List<RelocationRound> rounds = new ArrayList<>();
         Plan plan = Plan.EMPTY;
         Prediction prediction = Prediction.UNCHANGED;
         while (rounds.size() < MAX_ROUNDS) {
@@ -68,7 +68,7 @@ public record RecoveryPreview(Plan plan, Prediction prediction, List<String> not
             if (nextRound.isEmpty()) {
                 break;
             }
-            Round round = nextRound.get();
+            RelocationRound round = nextRound.get();
             for (InstanceKey replica : round.replicas()) {
                 prediction = prediction.withSource(replica, round.target());
             }
@@ -76,7 +76,7 @@ public record RecoveryPreview(Plan plan, Prediction prediction, List<String> not
             remainingState = remainingState.withMovedReplicas(round.replicas(), round.target());
             rounds.add(round);
         }
-        List<String> notes = rounds.stream().map(Round::describe).toList();
+        List<String> notes = rounds.stream().map(RelocationRound::describe).toList();
         return new RecoveryPreview(
                 plan, prediction.withSkipped(planner.reasonsNotMoved(remainingState, rounds)), notes);
     }

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Checks whether a replica can be promoted if a primary fails ({@link Gate#SUCCESSOR}). For a simulated failure, the check passes only if the
- * failover would succeed regardless of which replica received the last transactions.
+ * Checks whether a replica can be promoted if a primary fails ({@link Gate#SUCCESSOR}). For a simulated failure, the
+ * check passes only if the failover would succeed regardless of which replica received the last transactions.
  */
 final class SuccessorCheck {
 
@@ -34,15 +34,16 @@ final class SuccessorCheck {
     }
 
     static Check forSimulatedFailure(
-            RecoveryPlan plan, InFlightRisk inFlight, Topology topology, RecoveryPolicy policy) {
-        String refusal = "the failover is refused if only " + ReadinessWarnings.joinWithOr(inFlight.unusableDonors())
-                + " received the last commit, because no candidate can copy it from there";
-        if (inFlight.canBlockFailover()) {
+            RecoveryPlan plan, InFlightRisk inFlightRisk, Topology topology, RecoveryPolicy policy) {
+        String refusal =
+                "the failover is refused if only " + ReadinessWarnings.joinWithOr(inFlightRisk.unusableDonors())
+                        + " received the last commit, because no candidate can copy it from there";
+        if (inFlightRisk.canBlockFailover()) {
             return Check.fail(
                     Gate.SUCCESSOR, refusal, "", "quorate-client disable-semi-sync-replica on each of these replicas");
         }
         if (policy.constraints().refusesKnownLoss()
-                && !inFlight.unusableDonors().isEmpty()) {
+                && !inFlightRisk.unusableDonors().isEmpty()) {
             return Check.fail(
                     Gate.SUCCESSOR,
                     refusal,

@@ -61,7 +61,7 @@ public record UnmatchedFilterEntry(String key, String entry, String targetKind) 
     }
 
     /** For example {@code RecoverMasterClusterFilters: "alias=ordres" matches no known cluster}. */
-    public String sentence() {
+    public String describe() {
         return key + ": \"" + entry + "\" matches no known " + targetKind;
     }
 }

@@ -18,21 +18,25 @@ import java.util.Optional;
 public final class GroupMemberPlanner implements RelocationPlanner {
 
     @Override
-    public Optional<Round> next(RelocationState state, List<Round> previousRounds) {
+    public Optional<RelocationRound> next(RelocationState state, List<RelocationRound> previousRounds) {
         return next(state, previousRounds, state.immediateReplicas())
                 .or(() -> next(state, previousRounds, state.postponedReplicas()));
     }
 
-    private static Optional<Round> next(RelocationState state, List<Round> previousRounds, List<InstanceKey> replicas) {
+    private static Optional<RelocationRound> next(
+            RelocationState state, List<RelocationRound> previousRounds, List<InstanceKey> replicas) {
         if (replicas.isEmpty()) {
             return Optional.empty();
         }
         RelocationAttempts attempts = new RelocationAttempts(state, previousRounds);
         return eligibleTargets(state).stream()
-                .flatMap(target ->
-                        attempts
-                                .moveTo(target, replicas, "an online member of the same replication group", /* movesReplacement= */ false)
-                                .stream())
+                .flatMap(target -> attempts
+                        .moveTo(
+                                target,
+                                replicas,
+                                "an online member of the same replication group",
+                                /* movesReplacement= */ false)
+                        .stream())
                 .findFirst();
     }
 
@@ -72,9 +76,9 @@ public final class GroupMemberPlanner implements RelocationPlanner {
     }
 
     @Override
-    public Map<InstanceKey, String> reasonsNotMoved(RelocationState state, List<Round> previousRounds) {
+    public Map<InstanceKey, String> reasonsNotMoved(RelocationState state, List<RelocationRound> previousRounds) {
         return new RelocationAttempts(state, previousRounds)
-                .reasons(
+                .reasonsNotMovable(
                         eligibleTargets(state),
                         "no other member of the replication group of " + state.failed() + " is reachable and online");
     }

@@ -28,12 +28,13 @@ import java.util.function.Function;
 public final class IntermediatePlanner implements RelocationPlanner {
 
     @Override
-    public Optional<Round> next(RelocationState state, List<Round> previousRounds) {
+    public Optional<RelocationRound> next(RelocationState state, List<RelocationRound> previousRounds) {
         return next(state, previousRounds, state.immediateReplicas())
                 .or(() -> next(state, previousRounds, state.postponedReplicas()));
     }
 
-    private static Optional<Round> next(RelocationState state, List<Round> previousRounds, List<InstanceKey> replicas) {
+    private static Optional<RelocationRound> next(
+            RelocationState state, List<RelocationRound> previousRounds, List<InstanceKey> replicas) {
         if (replicas.isEmpty()) {
             return Optional.empty();
         }
@@ -44,26 +45,28 @@ public final class IntermediatePlanner implements RelocationPlanner {
                         sibling -> attempts.moveTo(
                                 sibling,
                                 replicas,
-                                "a sibling of " + state.failed() + " in the same data center", /* movesReplacement= */ false))
+                                "a sibling of " + state.failed() + " in the same data center",
+                                /* movesReplacement= */ false))
                 .or(() -> moveReplacement(state, previousRounds, replicas, attempts, siblingTargets))
                 .or(() -> moveToReplacement(state, previousRounds, replicas, attempts))
                 .or(() -> tryRemoteSiblingsThenSource(
                         state,
                         siblingTargets,
-                        target -> attempts.moveTo(target, replicas, describeTarget(state, target), /* movesReplacement= */ false)));
+                        target -> attempts.moveTo(
+                                target, replicas, describeTarget(state, target), /* movesReplacement= */ false)));
     }
 
     /**
      * Picks the replica that will become the source of the dead server's other replicas, and moves it first. Tried at
      * most once per recovery.
      */
-    private static Optional<Round> moveReplacement(
+    private static Optional<RelocationRound> moveReplacement(
             RelocationState state,
-            List<Round> previousRounds,
+            List<RelocationRound> previousRounds,
             List<InstanceKey> replicas,
             RelocationAttempts attempts,
             SiblingTargets siblingTargets) {
-        if (replicas.size() < 2 || previousRounds.stream().anyMatch(Round::movesReplacement)) {
+        if (replicas.size() < 2 || previousRounds.stream().anyMatch(RelocationRound::movesReplacement)) {
             return Optional.empty();
         }
         Optional<InstanceKey> replacement = FailoverRanking.of(state.policy())
@@ -81,32 +84,36 @@ public final class IntermediatePlanner implements RelocationPlanner {
                 target -> attempts.moveTo(
                         target,
                         List.of(key),
-                        describeTarget(state, target) + "; it replaces " + state.failed(), /* movesReplacement= */ true)));
+                        describeTarget(state, target) + "; it replaces " + state.failed(),
+                        /* movesReplacement= */ true)));
     }
 
-    private static Optional<Round> moveToReplacement(
+    private static Optional<RelocationRound> moveToReplacement(
             RelocationState state,
-            List<Round> previousRounds,
+            List<RelocationRound> previousRounds,
             List<InstanceKey> replicas,
             RelocationAttempts attempts) {
         return firstPossibleRound(
                 previousRounds.stream()
-                        .filter(Round::movesReplacement)
+                        .filter(RelocationRound::movesReplacement)
                         .flatMap(round -> round.replicas().stream())
                         .filter(replacement -> !replicas.contains(replacement)
                                 && !state.skippedReplicas().contains(replacement))
                         .toList(),
-                replacement -> attempts.moveTo(replacement, replicas, "it has replaced their source", /* movesReplacement= */ false));
+                replacement -> attempts.moveTo(
+                        replacement, replicas, "it has replaced their source", /* movesReplacement= */ false));
     }
 
-    private static Optional<Round> tryRemoteSiblingsThenSource(
-            RelocationState state, SiblingTargets siblingTargets, Function<InstanceKey, Optional<Round>> planMove) {
+    private static Optional<RelocationRound> tryRemoteSiblingsThenSource(
+            RelocationState state,
+            SiblingTargets siblingTargets,
+            Function<InstanceKey, Optional<RelocationRound>> planMove) {
         return firstPossibleRound(siblingTargets.remote(), planMove)
                 .or(() -> source(state).flatMap(planMove));
     }
 
-    private static Optional<Round> firstPossibleRound(
-            List<InstanceKey> targets, Function<InstanceKey, Optional<Round>> planMove) {
+    private static Optional<RelocationRound> firstPossibleRound(
+            List<InstanceKey> targets, Function<InstanceKey, Optional<RelocationRound>> planMove) {
         return targets.stream()
                 .flatMap(target -> planMove.apply(target).stream())
                 .findFirst();
@@ -127,13 +134,13 @@ public final class IntermediatePlanner implements RelocationPlanner {
     }
 
     @Override
-    public Map<InstanceKey, String> reasonsNotMoved(RelocationState state, List<Round> previousRounds) {
+    public Map<InstanceKey, String> reasonsNotMoved(RelocationState state, List<RelocationRound> previousRounds) {
         SiblingTargets siblingTargets = SiblingTargets.of(state);
         List<InstanceKey> targets = new ArrayList<>(siblingTargets.local());
         targets.addAll(siblingTargets.remote());
         source(state).ifPresent(targets::add);
         return new RelocationAttempts(state, previousRounds)
-                .reasons(
+                .reasonsNotMovable(
                         targets,
                         "the source of " + state.failed() + " is unreachable, and no sibling is eligible as a source"
                                 + siblingTargets.describeIneligible());

@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 final class RelocationAttempts {
 
     private final RelocationState state;
-    private final List<Round> previousRounds;
+    private final List<RelocationRound> previousRounds;
 
-    RelocationAttempts(RelocationState state, List<Round> previousRounds) {
+    RelocationAttempts(RelocationState state, List<RelocationRound> previousRounds) {
         this.state = state;
         this.previousRounds = previousRounds;
     }
@@ -25,7 +25,7 @@ final class RelocationAttempts {
     /**
      * Moves as many of the replicas as possible below the target. Empty if none can be moved there, or all were tried.
      */
-    Optional<Round> moveTo(
+    Optional<RelocationRound> moveTo(
             InstanceKey target, List<InstanceKey> replicas, String explanation, boolean movesReplacement) {
         List<InstanceKey> untriedReplicas =
                 replicas.stream().filter(key -> !wasTried(key, target)).toList();
@@ -36,7 +36,7 @@ final class RelocationAttempts {
                 .fold(
                         readyPlan -> Optional.of(readyPlan)
                                 .filter(nonEmptyPlan -> !nonEmptyPlan.plan().isEmpty())
-                                .map(nonEmptyPlan -> new Round(
+                                .map(nonEmptyPlan -> new RelocationRound(
                                         target,
                                         List.copyOf(nonEmptyPlan
                                                 .prediction()
@@ -55,7 +55,7 @@ final class RelocationAttempts {
     }
 
     /** Why the replica cannot be moved below the target; empty if it can, or if that was tried. */
-    Optional<String> reason(InstanceKey target, InstanceKey replica) {
+    Optional<String> reasonNotMovable(InstanceKey target, InstanceKey replica) {
         if (wasTried(replica, target)) {
             return Optional.empty();
         }
@@ -82,11 +82,11 @@ final class RelocationAttempts {
     }
 
     /** For each remaining replica, why it cannot be moved to any of the targets. */
-    Map<InstanceKey, String> reasons(List<InstanceKey> targets, String noTargetReason) {
+    Map<InstanceKey, String> reasonsNotMovable(List<InstanceKey> targets, String noTargetReason) {
         Map<InstanceKey, String> reasonsByReplica = new TreeMap<>();
         for (InstanceKey replica : state.pendingReplicas()) {
             List<String> objections = new ArrayList<>();
-            targets.forEach(target -> reason(target, replica)
+            targets.forEach(target -> reasonNotMovable(target, replica)
                     .ifPresent(explanation -> objections.add("cannot move below " + target + ": " + explanation)));
             reasonsByReplica.put(replica, targets.isEmpty() ? noTargetReason : String.join("; ", objections));
         }

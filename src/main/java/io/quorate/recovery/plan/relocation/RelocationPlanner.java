@@ -12,10 +12,10 @@ import java.util.Optional;
 public interface RelocationPlanner {
 
     /** The next round; empty if all replicas have moved, or nothing is left to try. */
-    Optional<Round> next(RelocationState state, List<Round> previousRounds);
+    Optional<RelocationRound> next(RelocationState state, List<RelocationRound> previousRounds);
 
     /** For each remaining replica, the reasons against each possible target. */
-    Map<InstanceKey, String> reasonsNotMoved(RelocationState state, List<Round> previousRounds);
+    Map<InstanceKey, String> reasonsNotMoved(RelocationState state, List<RelocationRound> previousRounds);
 
     /** The servers to probe before planning. */
     List<InstanceKey> serversToProbe(RelocationState state);

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * @param failed the failed source; a member of the topology
  * @param skippedReplicas replicas that are not touched again, because an interrupted step left their state unknown
  * @param policy how replicas are moved
- * @param postponement decides which replicas are moved after all others
+ * @param postponementPolicy decides which replicas are moved after all others
  * @param lastResort whether a server with errant transactions or filters may become a source
  * @param now when the topology was probed
  */
@@ -38,7 +38,7 @@ public record RelocationState(
         InstanceKey failed,
         Set<InstanceKey> skippedReplicas,
         OperationPolicy policy,
-        RecoveryPolicy.LostServers postponement,
+        RecoveryPolicy.LostServers postponementPolicy,
         LastResort lastResort,
         Instant now) {
 
@@ -79,7 +79,7 @@ public record RelocationState(
     }
 
     private boolean isPostponed(InstanceKey key) {
-        return topology.member(key).filter(postponement::isPostponed).isPresent();
+        return topology.member(key).filter(postponementPolicy::isPostponed).isPresent();
     }
 
     public List<InstanceKey> unreachableReplicas() {
@@ -115,7 +115,8 @@ public record RelocationState(
     }
 
     public RelocationState withTopology(Topology freshTopology, Instant probedAt) {
-        return new RelocationState(freshTopology, failed, skippedReplicas, policy, postponement, lastResort, probedAt);
+        return new RelocationState(
+                freshTopology, failed, skippedReplicas, policy, postponementPolicy, lastResort, probedAt);
     }
 
     /** The state after the replicas were moved below the target. */
@@ -127,7 +128,7 @@ public record RelocationState(
     public RelocationState withSkippedReplicas(Collection<InstanceKey> replicas) {
         Set<InstanceKey> allSkipped = new HashSet<>(skippedReplicas);
         allSkipped.addAll(replicas);
-        return new RelocationState(topology, failed, allSkipped, policy, postponement, lastResort, now);
+        return new RelocationState(topology, failed, allSkipped, policy, postponementPolicy, lastResort, now);
     }
 
     /**
@@ -180,7 +181,7 @@ public record RelocationState(
                             : member.observation());
         }
         Topology newTopology = Topology.of(topology.name(), observations, this::annotations);
-        return new RelocationState(newTopology, failed, skippedReplicas, policy, postponement, lastResort, now);
+        return new RelocationState(newTopology, failed, skippedReplicas, policy, postponementPolicy, lastResort, now);
     }
 
     /**

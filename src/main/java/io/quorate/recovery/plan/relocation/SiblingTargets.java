@@ -91,7 +91,7 @@ record SiblingTargets(List<InstanceKey> local, List<InstanceKey> remote, Map<Ins
      * the rows that it lacks.
      */
     private static Optional<String> dataProblem(Member sibling, Optional<Member> failedServer, RelocationState state) {
-        if (state.lastResort().isPrevented()
+        if (state.lastResort().isPromotionPrevented()
                 && sibling.instance()
                         .flatMap(server -> server.gtid().errant())
                         .filter(errant -> !errant.isEmpty())

@@ -98,10 +98,10 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
             return channel.ioThread().isRunning()
                     && (!isPrimaryFailover || (target.isReplica() && target.isReadOnly()));
         }
-        boolean isStoppedWithDonorAsSource = isPrimaryFailover
+        boolean isStoppedBelowFormerSibling = isPrimaryFailover
                 && channel.ioThread() == ThreadState.STOPPED
                 && recovery.failure().replicas().contains(channel.source());
-        return channel.source().equals(target.key()) || !isStoppedWithDonorAsSource;
+        return channel.source().equals(target.key()) || !isStoppedBelowFormerSibling;
     }
 
     private Decision resume(InstanceKey key, ReplicationChannel channel, boolean shouldStartReplication) {

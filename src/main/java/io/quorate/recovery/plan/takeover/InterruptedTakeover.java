@@ -206,7 +206,8 @@ public final class InterruptedTakeover {
      */
     public Plan rollForward() {
         Plan plan = singleStepPlan(
-                "Set " + primary + " read-only", new Step.SetReadOnly(primary, /* readOnly= */ true, /* superReadOnly= */ true, STEP_TIMEOUT));
+                "Set " + primary + " read-only",
+                new Step.SetReadOnly(primary, /* readOnly= */ true, /* superReadOnly= */ true, STEP_TIMEOUT));
         Optional<ReplicationChannel> targetChannel = reachableInstance(target)
                 .flatMap(Instance::channel)
                 .filter(c -> c.source().equals(primary));
@@ -239,7 +240,7 @@ public final class InterruptedTakeover {
         return reachableInstance(primary)
                 .filter(oldPrimary -> policy.recovery().promotion().movesScheduledEvents())
                 .map(oldPrimary -> EventHandover.setEnabledPlan(
-                        server, oldPrimary.events().withStatus(ScheduledEvents.Status.HANDED_OVER), true))
+                        server, oldPrimary.events().namesWithStatus(ScheduledEvents.Status.HANDED_OVER), true))
                 .orElse(Plan.EMPTY);
     }
 

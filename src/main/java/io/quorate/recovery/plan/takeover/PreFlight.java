@@ -270,7 +270,7 @@ final class PreFlight {
                 String message = connection + " has had a write transaction open for "
                         + client.minDuration().toSeconds() + " s and is running a statement, which blocks setting "
                         + primary.key() + " read-only";
-                if (client.minDuration().compareTo(policy.window()) >= 0) {
+                if (client.minDuration().compareTo(policy.maxWriteOutage()) >= 0) {
                     addObstacle(RefusalCode.WRONG_STATE, message, remedyForClient);
                 } else {
                     notes.add(message);

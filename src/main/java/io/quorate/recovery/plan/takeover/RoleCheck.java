@@ -62,7 +62,7 @@ final class RoleCheck {
                         .filter(replica ->
                                 replica.isReplicating() && replica.semiSync().replicaEnabled())
                         .count();
-        checkChannel(takeoverProbe.channel());
+        checkChannel(takeoverProbe.channelPortability());
         checkSemiSync();
         events.blockingReason()
                 .ifPresentOrElse(
@@ -91,7 +91,7 @@ final class RoleCheck {
         obstacles.add(new Refusal(RefusalCode.WRONG_STATE, reason, remedy));
     }
 
-    private void checkChannel(TakeoverProbe.Channel channel) {
+    private void checkChannel(TakeoverProbe.ChannelPortability channel) {
         channel.problem()
                 .ifPresent(cause -> refuse(
                         "the replication settings of " + target.key() + " cannot be copied to " + primary.key() + ": "

@@ -71,12 +71,12 @@ public record TakeoverPlan(
         return !pair.oldPrimary().version().isMariaDb();
     }
 
-    public Duration window() {
-        return steps.window();
+    public Duration maxWriteOutage() {
+        return steps.maxWriteOutage();
     }
 
     public EventHandover events() {
-        return steps.events();
+        return steps.eventHandover();
     }
 
     /** Sets the old primary read-only, which starts the write outage. */
@@ -130,7 +130,7 @@ public record TakeoverPlan(
     public Plan preview() {
         List<Plan> parts = new ArrayList<>(movesBeforeSwitch);
         parts.add(events().disablePlan());
-        parts.add(setPrimaryReadOnly(steps.window()));
+        parts.add(setPrimaryReadOnly(steps.maxWriteOutage()));
         parts.add(steps.previewCatchUp());
         parts.add(makeTargetWritable());
         parts.add(detachTarget());

@@ -9,15 +9,15 @@ import java.time.Duration;
  *
  * @param recovery which replicas may be promoted
  * @param operations how replicas are moved
- * @param window the longest write outage, after which the primary is made writable again
+ * @param maxWriteOutage the longest write outage, after which the primary is made writable again
  *     ({@code GracefulTakeoverWindowMilliseconds})
  */
-public record TakeoverPolicy(RecoveryPolicy recovery, OperationPolicy operations, Duration window) {
+public record TakeoverPolicy(RecoveryPolicy recovery, OperationPolicy operations, Duration maxWriteOutage) {
 
     public static final TakeoverPolicy DEFAULT =
             new TakeoverPolicy(RecoveryPolicy.DEFAULT, OperationPolicy.DEFAULTS, Duration.ofSeconds(5));
 
     public TakeoverPolicy withRecoveryPolicy(RecoveryPolicy newRecovery) {
-        return new TakeoverPolicy(newRecovery, operations, window);
+        return new TakeoverPolicy(newRecovery, operations, maxWriteOutage);
     }
 }

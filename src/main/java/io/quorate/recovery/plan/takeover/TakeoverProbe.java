@@ -20,7 +20,7 @@ public record TakeoverProbe(
         List<BusyClient> busyClients,
         Optional<Boolean> acceptsReplicationAccount,
         Optional<String> runningRecovery,
-        Channel channel,
+        ChannelPortability channelPortability,
         Instant now) {
 
     /**
@@ -31,8 +31,9 @@ public record TakeoverProbe(
      * @param files paths of the files that the channel uses
      * @param hostOptions options that apply only to the target's host
      */
-    public record Channel(Optional<String> problem, List<String> files, List<String> hostOptions) {
-        public static final Channel PORTABLE = new Channel(Optional.empty(), List.of(), List.of());
+    public record ChannelPortability(Optional<String> problem, List<String> files, List<String> hostOptions) {
+        public static final ChannelPortability PORTABLE =
+                new ChannelPortability(Optional.empty(), List.of(), List.of());
     }
 
     public TakeoverProbe {

@@ -44,12 +44,12 @@ public final class TakeoverSteps {
         this.policy = policy;
     }
 
-    EventHandover events() {
+    EventHandover eventHandover() {
         return roleCheck.events();
     }
 
-    Duration window() {
-        return policy.window();
+    Duration maxWriteOutage() {
+        return policy.maxWriteOutage();
     }
 
     Plan setPrimaryReadOnly(Duration timeout) {
@@ -82,7 +82,7 @@ public final class TakeoverSteps {
                 ? requiredPlan(
                         "Apply the remaining transactions on " + target.key(),
                         primary.key(),
-                        new Step.AwaitSourceCatchUp(primary.key(), target.key(), policy.window()))
+                        new Step.AwaitSourceCatchUp(primary.key(), target.key(), policy.maxWriteOutage()))
                 : requiredPlan(
                         "Apply the remaining transactions on " + target.key(),
                         target.key(),
@@ -91,7 +91,7 @@ public final class TakeoverSteps {
                                 target.key(),
                                 targetChannel.name(),
                                 new Position.EndOfLog(primary.key()),
-                                policy.window()),
+                                policy.maxWriteOutage()),
                         new Step.StopReplication(target.key(), targetChannel.name(), Step.Threads.BOTH));
     }
 

@@ -67,7 +67,7 @@ public final class SettingsAdjustment implements Procedure {
 
     @Override
     public ProcedureResult run() {
-        Topology probedTopology = withRoleToRestore(probe());
+        Topology probedTopology = withCurrentRoleTag(probe());
         return plan(probedTopology)
                 .fold(
                         ready -> apply(ready.plan(), probedTopology),
@@ -92,7 +92,7 @@ public final class SettingsAdjustment implements Procedure {
      * had before a restart. The topology from the diagnosis may predate that tag. If the tag is not committed yet, its
      * value is derived from the server's last stored state.
      */
-    private Topology withRoleToRestore(Topology probedTopology) {
+    private Topology withCurrentRoleTag(Topology probedTopology) {
         ReplicatedState state = context.services().log().state();
         Optional<String> roleTag = Optional.ofNullable(state.metadata().tags().get(primary))
                 .map(tags -> tags.get(PrimaryRole.TAG))
@@ -119,7 +119,7 @@ public final class SettingsAdjustment implements Procedure {
                             annotations.maintenance(),
                             annotations.registeredRule(),
                             tags,
-                            annotations.unresolvedHost());
+                            annotations.advertisedHost());
                 });
     }
 

@@ -20,7 +20,7 @@ public final class PostHooks {
 
     private PostHooks() {}
 
-    static List<HookPoint> points(RecoveryKind kind, RecoveryRecord.Result result) {
+    static List<HookPoint> hookPointsFor(RecoveryKind kind, RecoveryRecord.Result result) {
         if (result.successor().isEmpty()) {
             return List.of(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
         }
@@ -43,7 +43,7 @@ public final class PostHooks {
      * The values for the hooks of the given point. The {@code POST_TAKE_PRIMARY} hooks get only the new and the old
      * primary.
      */
-    public static HookValues values(
+    public static HookValues hookValuesFor(
             HookPoint point, HookContext context, InstanceKey failedServer, RecoveryRecord.Result result) {
         return point == HookPoint.POST_TAKE_PRIMARY
                 ? new RoleSwap(context.uid(), result.successor().orElseThrow(), failedServer)
@@ -74,14 +74,14 @@ public final class PostHooks {
         journal.record(
                 "node " + recovery.node() + " stopped before confirming the post-recovery hooks; running them on "
                         + services.node() + ", so some may run twice");
-        RecoveryServices.Hooks hooks = services.hooks().ofSet(policy.hookSet());
-        for (HookPoint point : points(recovery.kind(), result)) {
+        RecoveryServices.Hooks hooks = services.hooks().forHookSet(policy.hookSet());
+        for (HookPoint point : hookPointsFor(recovery.kind(), result)) {
             if (lease.rejectionReason().isPresent()) {
                 return;
             }
             hooks.run(
                     point,
-                    values(point, context, recovery.failure().key(), result),
+                    hookValuesFor(point, context, recovery.failure().key(), result),
                     event -> event.timelineStep().ifPresent(journal::record));
         }
         var unused = services.log().propose(new CompleteHooks(recovery.uid()));

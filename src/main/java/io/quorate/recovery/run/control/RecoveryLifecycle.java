@@ -221,7 +221,9 @@ final class RecoveryLifecycle {
     private List<HookPoint> postHooks(RecoveryRecord.Result result) {
         boolean endedBeforePreFailoverHooks =
                 request.isTakeover() && result.successor().isEmpty() && !hasRunPreFailoverHooks;
-        return request.skipsHooks() || endedBeforePreFailoverHooks ? List.of() : PostHooks.points(kind(), result);
+        return request.skipsHooks() || endedBeforePreFailoverHooks
+                ? List.of()
+                : PostHooks.hookPointsFor(kind(), result);
     }
 
     /**
@@ -246,7 +248,7 @@ final class RecoveryLifecycle {
             try {
                 runHooks(
                                 point,
-                                PostHooks.values(
+                                PostHooks.hookValuesFor(
                                         point, values, request.failure().key(), result))
                         .onFailure(hookFailure -> failedHooks.add(hookFailure.reason()));
             } catch (RuntimeException e) {

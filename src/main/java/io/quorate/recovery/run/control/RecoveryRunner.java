@@ -210,14 +210,14 @@ public final class RecoveryRunner {
     }
 
     /**
-     * Like {@link #cancelMinorRecoveries}, but also reports a request for the same server whose detection hooks are
-     * still running.
+     * Like {@link #cancelNonPrimaryRecoveries}, but also reports a request for the same server whose detection hooks
+     * are still running.
      *
      * @return a description of the work that still blocks the new recovery and should end shortly; empty if there is
      *     none
      */
     public Optional<String> cancelAndFindObstacle(InstanceKey failedServer, String clusterName, RecoveryKind kind) {
-        Optional<String> minorRecoveryObstacle = cancelMinorRecoveries(failedServer, clusterName, kind);
+        Optional<String> minorRecoveryObstacle = cancelNonPrimaryRecoveries(failedServer, clusterName, kind);
         return requestsFor(failedServer)
                         .anyMatch(other -> history().recovery(other.uid()).isEmpty())
                 ? Optional.of(
@@ -231,7 +231,8 @@ public final class RecoveryRunner {
      *
      * @return a description of a cancelled recovery that the Raft log still shows as running; empty if there is none
      */
-    public Optional<String> cancelMinorRecoveries(InstanceKey failedServer, String clusterName, RecoveryKind kind) {
+    public Optional<String> cancelNonPrimaryRecoveries(
+            InstanceKey failedServer, String clusterName, RecoveryKind kind) {
         List<RecoveryRecord> minorRecoveries = history().running().stream()
                 .filter(other -> kind.replacesPrimary() && !other.kind().replacesPrimary())
                 .filter(other -> other.blocks(kind, failedServer, clusterName))

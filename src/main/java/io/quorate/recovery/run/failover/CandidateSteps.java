@@ -8,7 +8,9 @@ import io.quorate.operations.plan.Step;
 import io.quorate.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.recovery.run.RecoveryContext;
 
-/** Runs steps on the candidate of a {@link PrimaryFailover}, and excludes a server from promotion if a step fails on it. */
+/**
+ * Runs steps on the candidate of a {@link PrimaryFailover}, and excludes a server from promotion if a step fails on it.
+ */
 final class CandidateSteps {
 
     private final RecoveryContext context;
@@ -25,7 +27,9 @@ final class CandidateSteps {
         return evaluateReport(candidate, context.run(steps));
     }
 
-    /** Returns whether the steps succeeded. If they did not, the server on which they failed is excluded from promotion. */
+    /**
+     * Returns whether the steps succeeded. If they did not, the server on which they failed is excluded from promotion.
+     */
     boolean evaluateReport(Candidate candidate, PlanReport report) throws Aborted {
         state.progress.addParticipants(report);
         state.catchUpUndo.record(report);

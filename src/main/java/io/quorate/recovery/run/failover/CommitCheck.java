@@ -47,7 +47,7 @@ final class CommitCheck {
      * Describes a global read lock that blocks the new primary's commits; empty if there is none. Queries the server
      * only if it was blocked before its promotion.
      */
-    Optional<String> blockingLock(Measurement beforePromotion) {
+    Optional<String> describeBlockingLock(Measurement beforePromotion) {
         return Optional.ofNullable(beforePromotion.positions().get(primary))
                 .filter(position -> position.blockage().isPresent())
                 .flatMap(position -> Blockages.find(position, context))
@@ -60,7 +60,7 @@ final class CommitCheck {
      *
      * @param expectsReplicas whether a replica was just started below the primary, or may be started at any moment
      */
-    Optional<String> missingAcknowledgements(boolean expectsReplicas) {
+    Optional<String> describeMissingAcknowledgements(boolean expectsReplicas) {
         Deadline deadline = tasks.deadline(expectsReplicas ? REGISTRATION_TIMEOUT : Duration.ZERO);
         while (true) {
             Optional<Instance> server = probe();

@@ -64,7 +64,7 @@ final class ConnectionRecheck {
                 || request.inheritedIntent().isPresent()) {
             return Optional.empty();
         }
-        List<Replica> replicas = waitingReplicas(measurement);
+        List<Replica> replicas = replicasFailingToConnect(measurement);
         Instant lastHealthy = refusedAt.get().minus(PING_INTERVAL);
         if (replicas.stream().anyMatch(replica -> hasFailedSince(replica, lastHealthy))) {
             return Optional.empty();
@@ -76,7 +76,7 @@ final class ConnectionRecheck {
     }
 
     /** The replicas that fail to connect to the primary, lowest latency first. */
-    private List<Replica> waitingReplicas(Measurement measurement) {
+    private List<Replica> replicasFailingToConnect(Measurement measurement) {
         InstanceKey primary = context.request().failure().key();
         return context.request().topology().replicasOf(primary).stream()
                 .sorted(Comparator.comparing(member -> member.observation().latency()))

@@ -201,13 +201,13 @@ final class FailedPrimary {
      *
      * @return whether this method waited; the replicas' positions must then be read again
      */
-    boolean waitIfOnlyStalled(Measurement frozenMeasurement) {
+    boolean waitIfOnlyStalled(Measurement positionsAfterIoStop) {
         if (request.isForced() || request.primaryMayBeRunning()) {
             return false;
         }
         Set<InstanceKey> stoppedReplicas =
-                new HashSet<>(frozenMeasurement.positions().keySet());
-        stoppedReplicas.removeAll(frozenMeasurement.connectingReplicas());
+                new HashSet<>(positionsAfterIoStop.positions().keySet());
+        stoppedReplicas.removeAll(positionsAfterIoStop.connectingReplicas());
         Instant now = tasks.instant();
         Optional<Instant> earliestPromotion = StallPolicy.earliestPromotionTime(
                         request.topology(),
@@ -226,12 +226,12 @@ final class FailedPrimary {
     }
 
     /** Waits until a node in the primary's data center, which may be isolated, has had time to fence the primary. */
-    void awaitIsolationFence(Measurement frozenMeasurement) {
+    void waitForIsolatedPrimaryToBeFenced(Measurement positionsAfterIoStop) {
         long millis = IsolationWait.of(
                         currentPolicy().values(),
                         request.topology(),
                         key,
-                        frozenMeasurement.positions().keySet())
+                        positionsAfterIoStop.positions().keySet())
                 .minusNanos(tasks.nanoTime() - startedNanos)
                 .toMillis();
         if (millis > 0) {

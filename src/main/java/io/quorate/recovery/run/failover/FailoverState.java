@@ -88,7 +88,7 @@ final class FailoverState {
     }
 
     /** Replaces the replicas' positions and blockages with those that were read while a catch-up was stalled. */
-    void continueFrom(Measurement latestMeasurement) {
+    void replaceMeasurement(Measurement latestMeasurement) {
         measurement = latestMeasurement;
         blockedReplicas.clear();
         latestMeasurement

@@ -56,10 +56,10 @@ final class LastCommitWait {
      * Waits for the last commits, and returns a copy of {@code failure} that records them. If the primary does not
      * answer, no more events can arrive, so {@code failure} is returned unchanged.
      *
-     * @param hasAnswered whether the primary has just answered; if false, this method pings it first
+     * @param hasPrimaryAnswered whether the primary has just answered; if false, this method pings it first
      */
-    PrimaryFailure await(PrimaryFailure failure, boolean hasAnswered) {
-        if (!hasAnswered && !context.failedServerPing().isReachable()) {
+    PrimaryFailure await(PrimaryFailure failure, boolean hasPrimaryAnswered) {
+        if (!hasPrimaryAnswered && !context.failedServerPing().isReachable()) {
             return failure;
         }
         Optional<LastWrites> lastWrites = readLastWrites(failure.failed());

@@ -22,15 +22,15 @@ final class LateReturnWatch implements AutoCloseable {
 
     private final RecoveryContext context;
     private final FailedPrimary oldPrimary;
-    private final InstanceKey key;
+    private final InstanceKey oldPrimaryKey;
     private final Plan setReadOnlyPlan;
     private volatile boolean isClosed;
-    private volatile boolean hasIntervened;
+    private volatile boolean hasAttemptedFence;
 
     private LateReturnWatch(RecoveryContext context, FailedPrimary oldPrimary, Plan setReadOnlyPlan) {
         this.context = context;
         this.oldPrimary = oldPrimary;
-        this.key = context.request().failure().key();
+        this.oldPrimaryKey = context.request().failure().key();
         this.setReadOnlyPlan = setReadOnlyPlan;
     }
 
@@ -45,35 +45,35 @@ final class LateReturnWatch implements AutoCloseable {
             return;
         }
         try {
-            if (isOldPrimaryWritable() && tryBeginIntervention()) {
-                context.record("the primary came back too late: " + key + " is reachable again");
+            if (isOldPrimaryWritable() && tryBeginFenceAttempt()) {
+                context.record("the primary came back too late: " + oldPrimaryKey + " is reachable again");
                 // A failed attempt is repeated by the next check.
                 var unused =
                         new FenceAttempt(context.services(), setReadOnlyPlan, context.lease(), context::record).run();
             }
         } catch (RuntimeException e) {
-            LOG.warn("Failed to check whether {} is back; retrying", key, e);
+            LOG.warn("Failed to check whether {} is back; retrying", oldPrimaryKey, e);
         }
         context.tasks().schedule(INTERVAL, this::check);
     }
 
     private boolean isOldPrimaryWritable() {
         return oldPrimary.isReachable()
-                && context.probe(key, PROBE_TIMEOUT)
+                && context.probe(oldPrimaryKey, PROBE_TIMEOUT)
                         .filter(server -> !server.isReadOnly())
                         .isPresent();
     }
 
-    private synchronized boolean tryBeginIntervention() {
+    private synchronized boolean tryBeginFenceAttempt() {
         if (!isClosed) {
-            hasIntervened = true;
+            hasAttemptedFence = true;
         }
         return !isClosed;
     }
 
     /** Whether the old primary may have been set read-only. Does not change once the watch is closed. */
-    boolean hasIntervened() {
-        return hasIntervened;
+    boolean hasAttemptedFence() {
+        return hasAttemptedFence;
     }
 
     @Override

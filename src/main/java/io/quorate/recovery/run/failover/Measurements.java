@@ -60,7 +60,7 @@ final class Measurements {
                         : Stream.empty())
                 .collect(Collectors.toSet());
         return status.channels().stream()
-                .map(channel -> appliedChannels.contains(channel.name()) ? channel.withAllExecuted() : channel)
+                .map(channel -> appliedChannels.contains(channel.name()) ? channel.withRelayLogFullyApplied() : channel)
                 .toList();
     }
 

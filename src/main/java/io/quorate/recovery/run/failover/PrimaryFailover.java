@@ -54,14 +54,14 @@ public final class PrimaryFailover implements Procedure {
     private final RecoveryRequest request;
     private final Tasks tasks;
     private final DeadPrimaryPlanner planner;
-    private final IntentWriter intent;
+    private final IntentWriter intentWriter;
     private final FailedPrimary oldPrimary;
     private final LivePrimary livePrimary;
     private final BlockedCandidates blockedCandidates;
     private final UnavailableTransactions unavailableTransactions;
     private final PhaseTimer phaseTimer;
     private final FailoverState state;
-    private final CandidateSteps steps;
+    private final CandidateSteps candidateSteps;
     private final Resumption resumption;
     private final FailoverUndo undo;
 
@@ -70,15 +70,15 @@ public final class PrimaryFailover implements Procedure {
         this.request = context.request();
         this.tasks = context.tasks();
         this.planner = new DeadPrimaryPlanner(context.policy());
-        this.intent = new IntentWriter(context);
+        this.intentWriter = new IntentWriter(context);
         this.state = new FailoverState(context);
         this.oldPrimary = new FailedPrimary(context);
         this.livePrimary = new LivePrimary(context, planner, state.progress);
         this.blockedCandidates = new BlockedCandidates(context, planner);
         this.unavailableTransactions = new UnavailableTransactions(planner);
         this.phaseTimer = new PhaseTimer(context);
-        this.steps = new CandidateSteps(context, planner, state);
-        this.resumption = new Resumption(context, planner, intent, state, steps);
+        this.candidateSteps = new CandidateSteps(context, planner, state);
+        this.resumption = new Resumption(context, planner, intentWriter, state, candidateSteps);
         this.undo = new FailoverUndo(context, state, livePrimary, phaseTimer);
     }
 
@@ -142,7 +142,7 @@ public final class PrimaryFailover implements Procedure {
                 state.failure.withTopology(QueryRetry.run(context, state.failure.topology(), state.failure.failed()));
         if (planner.prepare(state.failure) instanceof Freeze expectedFreeze) {
             // Propose the intent now, so that its commit overlaps the reads below.
-            intent.proposeStop(expectedFreeze.stoppedReplicas());
+            intentWriter.proposeStop(expectedFreeze.stoppedReplicas());
         }
 
         Measurement measurement = new ReplicaReader(context, planner).read(state.failure);
@@ -154,7 +154,8 @@ public final class PrimaryFailover implements Procedure {
                 Blockages.findAndRecord(measurement.positions().values(), context));
         state.failure = state.failure.withReprobedPositions(
                 measurement.withBlockages(state.blockedReplicas).positions());
-        Optional<String> evidence = tasks.await(returnCheck).or(() -> oldPrimary.recheckReplicas(measurement, intent));
+        Optional<String> evidence =
+                tasks.await(returnCheck).or(() -> oldPrimary.recheckReplicas(measurement, intentWriter));
 
         Preparation preparation = planner.prepare(state.failure);
         state.freeze = preparation instanceof Freeze plannedFreeze
@@ -176,7 +177,7 @@ public final class PrimaryFailover implements Procedure {
 
     /** Waits until the latest intent is in the Raft log: the next leader must know of a change before it is made. */
     private void awaitIntent() throws Aborted {
-        Aborted.throwIfInterrupted(tasks.await(intent.committed()));
+        Aborted.throwIfInterrupted(tasks.await(intentWriter.committed()));
     }
 
     /** A primary that is replaced while it may be running is set read-only, and its last commits get time to arrive. */
@@ -281,7 +282,7 @@ public final class PrimaryFailover implements Procedure {
         phaseTimer.enter(FailoverPhase.CATCH_UP);
         unavailableTransactions.remember(state.measurement);
         // Propose the intent now; its commit is awaited just before the promotion.
-        intent.proposePromotion(state.freeze.stoppedReplicas(), candidate.key());
+        intentWriter.proposePromotion(state.freeze.stoppedReplicas(), candidate.key());
         context.recordAll(describeChoice(candidate.plan));
 
         FailedPrimary.ReturnPoll poll = oldPrimary.pollForReturn();
@@ -303,10 +304,10 @@ public final class PrimaryFailover implements Procedure {
         if (!report.ranToCompletion() && measurementAfterStall.isPresent()) {
             state.progress.addParticipants(report);
             state.catchUpUndo.record(report);
-            state.continueFrom(measurementAfterStall.get());
+            state.replaceMeasurement(measurementAfterStall.get());
             return false;
         }
-        if (!steps.evaluateReport(candidate, report)) {
+        if (!candidateSteps.evaluateReport(candidate, report)) {
             return false;
         }
         new AppliedPositionReplanner(context, planner)
@@ -339,7 +340,7 @@ public final class PrimaryFailover implements Procedure {
     private boolean fence(Candidate candidate) throws Aborted {
         phaseTimer.enter(FailoverPhase.FENCE);
         if (!livePrimary.hasStoppedWrites()) {
-            oldPrimary.awaitIsolationFence(state.measurement);
+            oldPrimary.waitForIsolatedPrimaryToBeFenced(state.measurement);
         }
         Optional<String> veto = oldPrimary.runFencingHooks(candidate.key());
         if (veto.isPresent()) {
@@ -361,7 +362,7 @@ public final class PrimaryFailover implements Procedure {
         Plan readPlan = Plan.of(Stage.of(
                 "Check that " + key + " has all transactions",
                 ServerSteps.of(key, ServerSteps.FailurePolicy.ABORT, new Step.ReadPositions(key))));
-        if (!steps.run(candidate, readPlan)) {
+        if (!candidateSteps.run(candidate, readPlan)) {
             return false;
         }
         ReplicationStatus status =
@@ -369,7 +370,7 @@ public final class PrimaryFailover implements Procedure {
         ReplicaPosition position = new ReplicaPosition(key, status.channels(), status.executed());
         Optional<String> shortfall = planner.describeShortfall(state.failure, state.measurement, position);
         if (shortfall.isPresent()) {
-            steps.recordNotPromoted(key + ": " + shortfall.get());
+            candidateSteps.recordNotPromoted(key + ": " + shortfall.get());
             state.measurement = state.measurement.withExcludedCandidate(key, shortfall.get());
             return false;
         }
@@ -382,7 +383,7 @@ public final class PrimaryFailover implements Procedure {
                     candidate.lossDescription.get() + " (FailMasterPromotionOnKnownLoss); no replica is promoted");
         }
         awaitIntent();
-        return steps.run(candidate, candidate.plan.promotion());
+        return candidateSteps.run(candidate, candidate.plan.promotion());
     }
 
     // Make writable
@@ -416,12 +417,12 @@ public final class PrimaryFailover implements Procedure {
         try (watch) {
             report = context.run(candidate.plan.makeWritable());
         }
-        if (!report.ranToCompletion() && watch.hasIntervened()) {
+        if (!report.ranToCompletion() && watch.hasAttemptedFence()) {
             state.recordError(
                     state.failure.failed() + " came back while " + candidate.key()
                             + " may have been writable, so Quorate tried to set it read-only. If no replica is promoted, compare the two servers and run set-writeable on one of them");
         }
-        return steps.evaluateReport(candidate, report);
+        return candidateSteps.evaluateReport(candidate, report);
     }
 
     // Repoint

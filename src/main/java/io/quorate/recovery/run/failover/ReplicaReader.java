@@ -28,7 +28,7 @@ final class ReplicaReader {
      * semi-sync replica gets the whole statement timeout, because it may hold the only copy of an acknowledged commit.
      */
     Measurement read(PrimaryFailure failure) {
-        Plan readPlan = planner.probeReplicas(failure);
+        Plan readPlan = planner.planPositionReads(failure);
         boolean usesSemiSync = semiSyncOf(failure, failure.failed()).sourceEnabled();
         List<ServerGateway> asyncReplicas = readPlan.servers().stream()
                 .filter(replica ->

@@ -138,7 +138,9 @@ final class Repointing {
                 .filter(SemiSync::sourceEnabled);
         // In a resumed recovery, neither the plan nor the topology shows whether the promotion has enabled semi-sync,
         // so the tag is always set.
-        if (oldSemiSync.isEmpty() || !context.policy().promotion().isApplied() || !(isResumed() || isSemiSyncOff())) {
+        if (oldSemiSync.isEmpty()
+                || !context.policy().promotion().appliesMySqlPromotion()
+                || !(isResumed() || isSemiSyncOff())) {
             return;
         }
         context.propose(List.of(new MetadataChange.PutTag(
@@ -158,7 +160,7 @@ final class Repointing {
      * semi-sync is off and no lock blocked the successor before its promotion.
      */
     private CompletionStage<List<String>> startCommitCheck(ReplicaMoves.MoveOutcome moveOutcome) {
-        if (!context.policy().promotion().isApplied()) {
+        if (!context.policy().promotion().appliesMySqlPromotion()) {
             return CompletableFuture.completedFuture(List.of());
         }
         boolean mayUseSemiSync = isResumed() || !isSemiSyncOff();
@@ -168,9 +170,9 @@ final class Repointing {
                         .anyMatch(context.services().activity()::isMoving);
         CommitCheck check = new CommitCheck(context, successor);
         return tasks.fork(() -> {
-            Optional<String> problem = check.blockingLock(measurement);
+            Optional<String> problem = check.describeBlockingLock(measurement);
             if (problem.isEmpty() && mayUseSemiSync) {
-                problem = check.missingAcknowledgements(expectsReplicas);
+                problem = check.describeMissingAcknowledgements(expectsReplicas);
             }
             problem.ifPresent(context::record);
             return problem.stream().toList();
@@ -281,7 +283,7 @@ final class Repointing {
                 .flatMap(replica -> replica.steps().stream())
                 .flatMap(step -> step instanceof Step.ChangeSource change
                                 && change.position().equals(binlogEnd)
-                        ? frozenChannel(change)
+                        ? channelAtIoThreadStop(change)
                         : Stream.empty())
                 .findFirst()
                 .flatMap(channel -> context.lastReadBinlogEnd(successor)
@@ -292,7 +294,7 @@ final class Repointing {
                         .put(context.request().uid(), point));
     }
 
-    private Stream<ReplicationChannel> frozenChannel(Step.ChangeSource change) {
+    private Stream<ReplicationChannel> channelAtIoThreadStop(Step.ChangeSource change) {
         return Stream.ofNullable(measurement.positions().get(change.key()))
                 .flatMap(position -> position.channels().stream())
                 .filter(channel -> channel.name().equals(change.channel()));
@@ -309,7 +311,7 @@ final class Repointing {
     /** Enables on the successor the scheduled events that ran on the old primary. */
     private void enableEvents() {
         RecoveryPolicy.Promotion promotion = context.policy().promotion();
-        if (!promotion.isApplied() || !promotion.movesScheduledEvents()) {
+        if (!promotion.appliesMySqlPromotion() || !promotion.movesScheduledEvents()) {
             return;
         }
         failure.topology()
@@ -335,10 +337,10 @@ final class Repointing {
      */
     private List<String> describeMissingCommits() {
         List<InstanceKey> restartedReplicas = RestartedReplicas.of(failure).replicaKeys();
-        Predicate<Member> isAccountedFor = replica -> replica.isLastCheckValid()
+        Predicate<Member> isReachableAndIntact = replica -> replica.isLastCheckValid()
                 && !plan.lostReplicas().containsKey(replica.key())
                 && !restartedReplicas.contains(replica.key());
-        if (StallPolicy.needsAcknowledgementFrom(failure.topology(), failure.failed(), isAccountedFor)) {
+        if (StallPolicy.needsAcknowledgementFrom(failure.topology(), failure.failed(), isReachableAndIntact)) {
             return List.of();
         }
         if (plan.leavesTransactionsBehind()) {

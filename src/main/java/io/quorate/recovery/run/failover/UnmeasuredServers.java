@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 
 /**
  * Checks whether a server holds transactions of the old primary that the successor lacks. Covers the servers whose
- * positions were unknown to the planner: replicas of replicas, and replicas that failed during the failover. A replica can be ahead of its
- * source if the source lost its last transactions in a restart.
+ * positions were unknown to the planner: replicas of replicas, and replicas that failed during the failover. A replica
+ * can be ahead of its source if the source lost its last transactions in a restart.
  *
  * <p>The check needs GTIDs. It probes the servers, so it also works in a resumed or repeated failover.
  */

@@ -4,7 +4,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.executor.ServerStepsReport;
-import io.quorate.recovery.plan.relocation.Round;
+import io.quorate.recovery.plan.relocation.RelocationRound;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,11 +16,11 @@ import java.util.stream.Collectors;
 /** The rounds of a relocation so far, and the new source of each replica that has moved. */
 final class MoveHistory {
 
-    private final List<Round> rounds = new ArrayList<>();
+    private final List<RelocationRound> rounds = new ArrayList<>();
     private final List<InstanceKey> replacements = new ArrayList<>();
     private final Map<InstanceKey, InstanceKey> newSourceByReplica = new TreeMap<>();
 
-    List<Round> rounds() {
+    List<RelocationRound> rounds() {
         return rounds;
     }
 
@@ -28,7 +28,7 @@ final class MoveHistory {
         return newSourceByReplica.size();
     }
 
-    void add(Round round, PlanReport report) {
+    void add(RelocationRound round, PlanReport report) {
         rounds.add(round);
         movedReplicas(report).forEach(key -> newSourceByReplica.put(key, round.target()));
         if (round.movesReplacement()) {
@@ -37,7 +37,7 @@ final class MoveHistory {
     }
 
     /** Adds a replica that was already moved by the interrupted recovery that is now being resumed. */
-    void addInherited(InstanceKey replica, Topology topology) {
+    void addAlreadyMoved(InstanceKey replica, Topology topology) {
         topology.sourceOf(replica).ifPresent(source -> newSourceByReplica.put(replica, source.key()));
     }
 

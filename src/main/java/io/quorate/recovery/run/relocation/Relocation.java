@@ -12,8 +12,8 @@ import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.recovery.plan.ReplicaPosition;
 import io.quorate.recovery.plan.relocation.RelocationPlanner;
+import io.quorate.recovery.plan.relocation.RelocationRound;
 import io.quorate.recovery.plan.relocation.RelocationState;
-import io.quorate.recovery.plan.relocation.Round;
 import io.quorate.recovery.run.Blockages;
 import io.quorate.recovery.run.HookContexts;
 import io.quorate.recovery.run.IntentWriter;
@@ -47,7 +47,7 @@ public final class Relocation implements Procedure {
     private final Tasks tasks;
     private final RelocationPlanner planner;
     private final RelocationState diagnosedState;
-    private final IntentWriter intent;
+    private final IntentWriter intentWriter;
     private final ReplicaMoves moves;
     private final Progress progress = new Progress();
     private final MoveHistory history = new MoveHistory();
@@ -69,7 +69,7 @@ public final class Relocation implements Procedure {
                 context.policy().lostServers(),
                 context.policy().constraints().lastResort(),
                 context.startedAt());
-        this.intent = new IntentWriter(context);
+        this.intentWriter = new IntentWriter(context);
         this.moves = new ReplicaMoves(context, ReplicaMoves.GraceScope.UNTIL_STOPPED);
     }
 
@@ -94,32 +94,32 @@ public final class Relocation implements Procedure {
         Optional<List<InstanceKey>> inheritedReplicas =
                 context.request().inheritedIntent().map(RecoveryIntent::stoppedReplicas);
         // Propose the intent now, so that its commit overlaps the probes.
-        intent.proposeStop(inheritedReplicas.orElseGet(() -> diagnosedState
+        intentWriter.proposeStop(inheritedReplicas.orElseGet(() -> diagnosedState
                 .withRestartableReplicas(diagnosedState, List.of())
                 .runningReplicas()));
 
-        CompletionStage<Boolean> isBack = tasks.fork(
+        CompletionStage<Boolean> isFailedServerBack = tasks.fork(
                 () -> !wasReachableAtDiagnosis() && context.failedServerPing().isReachable());
         RelocationState probedState = probe();
-        Optional<String> evidence = tasks.await(isBack)
+        Optional<String> evidenceOfReturn = tasks.await(isFailedServerBack)
                 ? Optional.of(diagnosedState.failed() + " is reachable again")
                 : probedState
                         .replicaReconnectedSince(diagnosedState)
                         .map(replica -> replica + " is connected to " + diagnosedState.failed() + " again");
-        if (evidence.isPresent()) {
-            return unsuccessful(
-                    "the server came back before anything was done: " + evidence.get() + "; nothing was changed");
+        if (evidenceOfReturn.isPresent()) {
+            return unsuccessful("the server came back before anything was done: " + evidenceOfReturn.get()
+                    + "; nothing was changed");
         }
         RelocationState state =
                 probedState.withRestartableReplicas(diagnosedState, inheritedReplicas.orElse(List.of()));
         recordBlockedReplicas(probedState);
-        Optional<String> commitError = tasks.await(intent.committed());
+        Optional<String> commitError = tasks.await(intentWriter.committed());
         if (commitError.isPresent()) {
             return interrupted(commitError.get());
         }
-        finishInheritedMoves(state, inheritedReplicas.orElse(List.of()));
+        finishInterruptedMoves(state, inheritedReplicas.orElse(List.of()));
 
-        for (Optional<Round> round = nextRound(state); round.isPresent(); round = nextRound(state)) {
+        for (Optional<RelocationRound> round = nextRound(state); round.isPresent(); round = nextRound(state)) {
             PlanReport report = move(round.get());
             if (report.guardRejection().isPresent()) {
                 // Restart the replicas that this round stopped, because no other recovery does so after a cancellation.
@@ -166,21 +166,21 @@ public final class Relocation implements Procedure {
     }
 
     /** Counts the replicas that an interrupted recovery has moved, and starts those that it left stopped. */
-    private void finishInheritedMoves(RelocationState state, List<InstanceKey> replicas) {
-        InheritedMoves inheritedMoves = new InheritedMoves(state.topology(), state.failed());
-        inheritedMoves.alreadyReplicating(replicas).forEach(key -> history.addInherited(key, state.topology()));
-        PlanReport report =
-                context.run(inheritedMoves.restartPlan(replicas, state.policy().replicaTimeout()));
+    private void finishInterruptedMoves(RelocationState state, List<InstanceKey> replicas) {
+        InterruptedMoves interruptedMoves = new InterruptedMoves(state.topology(), state.failed());
+        interruptedMoves.alreadyReplicating(replicas).forEach(key -> history.addAlreadyMoved(key, state.topology()));
+        PlanReport report = context.run(
+                interruptedMoves.restartPlan(replicas, state.policy().replicaTimeout()));
         progress.addParticipants(report);
-        MoveHistory.movedReplicas(report).forEach(key -> history.addInherited(key, state.topology()));
+        MoveHistory.movedReplicas(report).forEach(key -> history.addAlreadyMoved(key, state.topology()));
     }
 
-    private Optional<Round> nextRound(RelocationState state) {
+    private Optional<RelocationRound> nextRound(RelocationState state) {
         return planner.next(state.withSkippedReplicas(blockedReplicas.keySet()), history.rounds())
                 .or(() -> planner.next(state, history.rounds()));
     }
 
-    private PlanReport move(Round round) {
+    private PlanReport move(RelocationRound round) {
         context.record(round.describe());
         ReplicaMoves.MoveOutcome moveOutcome = moves.run(round.plan(), blockedReplicas);
         pendingRetries.putAll(moveOutcome.deferred());
@@ -194,7 +194,7 @@ public final class Relocation implements Procedure {
      * Records the round's failures, and returns the state for the next round. That round skips the replicas that have
      * moved, will be retried in the background, or have an unknown source.
      */
-    private RelocationState afterRound(Round round, PlanReport report, RelocationState state) {
+    private RelocationState afterRound(RelocationRound round, PlanReport report, RelocationState state) {
         for (ServerStepsReport failedSteps : report.failures()) {
             context.record("not moved: " + failedSteps.describeState());
             progress.addError(failedSteps.describeState());

@@ -39,10 +39,10 @@ final class CatchUpTrial {
             if (deadline.isExpired()) {
                 return Optional.of(plan.target() + " cannot keep up: for "
                         + deadline.limit().toSeconds() + " s it has failed to catch up with " + plan.primary()
-                        + " within " + policy.window().toMillis() + " ms");
+                        + " within " + policy.maxWriteOutage().toMillis() + " ms");
             }
             catchUpTime = measureCatchUpTime(deadline.remaining());
-        } while (catchUpTime.compareTo(policy.window().dividedBy(2)) > 0);
+        } while (catchUpTime.compareTo(policy.maxWriteOutage().dividedBy(2)) > 0);
         context.record(
                 plan.target() + " caught up with " + plan.primary() + " within " + catchUpTime.toMillis() + " ms");
         return Optional.empty();
@@ -55,13 +55,13 @@ final class CatchUpTrial {
         Deadline deadline = context.tasks().deadline(limit);
         Optional<GtidSet> executed = primary.readStatus().executed();
         if (plan.isByGtid() && executed.isPresent()) {
-            return target.awaitExecuted(executed.get(), limit) ? deadline.elapsed() : policy.window();
+            return target.awaitExecuted(executed.get(), limit) ? deadline.elapsed() : policy.maxWriteOutage();
         }
         Optional<BinlogCoordinates> binlogEnd = primary.readBinlogEnd();
         while (binlogEnd.isPresent() && !deadline.isExpired() && !hasReached(target, binlogEnd.get())) {
             context.tasks().sleep(POLL_INTERVAL);
         }
-        return deadline.isExpired() ? policy.window() : deadline.elapsed();
+        return deadline.isExpired() ? policy.maxWriteOutage() : deadline.elapsed();
     }
 
     private boolean hasReached(ServerGateway target, BinlogCoordinates binlogEnd) throws ServerException {

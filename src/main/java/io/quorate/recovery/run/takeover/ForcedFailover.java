@@ -114,6 +114,7 @@ final class ForcedFailover {
     RecoveryRequest request(String uid) {
         FailureSummary summary =
                 command.summary(primary(), topology, "an operator requested the failover of " + primary(), List.of());
-        return RecoveryRequest.forced(uid, summary, RecoveryKind.PRIMARY, topology, command.designated(), /* skipsHooks= */ false);
+        return RecoveryRequest.forced(
+                uid, summary, RecoveryKind.PRIMARY, topology, command.designated(), /* skipsHooks= */ false);
     }
 }

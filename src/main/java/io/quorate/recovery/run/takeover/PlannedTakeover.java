@@ -197,15 +197,15 @@ final class PlannedTakeover implements Procedure {
 
     private Deadline beginWriteOutage() {
         context.record("stopping writes: " + plan.primary() + " is set read-only for at most "
-                + policy.window().toMillis() + " ms");
-        Deadline outage = tasks.deadline(policy.window());
+                + policy.maxWriteOutage().toMillis() + " ms");
+        Deadline outage = tasks.deadline(policy.maxWriteOutage());
         writeOutage = outage;
         return outage;
     }
 
     /** Returns the GTIDs that the primary has executed; empty without GTIDs. */
     private Optional<GtidSet> setPrimaryReadOnly() throws Aborted {
-        PlanReport report = run(plan.setPrimaryReadOnly(policy.window()));
+        PlanReport report = run(plan.setPrimaryReadOnly(policy.maxWriteOutage()));
         // If the step was interrupted, the statement was never sent, so there are no writes to restore.
         abortIfInterrupted(report.guardRejection());
         abortIfFailed(report);

@@ -156,7 +156,7 @@ final class TakeoverPreflight {
      * Reads the target's channel settings and account. They are copied to the old primary only after the target has
      * become writable, when a problem could no longer stop the takeover, so they are checked now.
      */
-    private TakeoverProbe.Channel readTargetChannel(TakeoverPair pair) {
+    private TakeoverProbe.ChannelPortability readTargetChannel(TakeoverPair pair) {
         ChannelSettings settings = connections.to(pair.target().key()).channelSettings();
         String name = pair.targetChannel().name();
         try {
@@ -168,12 +168,12 @@ final class TakeoverPreflight {
                         .orElse(Optional.of("no replication account was found"));
             }
             Map<ChannelOption, String> options = settings.readOptions(name);
-            return new TakeoverProbe.Channel(
+            return new TakeoverProbe.ChannelPortability(
                     problem,
                     describe(options, ChannelOption::isPath),
                     describe(options, ChannelOption::isHostSpecific));
         } catch (ServerException e) {
-            return new TakeoverProbe.Channel(Optional.of(e.failure().message()), List.of(), List.of());
+            return new TakeoverProbe.ChannelPortability(Optional.of(e.failure().message()), List.of(), List.of());
         }
     }
 
@@ -272,7 +272,7 @@ final class TakeoverPreflight {
     private boolean blocksReadOnly(BusyClient client) {
         return switch (client.activity()) {
             case TABLE_LOCKS -> true;
-            case WRITES -> client.minDuration().compareTo(policy.window()) >= 0;
+            case WRITES -> client.minDuration().compareTo(policy.maxWriteOutage()) >= 0;
             case IDLE_TRANSACTION -> false;
         };
     }

@@ -115,7 +115,7 @@ public final class TakeoverService {
         return PlanPreview.of(
                 plan.target() + " takes over from " + plan.primary() + " (" + String.join("; ", reasons)
                         + "); writes are unavailable for at most "
-                        + plan.window().toMillis() + " ms",
+                        + plan.maxWriteOutage().toMillis() + " ms",
                 plan.preview(),
                 currentTopology,
                 plan.prediction(),
@@ -135,8 +135,8 @@ public final class TakeoverService {
             return earlyOutcome.get();
         }
         InstanceKey primary = failover.primary();
-        Supplier<Optional<String>> cancelBlockingRecoveries =
-                () -> runner.cancelMinorRecoveries(primary, command.topology().name(), RecoveryKind.PRIMARY);
+        Supplier<Optional<String>> cancelBlockingRecoveries = () ->
+                runner.cancelNonPrimaryRecoveries(primary, command.topology().name(), RecoveryKind.PRIMARY);
         if (cancelBlockingRecoveries.get().isPresent()) {
             Optional<String> obstacle = awaitCancellation(cancelBlockingRecoveries);
             if (obstacle.isPresent()) {

@@ -28,7 +28,7 @@ final class TargetChecks {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration MIN_RESTART_DURATION = Duration.ofMillis(100);
-    private static final Duration PRIMARY_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration PRIMARY_QUERY_TIMEOUT = Duration.ofMillis(500);
 
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(200);
     private static final Duration PROBE_RETRY_TIMEOUT = Duration.ofSeconds(10);
@@ -110,7 +110,7 @@ final class TargetChecks {
         // After a restart, the first query may only find the connection broken.
         for (int attempt = 0; attempt < 2; attempt++) {
             try {
-                return !TimedQuery.run(context, plan.primary(), PRIMARY_TIMEOUT, ServerGateway::readStatus)
+                return !TimedQuery.run(context, plan.primary(), PRIMARY_QUERY_TIMEOUT, ServerGateway::readStatus)
                         .isReadOnly();
             } catch (TimeoutException e) {
                 return false;

@@ -39,13 +39,13 @@ final class WriteRestore {
     private final RecoveryContext context;
     private final TakeoverPlan plan;
     private final Progress progress;
-    private final Deadline outage;
+    private final Deadline outageDeadline;
 
-    WriteRestore(RecoveryContext context, TakeoverPlan plan, Progress progress, Deadline outage) {
+    WriteRestore(RecoveryContext context, TakeoverPlan plan, Progress progress, Deadline outageDeadline) {
         this.context = context;
         this.plan = plan;
         this.progress = progress;
-        this.outage = outage;
+        this.outageDeadline = outageDeadline;
     }
 
     /**
@@ -81,10 +81,10 @@ final class WriteRestore {
     }
 
     private Optional<String> reasonToStop() {
-        Duration timeLimit = outage.limit().plus(GRACE_WITHOUT_LEASE);
+        Duration timeLimit = outageDeadline.limit().plus(GRACE_WITHOUT_LEASE);
         return context.lease()
                 .rejectionReason()
-                .filter(leaseLossReason -> outage.elapsed().compareTo(timeLimit) >= 0 || !areRolesUnchanged());
+                .filter(leaseLossReason -> outageDeadline.elapsed().compareTo(timeLimit) >= 0 || !areRolesUnchanged());
     }
 
     /** Whether the target is still a read-only replica of the primary, and the primary does not replicate. */
@@ -109,7 +109,7 @@ final class WriteRestore {
         String message = plan.pair().oldPrimary().isReadOnly()
                 ? describeReadOnly(plan.primary())
                 : plan.primary() + " is writable again after "
-                        + outage.elapsed().toMillis() + " ms";
+                        + outageDeadline.elapsed().toMillis() + " ms";
         context.record(message);
         return reason + "; " + message;
     }
@@ -124,7 +124,7 @@ final class WriteRestore {
      * takeover, because once the takeover has ended, another recovery may set the server read-only on purpose.
      */
     private void repeatAfterPendingStatement() {
-        Duration wait = outage.limit().plus(PENDING_STATEMENT_MARGIN).minus(outage.elapsed());
+        Duration wait = outageDeadline.limit().plus(PENDING_STATEMENT_MARGIN).minus(outageDeadline.elapsed());
         if (!wait.isNegative()) {
             context.tasks().sleep(wait);
         }

@@ -34,10 +34,10 @@ class AnalysisRoutesTest {
 
     @BeforeEach
     void failPrimary() {
-        List<Diagnosis> diagnosesBeforeFailure = diagnose(SampleServers.shop());
+        List<Diagnosis> diagnosesBeforeFailure = diagnose(SampleServers.shopTopology());
         List<Diagnosis> diagnosesAfterFailure = diagnose(DEAD_PRIMARY_TOPOLOGY);
         AnalysisChangelog changelog = AnalysisChangelog.EMPTY
-                .updatedWith(SampleServers.shop(), diagnosesBeforeFailure, TestNode.NOW.minusSeconds(5))
+                .updatedWith(SampleServers.shopTopology(), diagnosesBeforeFailure, TestNode.NOW.minusSeconds(5))
                 .updatedWith(DEAD_PRIMARY_TOPOLOGY, diagnosesAfterFailure, TestNode.NOW);
         node.readModel.publish(DEAD_PRIMARY_TOPOLOGY, diagnosesAfterFailure, changelog);
     }

@@ -58,10 +58,19 @@ class RecoveryAuditRoutesTest {
                 false,
                 List.of(),
                 "");
-        node.log.propose(new RecoveryChange.RegisterDetection(failure, /* isActionable= */ true, "node1", startedAt, Duration.ofHours(1)));
+        node.log.propose(new RecoveryChange.RegisterDetection(
+                failure, /* isActionable= */ true, "node1", startedAt, Duration.ofHours(1)));
         long detectionId = node.log.state().recoveries().nextId() - 1;
         node.log.propose(new RecoveryChange.RegisterRecovery(
-                uid, RecoveryKind.PRIMARY, failure, "node1", 1, detectionId, /* isForced= */ false, startedAt, Duration.ofHours(1)));
+                uid,
+                RecoveryKind.PRIMARY,
+                failure,
+                "node1",
+                1,
+                detectionId,
+                /* isForced= */ false,
+                startedAt,
+                Duration.ofHours(1)));
         node.log.propose(new RecoveryChange.RecordSteps(
                 uid,
                 List.of(
@@ -155,7 +164,8 @@ class RecoveryAuditRoutesTest {
     }
 
     private void enablePolicySetting(String setting) {
-        node.log.propose(new ClusterChange.SetPolicy("c-1", /* replacesAll= */ false, new TreeMap<>(Map.of(setting, "true"))));
+        node.log.propose(
+                new ClusterChange.SetPolicy("c-1", /* replacesAll= */ false, new TreeMap<>(Map.of(setting, "true"))));
     }
 
     @Test
@@ -173,7 +183,8 @@ class RecoveryAuditRoutesTest {
         long blockingRecoveryId =
                 node.log.state().recoveries().recovery("second").orElseThrow().id();
         String reason = "a recovery blocks another";
-        node.readModel.publish(SampleServers.shop(), List.of(), AnalysisChangelog.EMPTY, Map.of(key("db1"), reason));
+        node.readModel.publish(
+                SampleServers.shopTopology(), List.of(), AnalysisChangelog.EMPTY, Map.of(key("db1"), reason));
         node.readModel.recoveryBlocked(
                 new BlockedRecovery(key("db1"), "db1:3306", "DeadMaster", NOW, blockingRecoveryId, reason));
         assertThat(node.get("/api/blocked-recoveries").body())
@@ -188,7 +199,7 @@ class RecoveryAuditRoutesTest {
     @Test
     void listsARecoveryBlockedByTheGlobalSwitchWhileTheFailureLasts() {
         node.readModel.publish(
-                SampleServers.shop(),
+                SampleServers.shopTopology(),
                 List.of(),
                 AnalysisChangelog.EMPTY,
                 Map.of(key("db1"), "recoveries are disabled"));
@@ -196,7 +207,7 @@ class RecoveryAuditRoutesTest {
                 new BlockedRecovery(key("db1"), "db1:3306", "DeadMaster", NOW, 0, "recoveries are disabled"));
         assertThat(node.get("/api/blocked-recoveries").body())
                 .contains("\"BlockingRecoveryId\":0,\"Reason\":\"recoveries are disabled\"");
-        publishUnanalyzed(node.readModel, SampleServers.shop());
+        publishUnanalyzed(node.readModel, SampleServers.shopTopology());
         assertThat(node.get("/api/blocked-recoveries").body()).isEqualTo("[]");
     }
 

@@ -89,7 +89,7 @@ class CandidatesTest {
                 .contains(key("db3"));
         assertThat(PlanFixtures.readyPlan(new Regroup(key("db1")), topologyText)
                         .prediction()
-                        .chosen())
+                        .selectedServer())
                 .contains(key("db3"));
     }
 

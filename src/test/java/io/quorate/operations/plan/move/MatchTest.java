@@ -148,7 +148,7 @@ class MatchTest {
         PlanningResult.Ready matchUp =
                 readyPlan(new MatchReplicasUp(key("db2"), ""), TOPOLOGY.replace("+ db5", "+ db5 timeout"));
         assertThat(matchUp.prediction().sources()).containsOnly(Map.entry(key("db4"), Optional.of(key("db1"))));
-        assertThat(matchUp.prediction().chosen()).contains(key("db1"));
+        assertThat(matchUp.prediction().selectedServer()).contains(key("db1"));
         PlanningResult.Ready matchBelow = readyPlan(new MatchReplicas(key("db1"), key("db2"), ""), TOPOLOGY);
         assertThat(matchBelow.prediction().sources()).containsOnly(Map.entry(key("db3"), Optional.of(key("db2"))));
     }
@@ -178,7 +178,7 @@ class MatchTest {
                 + db4 exec=bin.000003:600
                 """;
         PlanningResult.Ready ready = readyPlan(new RegroupByMatching(key("db1")), deadSourceTopology);
-        assertThat(ready.prediction().chosen()).contains(key("db3"));
+        assertThat(ready.prediction().selectedServer()).contains(key("db3"));
         assertThat(ready.prediction().sources()).containsOnlyKeys(key("db2"), key("db4"));
         assertThat(readyPlan(new Regroup(key("db1")), deadSourceTopology)
                         .prediction()
@@ -198,7 +198,7 @@ class MatchTest {
                 """;
         RegroupByMatching regroup = new RegroupByMatching(key("db1"));
         PlanningResult.Ready ready = readyPlan(regroup, deadSourceTopology);
-        assertThat(ready.prediction().chosen()).contains(key("db3"));
+        assertThat(ready.prediction().selectedServer()).contains(key("db3"));
         assertThat(ready.prediction().sources()).containsOnlyKeys(key("db2"), key("db4"));
         assertThat(ready.prediction().skipped()).isEmpty();
         assertThat(regroup.scope(Topologies.parse(deadSourceTopology)).serversToChange())

@@ -144,7 +144,7 @@ class MoveBatchTest {
                 + db3 gtid=1-905
                 + db4 gtid=1-890
                 """);
-        assertThat(ready.prediction().chosen()).contains(key("db3"));
+        assertThat(ready.prediction().selectedServer()).contains(key("db3"));
         assertThat(ready.prediction().sources()).containsOnlyKeys(key("db2"), key("db4"));
         assertThat(refusal(new Regroup(key("db1")), "db1 primary")).isEqualTo("nobody: db1:3306 has no replicas");
     }

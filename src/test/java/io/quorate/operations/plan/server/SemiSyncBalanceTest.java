@@ -44,7 +44,7 @@ class SemiSyncBalanceTest {
     }
 
     @Test
-    void switchesNothingWhenTheCountIsCorrect() {
+    void changesNothingWhenTheCountIsCorrect() {
         assertThat(balanceOf(true, false, false).changesToEnableExactly(1)).isEmpty();
         assertThat(balanceOf(true, false, false).changesToEnableAtLeast(1, 1)).isEmpty();
     }

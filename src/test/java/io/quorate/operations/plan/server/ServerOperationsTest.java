@@ -135,9 +135,11 @@ class ServerOperationsTest {
         String startedReplicaRanksHigher = "db1 semi-sync-source wait=1\n"
                 + "+ db2 semi-sync-replica priority=3\n+ db3 stopped semi-sync-source priority=5";
         Operation start = new StartReplica(key("db3"), /* isRestart= */ false);
-        assertThat(steps(plan(otherReplicaRanksHigher, start, policy(SemiSyncRule.EXACT, /* useSuperReadOnly= */ false))))
+        assertThat(steps(plan(
+                        otherReplicaRanksHigher, start, policy(SemiSyncRule.EXACT, /* useSuperReadOnly= */ false))))
                 .contains("db3: disable semi-sync as replica");
-        assertThat(steps(plan(startedReplicaRanksHigher, start, policy(SemiSyncRule.EXACT, /* useSuperReadOnly= */ false))))
+        assertThat(steps(plan(
+                        startedReplicaRanksHigher, start, policy(SemiSyncRule.EXACT, /* useSuperReadOnly= */ false))))
                 .contains("db3: enable semi-sync as replica")
                 .noneMatch(step -> step.startsWith("db2"));
     }
@@ -145,8 +147,10 @@ class ServerOperationsTest {
     @Test
     void startsAReplicaOfAnUnreachableSourceWithAWarning() {
         String topology = "db1 semi-sync-source unreachable\n+ db2 stopped semi-sync-replica priority=5";
-        PlanningResult planningResult =
-                plan(topology, new StartReplica(key("db2"), /* isRestart= */ false), policy(SemiSyncRule.EXACT, /* useSuperReadOnly= */ false));
+        PlanningResult planningResult = plan(
+                topology,
+                new StartReplica(key("db2"), /* isRestart= */ false),
+                policy(SemiSyncRule.EXACT, /* useSuperReadOnly= */ false));
         assertThat(steps(planningResult)).contains("db2: start replication");
         assertThat(risks(planningResult)).singleElement().asString().startsWith("db1:3306 is unreachable");
     }
@@ -247,7 +251,10 @@ class ServerOperationsTest {
                 .containsExactly("db1: enable semi-sync as source", "db1: make it writable");
         assertThat(steps(plan(topology, new SwitchReadOnly(key("db1"), /* readOnly= */ true))))
                 .containsExactly("db1: make it read-only", "db1: disable semi-sync as source");
-        assertThat(steps(plan("db1", new SwitchReadOnly(key("db1"), /* readOnly= */ true), policy(SemiSyncRule.ALL, /* useSuperReadOnly= */ true))))
+        assertThat(steps(plan(
+                        "db1",
+                        new SwitchReadOnly(key("db1"), /* readOnly= */ true),
+                        policy(SemiSyncRule.ALL, /* useSuperReadOnly= */ true))))
                 .containsExactly("db1: make it super-read-only");
     }
 
@@ -335,7 +342,9 @@ class ServerOperationsTest {
         String unreachableReplicaTopology = "db1 binlog=bin.000007:500\n+ db2 exec=bin.000007:200 unreachable";
         assertThat(steps(plan(unreachableReplicaTopology, purge("bin.000007"))).get(0))
                 .contains("db2:3306 is unreachable");
-        assertThat(steps(plan(laggingReplicaTopology, new PurgeLogs(key("db1"), Optional.of("bin.1000000"), /* isForced= */ true))))
+        assertThat(steps(plan(
+                        laggingReplicaTopology,
+                        new PurgeLogs(key("db1"), Optional.of("bin.1000000"), /* isForced= */ true))))
                 .containsExactly("db1: delete its binary logs before bin.1000000, even if they are being read");
     }
 

@@ -89,10 +89,10 @@ class TrimmedJournalTest {
 
     @Test
     void replaysATrimmedJournalThatStillContainsTwoCompactions() {
-        append(List.of(splice(1, 10)), true);
-        append(List.of(splice(11, 10)), true);
+        append(List.of(writeEntries(1, 10)), true);
+        append(List.of(writeEntries(11, 10)), true);
         append(List.of(new Write.Compact(snapshot(20), 5)), true);
-        append(List.of(splice(21, 5)), true);
+        append(List.of(writeEntries(21, 5)), true);
         append(List.of(new Write.Compact(snapshot(25), 12)), true);
         assertThat(journal).doesNotContainKey(1L).containsKey(3L);
         restartAndVerify();
@@ -161,14 +161,14 @@ class TrimmedJournalTest {
         long from = entriesAfterSnapshot > 0 && random.nextInt(6) == 0
                 ? snapshotIndex + 1 + random.nextInt((int) entriesAfterSnapshot)
                 : log.lastIndex() + 1;
-        return splice(from, 1 + random.nextInt(4), state.term());
+        return writeEntries(from, 1 + random.nextInt(4), state.term());
     }
 
-    private static Write splice(long from, int count) {
-        return splice(from, count, 1);
+    private static Write writeEntries(long from, int count) {
+        return writeEntries(from, count, 1);
     }
 
-    private static Write splice(long from, int count, long term) {
+    private static Write writeEntries(long from, int count, long term) {
         List<Entry> entries = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             entries.add(new Entry(from + i, term, 0, new Entry.Command(Optional.empty(), Bytes.EMPTY)));

@@ -19,7 +19,8 @@ class HelloCodecTest {
     void aHelloCarriesTheLogReport() {
         LogReport report = new LogReport(
                 7, new LogPosition(7, 30), new LogPosition(6, 28), List.of(new Incarnation(new UUID(1, 2))));
-        Payload hello = new Payload.Hello(/* wantsAnswer= */ true, /* member= */ true, List.of("a"), Map.of(), Optional.of(report));
+        Payload hello = new Payload.Hello(
+                /* wantsAnswer= */ true, /* member= */ true, List.of("a"), Map.of(), Optional.of(report));
 
         assertThat(ControlCodec.decode(ControlCodec.encode(hello))).isEqualTo(hello);
     }

@@ -81,8 +81,10 @@ class LinkRepairIT {
         Certificates.IssuedCertificate issuedCertificate = certificates.issue("ca", "node", "IP:127.0.0.1");
         RaftNodeSettings.Tls tls = new RaftNodeSettings.Tls(
                 issuedCertificate.certificate(), issuedCertificate.key(), issuedCertificate.authority());
-        TransportEndpoint a = start(/* hasLinkRepair= */ true, settings -> RaftNodeSettingsFixtures.withTls(settings, tls));
-        TransportEndpoint b = start(/* hasLinkRepair= */ false, settings -> RaftNodeSettingsFixtures.withTls(settings, tls));
+        TransportEndpoint a =
+                start(/* hasLinkRepair= */ true, settings -> RaftNodeSettingsFixtures.withTls(settings, tls));
+        TransportEndpoint b =
+                start(/* hasLinkRepair= */ false, settings -> RaftNodeSettingsFixtures.withTls(settings, tls));
         awaitExchange(a, b);
 
         b.faultyTcpProxy.blackHole(stream -> true);

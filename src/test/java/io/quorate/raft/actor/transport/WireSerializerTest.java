@@ -65,7 +65,11 @@ class WireSerializerTest {
                 new Payload.Protocol(APPEND),
                 new Payload.Protocol(CHUNK),
                 new Payload.Protocol(new AppendResponse(8, true, 12, 0, 14)),
-                hello(/* wantsAnswer= */ true, /* isClusterMember= */ false, List.of("a", "b"), Map.of("address", "h:1")),
+                hello(
+                        /* wantsAnswer= */ true,
+                        /* isClusterMember= */ false,
+                        List.of("a", "b"),
+                        Map.of("address", "h:1")),
                 new Payload.ForwardedProposal(new RequestId("r"), bytes("data")),
                 new Payload.ProposalRefused("r", "no leader"),
                 new Payload.ChangeRequest(1, new MembershipChange.AddLearner(MEMBER)),
@@ -90,7 +94,8 @@ class WireSerializerTest {
     /** A label from a JSON request can contain an unpaired surrogate, such as {@code "\\ud800"}. */
     @Test
     void anUnpairedSurrogateDoesNotBreakSerialization() {
-        Payload.Hello hello = hello(/* wantsAnswer= */ true, /* isClusterMember= */ false, List.of("a\ud800"), Map.of());
+        Payload.Hello hello =
+                hello(/* wantsAnswer= */ true, /* isClusterMember= */ false, List.of("a\ud800"), Map.of());
         WireMessage message = new WireMessage(HEADER, hello);
         assertThat(serializer.fromBinary(serializer.toBinary(message), "raft")).isInstanceOf(WireMessage.class);
     }

@@ -25,7 +25,7 @@ class ExtendedSessionsTest {
     @Test
     void fiftyThousandRequestsWithinAnHourAreRememberedAcrossASnapshot() {
         Sessions sessions = Sessions.decode(
-                withRequests(Sessions.EMPTY.extended(), 50_000, 18).encode());
+                withRequests(Sessions.EMPTY.withExtendedLimits(), 50_000, 18).encode());
 
         assertThat(sessions.result(id(0))).isPresent();
         Sessions sessionsAfterAnHour = sessions.withResult(id(50_000), Bytes.EMPTY, 3_600_000);
@@ -35,7 +35,7 @@ class ExtendedSessionsTest {
 
     @Test
     void longResultsAreBoundedInBytes() {
-        Sessions sessions = withRequests(Sessions.EMPTY.extended(), 2_000, 15_000);
+        Sessions sessions = withRequests(Sessions.EMPTY.withExtendedLimits(), 2_000, 15_000);
 
         assertThat(sessions.size() * 15_000L).isLessThan(Sessions.EXTENDED_MAX_BYTES);
         assertThat(sessions.result(id(1_000))).isPresent();

@@ -126,13 +126,15 @@ class CompleteSuccessorTest {
         Map<InstanceKey, String> stalledCandidates = Map.of(key("b"), "stalled");
         Measurement measurementAfterApply = measure(failure("a refused;+ b;+ c gtid=1-999 retrieved=1-1000"));
         RecoveryPlan secondPlan =
-                Plans.plan(planner.decide(failure, measure(failure).withStalled(stalledCandidates)));
+                Plans.plan(planner.decide(failure, measure(failure).withStalledCandidates(stalledCandidates)));
         StalledCatchUp stall = new StalledCatchUp(planner, failure, secondPlan);
 
         assertThat(secondPlan.successor()).isEqualTo(key("c"));
-        assertThat(stall.measurementForAlternative(measure(failure).withStalled(stalledCandidates), "stalled"))
+        assertThat(stall.measurementForAlternative(
+                        measure(failure).withStalledCandidates(stalledCandidates), "stalled"))
                 .isEmpty();
-        assertThat(stall.measurementForAlternative(measurementAfterApply.withStalled(stalledCandidates), "stalled")
+        assertThat(stall.measurementForAlternative(
+                                measurementAfterApply.withStalledCandidates(stalledCandidates), "stalled")
                         .map(measurement ->
                                 Plans.plan(planner.decide(failure, measurement)).successor()))
                 .contains(key("b"));

@@ -346,7 +346,7 @@ class DeadPrimaryPlannerTest {
     }
 
     @Test
-    void aDesignatedSuccessorIsAcceptedIfErrantButRefusedIfUnknownOrItsRuleIsMustNot() {
+    void aDesignatedSuccessorMayBeErrantButMustBeKnownAndPromotable() {
         String topologyText = "db1 primary refused\n+ db2 gtid=1-900 errant=1-2\n+ db3 gtid=1-905\n+ db4 rule=must_not";
         DeadPrimaryPlanner planner = new DeadPrimaryPlanner(DEFAULT);
         RecoveryPlan designatedPlan = Plans.plan(planner.preview(Plans.failure(topologyText, Optional.of("db2"))));
@@ -433,11 +433,15 @@ class DeadPrimaryPlannerTest {
     @Test
     void onlyStopsOrDetachesTheSuccessorWhenPromotionIsDisabled() {
         String topologyText = "db1 primary refused\n+ db2";
-        RecoveryPlan stopOnlyPlan = Plans.plan(topologyText, DEFAULT.with(new RecoveryPolicy.Promotion(/* isApplied= */ false, /* detachesIfNotApplied= */ false)));
+        RecoveryPlan stopOnlyPlan = Plans.plan(
+                topologyText,
+                DEFAULT.with(new RecoveryPolicy.Promotion(/* isApplied= */ false, /* detachesIfNotApplied= */ false)));
         assertThat(stopOnlyPlan.stepsUntilWritable().toString())
                 .isEqualTo("1. Promote db2:3306\n   db2:3306: stop replication\n");
         assertThat(stopOnlyPlan.fencing().isEmpty()).isTrue();
-        RecoveryPlan detachPlan = Plans.plan(topologyText, DEFAULT.with(new RecoveryPolicy.Promotion(/* isApplied= */ false, /* detachesIfNotApplied= */ true)));
+        RecoveryPlan detachPlan = Plans.plan(
+                topologyText,
+                DEFAULT.with(new RecoveryPolicy.Promotion(/* isApplied= */ false, /* detachesIfNotApplied= */ true)));
         assertThat(detachPlan.stepsUntilWritable().toString()).endsWith("db2:3306: detach it from db1:3306\n");
     }
 

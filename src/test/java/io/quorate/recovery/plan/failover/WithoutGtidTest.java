@@ -1,7 +1,7 @@
 package io.quorate.recovery.plan.failover;
 
 import static io.quorate.operations.plan.OperationPolicyFixtures.withPseudoGtid;
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailuresPolicy;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefuseKnownDataLoss;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,7 +25,7 @@ class WithoutGtidTest {
     private static final PseudoGtidSettings PSEUDO_GTID =
             new PseudoGtidSettings(PseudoGtidPattern.ofSubstring("_pseudo_gtid_", "asc:"), List.of(), 100);
     private static final RecoveryPolicy WITHOUT_PSEUDO_GTID = RecoveryPolicy.DEFAULT;
-    private static final RecoveryPolicy WITH_PSEUDO_GTID = withOtherFailures(
+    private static final RecoveryPolicy WITH_PSEUDO_GTID = withOtherFailuresPolicy(
             RecoveryPolicy.DEFAULT,
             new RecoveryPolicy.OtherFailures(true, false, withPseudoGtid(OperationPolicy.DEFAULTS, PSEUDO_GTID)));
 

@@ -68,10 +68,16 @@ class RecoveryGateTest {
     void anOperatorCannotRecoverAFencedServerUntilItIsReleased(ServerStatus.State state, boolean expected) {
         ServerStatus status = ServerStatus.initial(
                 earlierRecovery("acknowledged"), Topologies.key("db1"), Topologies.key("db3"), state, NOW);
-        RecoveryGate.GateState gateState = new RecoveryGate.GateState(/* areRecoveriesDisabled= */ false, List.of(), Map.of(status.key(), status));
+        RecoveryGate.GateState gateState =
+                new RecoveryGate.GateState(/* areRecoveriesDisabled= */ false, List.of(), Map.of(status.key(), status));
 
         RecoveryGate.Decision decision = RecoveryGate.evaluate(
-                failure("db1"), rule(ClusterFilter.ALL), Topologies.parse(DEAD_PRIMARY), gateState, /* isForced= */ true, NOW);
+                failure("db1"),
+                rule(ClusterFilter.ALL),
+                Topologies.parse(DEAD_PRIMARY),
+                gateState,
+                /* isForced= */ true,
+                NOW);
 
         assertThat(decision.isAllowed()).isEqualTo(expected);
     }
@@ -82,7 +88,10 @@ class RecoveryGateTest {
                 failure("db1"),
                 rule(ClusterFilter.ALL),
                 Topologies.parse(DEAD_PRIMARY),
-                new RecoveryGate.GateState(/* areRecoveriesDisabled= */ false, List.of(earlierRecovery("promoted the failed server")), Map.of()),
+                new RecoveryGate.GateState(
+                        /* areRecoveriesDisabled= */ false,
+                        List.of(earlierRecovery("promoted the failed server")),
+                        Map.of()),
                 /* isForced= */ false,
                 NOW);
         assertThat(decision.rejectionReason())
@@ -117,10 +126,12 @@ class RecoveryGateTest {
 
     @Test
     void disablingRecoveriesGloballyStopsAutomaticRecoveriesOnly() {
-        RecoveryGate.GateState recoveriesDisabledState = new RecoveryGate.GateState(/* areRecoveriesDisabled= */ true, List.of(), Map.of());
+        RecoveryGate.GateState recoveriesDisabledState =
+                new RecoveryGate.GateState(/* areRecoveriesDisabled= */ true, List.of(), Map.of());
         assertThat(evaluate(recoveriesDisabledState, /* isForced= */ false).rejectionReason())
                 .contains("recoveries are disabled; enable-global-recoveries allows them again");
-        assertThat(evaluate(recoveriesDisabledState, /* isForced= */ true).isAllowed()).isTrue();
+        assertThat(evaluate(recoveriesDisabledState, /* isForced= */ true).isAllowed())
+                .isTrue();
     }
 
     @Test
@@ -139,14 +150,18 @@ class RecoveryGateTest {
 
     @Test
     void downtimeAndMaintenanceStopAutomaticRecoveriesOnly() {
-        assertThat(evaluate("db1 primary refused downtime\n+ db2", /* isForced= */ false).rejectionReason())
+        assertThat(evaluate("db1 primary refused downtime\n+ db2", /* isForced= */ false)
+                        .rejectionReason())
                 .hasValueSatisfying(
                         reason -> assertThat(reason).startsWith("db1:3306 is downtimed: planned upgrade, until "));
-        assertThat(evaluate("db1 primary refused downtime\n+ db2", /* isForced= */ true).isAllowed())
+        assertThat(evaluate("db1 primary refused downtime\n+ db2", /* isForced= */ true)
+                        .isAllowed())
                 .isTrue();
-        assertThat(evaluate("db1 primary refused downtime-over\n+ db2", /* isForced= */ false).isAllowed())
+        assertThat(evaluate("db1 primary refused downtime-over\n+ db2", /* isForced= */ false)
+                        .isAllowed())
                 .isTrue();
-        assertThat(evaluate("db1 primary refused maintenance\n+ db2", /* isForced= */ false).rejectionReason())
+        assertThat(evaluate("db1 primary refused maintenance\n+ db2", /* isForced= */ false)
+                        .rejectionReason())
                 .contains("db1:3306 is in maintenance");
     }
 
@@ -156,7 +171,8 @@ class RecoveryGateTest {
                 failure("db1"),
                 rule(ClusterFilter.NONE),
                 Topologies.parse("db1 primary refused downtime\n+ db2"),
-                new RecoveryGate.GateState(/* areRecoveriesDisabled= */ true, List.of(earlierRecovery("ended a minute ago")), Map.of()),
+                new RecoveryGate.GateState(
+                        /* areRecoveriesDisabled= */ true, List.of(earlierRecovery("ended a minute ago")), Map.of()),
                 /* isForced= */ false,
                 NOW);
         assertThat(checks.stream().filter(Check::hasFailed).map(Check::gate))
@@ -170,14 +186,15 @@ class RecoveryGateTest {
 
     /** A recovery that changed nothing blocks further recoveries for 30 s, and no setting controls that period. */
     @Test
-    void theBriefBlockAfterAVetoNamesNoSetting() {
+    void theBlockAfterAVetoedRecoveryHasNoControllingSetting() {
         RecoveryRecord vetoedRecovery = runningRecovery("db1", NOW.minusSeconds(10))
                 .withResult(RecoveryRecord.Result.failed(List.of("vetoed")), NOW.minusSeconds(5));
         Check failedCheck = Check.firstFailed(RecoveryGate.checks(
                         failure("db1"),
                         rule(ClusterFilter.ALL),
                         Topologies.parse(DEAD_PRIMARY),
-                        new RecoveryGate.GateState(/* areRecoveriesDisabled= */ false, List.of(vetoedRecovery), Map.of()),
+                        new RecoveryGate.GateState(
+                                /* areRecoveriesDisabled= */ false, List.of(vetoedRecovery), Map.of()),
                         /* isForced= */ false,
                         NOW))
                 .orElseThrow();

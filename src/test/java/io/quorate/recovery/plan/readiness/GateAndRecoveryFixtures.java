@@ -1,6 +1,6 @@
 package io.quorate.recovery.plan.readiness;
 
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailuresPolicy;
 import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.readinessEvaluator;
 
 import io.quorate.analysis.AnalysisMemory;
@@ -41,7 +41,7 @@ final class GateAndRecoveryFixtures {
 
     private GateAndRecoveryFixtures() {}
 
-    static Check checkFor(Gate gate) {
+    static Check blockingCheckFor(Gate gate) {
         ReadinessForecast readinessForecast =
                 evaluatorBlockedBy(gate).currentFailures().get(0);
         return readinessForecast.checks().stream()
@@ -77,7 +77,7 @@ final class GateAndRecoveryFixtures {
             case REPLACED ->
                 evaluator(
                         READ_ONLY_PRIMARY,
-                        writabilityPolicy(),
+                        policyThatRecoversReadOnlyPrimaries(),
                         analysisSettings(List.of()),
                         gateState(completedWithSuccessor(runningRecovery("db1"), "db2")));
             case EARLIER_RECOVERY -> evaluatorWithRecovery(completedWithSuccessor(runningRecovery("db9"), "db1"));
@@ -198,9 +198,9 @@ final class GateAndRecoveryFixtures {
                 Optional.of("node1"));
     }
 
-    private static RecoveryPolicy writabilityPolicy() {
+    private static RecoveryPolicy policyThatRecoversReadOnlyPrimaries() {
         RecoveryPolicy.OtherFailures otherFailures = RecoveryPolicy.DEFAULT.otherFailures();
-        return withOtherFailures(
+        return withOtherFailuresPolicy(
                 ReadinessFixtures.RECOVER_ALL,
                 new RecoveryPolicy.OtherFailures(
                         otherFailures.mustPromoteOtherCoPrimary(), true, otherFailures.operationPolicy()));

@@ -66,7 +66,7 @@ class GatesPageTest {
     private static String section(Gate gate) {
         Check check = gate == Gate.MAINTENANCE
                 ? Check.firstFailed(forecastInMaintenance().checks()).orElseThrow()
-                : GateAndRecoveryFixtures.checkFor(gate);
+                : GateAndRecoveryFixtures.blockingCheckFor(gate);
         return "\n### `" + gate.apiName() + "`: " + gate.question() + "\n\n"
                 + wrapLines("> ", check.message())
                 + "\n"

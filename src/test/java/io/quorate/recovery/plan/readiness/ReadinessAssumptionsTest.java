@@ -98,7 +98,8 @@ class ReadinessAssumptionsTest {
                 .orElseThrow();
 
         assertThat(PersistedConflicts.asReplica(server)).hasSize(conflictsAsReplica);
-        assertThat(PersistedConflicts.asPrimary(server, /* usesSemiSync= */ true)).hasSize(conflictsAsPrimary);
+        assertThat(PersistedConflicts.asPrimary(server, /* usesSemiSync= */ true))
+                .hasSize(conflictsAsPrimary);
     }
 
     @Test

@@ -133,8 +133,9 @@ class ReadinessForecastTest {
     void reportsTheGateThatWouldBlockARecovery(String topologyText, Gate gate, String message) {
         Readiness result = readiness(topologyText.replace("; ", "\n"));
         assertThat(result.state()).isEqualTo(State.NOT_READY);
-        Check blockingCheck =
-                result.primaryForecast().flatMap(ReadinessForecast::obstacle).orElseThrow();
+        Check blockingCheck = result.primaryForecast()
+                .flatMap(ReadinessForecast::blockingCheck)
+                .orElseThrow();
         assertThat(blockingCheck.gate()).isEqualTo(gate);
         assertThat(blockingCheck.message()).isEqualTo(message);
         assertThat(result.sentence()).contains(message);
@@ -145,7 +146,7 @@ class ReadinessForecastTest {
         Readiness accessDeniedReadiness = readiness("db1 primary writable access-denied\n+ db2 access-denied");
         Check blockingCheck = accessDeniedReadiness
                 .primaryForecast()
-                .flatMap(ReadinessForecast::obstacle)
+                .flatMap(ReadinessForecast::blockingCheck)
                 .orElseThrow();
         assertThat(blockingCheck.message())
                 .isEqualTo("DeadMasterAndReplicas is not recovered: the server is not known to be dead: db1:3306:"
@@ -214,7 +215,7 @@ class ReadinessForecastTest {
         ReadinessForecast primaryForecast = Readiness.of(ReadinessFixtures.of(topologyText, strictPolicy))
                 .primaryForecast()
                 .orElseThrow();
-        assertThat(primaryForecast.obstacle().map(Check::gate)).contains(Gate.SUCCESSOR);
+        assertThat(primaryForecast.blockingCheck().map(Check::gate)).contains(Gate.SUCCESSOR);
         assertThat(primaryForecast.successorForecast().candidates())
                 .hasSize(2)
                 .allSatisfy(verdict -> assertThat(verdict.describe()).contains("PreventCrossDataCenterMasterFailover"));
@@ -293,7 +294,7 @@ class ReadinessForecastTest {
     void findsANewSourceAmongGroupMembersInAnotherCluster() {
         String oldCluster = "db1 primary refused group=g\n+ db4 io-error";
         ReadinessEvaluator withoutGroupLookup = ReadinessFixtures.of(oldCluster, ReadinessFixtures.RECOVER_ALL);
-        assertThat(withoutGroupLookup.currentFailures().get(0).obstacle().map(Check::gate))
+        assertThat(withoutGroupLookup.currentFailures().get(0).blockingCheck().map(Check::gate))
                 .contains(Gate.SUCCESSOR);
 
         Topology bothClusters = Topologies.parse(oldCluster + "\ndb2 primary group=g\n+ db3 group=g");
@@ -326,7 +327,7 @@ class ReadinessForecastTest {
                 .isEqualTo("the whole cluster is downtimed: planned upgrade, until 2026-01-01T12:10:00Z");
         assertThat(readiness
                         .primaryForecast()
-                        .flatMap(ReadinessForecast::obstacle)
+                        .flatMap(ReadinessForecast::blockingCheck)
                         .orElseThrow()
                         .remedy())
                 .isEqualTo("quorate-client end-cluster-downtime orders");
@@ -360,7 +361,7 @@ class ReadinessForecastTest {
         Check blockingCheck = ReadinessFixtures.of(topologyText, strictPolicy)
                 .currentFailures()
                 .get(0)
-                .obstacle()
+                .blockingCheck()
                 .orElseThrow();
         assertThat(blockingCheck.gate()).isEqualTo(Gate.SUCCESSOR);
         assertThat(blockingCheck.message()).endsWith("(FailMasterPromotionOnKnownLoss)");
@@ -375,13 +376,13 @@ class ReadinessForecastTest {
 
     /** The previous recovery found no successor, and the next recovery would fail for the same reason. */
     @Test
-    void reportsAMissingSuccessorRatherThanTheBlockByAnEarlierRecovery() {
+    void aMissingSuccessorIsReportedEvenIfAnEarlierRecoveryAlsoBlocks() {
         ReadinessForecast readinessForecast = GateAndRecoveryFixtures.evaluatorAfterFailedRecovery()
                 .currentFailures()
                 .get(0);
         assertThat(readinessForecast.checks().stream().filter(Check::hasFailed).map(Check::gate))
                 .containsExactly(Gate.EARLIER_RECOVERY, Gate.SUCCESSOR);
-        assertThat(readinessForecast.obstacle().map(Check::gate)).contains(Gate.SUCCESSOR);
+        assertThat(readinessForecast.blockingCheck().map(Check::gate)).contains(Gate.SUCCESSOR);
     }
 
     /** While a recovery is handling a failure, that recovery must not count as a failed check for the same failure. */
@@ -390,7 +391,7 @@ class ReadinessForecastTest {
         ReadinessForecast readinessForecast = GateAndRecoveryFixtures.evaluatorDuringRecovery()
                 .currentFailures()
                 .get(0);
-        assertThat(readinessForecast.obstacle().orElseThrow().message())
+        assertThat(readinessForecast.blockingCheck().orElseThrow().message())
                 .isEqualTo("recovery 7 of db1:3306 (DeadMaster) is running");
         assertThat(readinessForecast.checks()).noneMatch(Check::hasFailed);
         assertThat(Readiness.of(GateAndRecoveryFixtures.evaluatorDuringRecovery())
@@ -403,7 +404,7 @@ class ReadinessForecastTest {
         ReadinessEvaluator evaluator = ReadinessFixtures.of(
                 "db1 primary timeout attempts=3 failing=60s\n+ db2\n+ db3", ReadinessFixtures.RECOVER_ALL);
         ReadinessForecast readinessForecast = evaluator.currentFailures().get(0);
-        assertThat(readinessForecast.obstacle().orElseThrow())
+        assertThat(readinessForecast.blockingCheck().orElseThrow())
                 .isEqualTo(Check.fail(
                         Gate.KIND,
                         "UnreachableMaster has no automatic recovery: unreachable from Quorate, but some of its"
@@ -423,7 +424,8 @@ class ReadinessForecastTest {
                 RecoveryPolicy.Constraints.NONE.withLagLimit(Optional.of(Duration.ofMinutes(60))));
         assertThat(readinessWithLagLimit(withLagLimit, /* hasLagQuery= */ false).sentence())
                 .startsWith("no replica of db1:3306 may be promoted (db2:3306: its lag (unknown) is not below 60 min");
-        assertThat(readinessWithLagLimit(withLagLimit, /* hasLagQuery= */ true).state()).isEqualTo(State.READY);
+        assertThat(readinessWithLagLimit(withLagLimit, /* hasLagQuery= */ true).state())
+                .isEqualTo(State.READY);
     }
 
     private static Readiness readinessWithLagLimit(RecoveryPolicy policy, boolean hasLagQuery) {

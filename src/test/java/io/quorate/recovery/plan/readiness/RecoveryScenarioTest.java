@@ -2,7 +2,7 @@ package io.quorate.recovery.plan.readiness;
 
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIgnoredHosts;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withLostServers;
-import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailuresPolicy;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefuseKnownDataLoss;
 import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.readinessEvaluator;
 import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
@@ -89,7 +89,7 @@ class RecoveryScenarioTest {
         lines.add(readinessForecast.server() + " "
                 + readinessForecast.diagnosis().code().apiName() + ": "
                 + readinessForecast
-                        .obstacle()
+                        .blockingCheck()
                         .map(check -> "not recovered: " + check.message())
                         .orElse("recovered"));
         if (!readinessForecast.isRecoveredAutomatically()) {
@@ -163,7 +163,7 @@ class RecoveryScenarioTest {
         RecoveryPolicy basePolicy =
                 settings.contains("no-filter") ? RecoveryPolicy.DEFAULT : ReadinessFixtures.RECOVER_ALL;
         LostServers defaults = LostServers.DEFAULT;
-        return withOtherFailures(
+        return withOtherFailuresPolicy(
                 withLostServers(
                         basePolicy
                                 .with(constraints(scenario))

@@ -50,23 +50,25 @@ class UnwritablePrimaryForecastTest {
 
     @Test
     void replacesAnUnwritablePrimaryWhenEnabled() {
-        ReadinessForecast readinessForecast = forecast(/* isReplacementEnabled= */ true, WriteCheckResult.Result.CANNOT_WRITE);
-        assertThat(readinessForecast.obstacle()).isEmpty();
+        ReadinessForecast readinessForecast =
+                forecast(/* isReplacementEnabled= */ true, WriteCheckResult.Result.CANNOT_WRITE);
+        assertThat(readinessForecast.blockingCheck()).isEmpty();
         assertThat(readinessForecast.successorForecast().successor()).contains(Topologies.key("db2"));
     }
 
     @Test
     void keepsAnUnwritablePrimaryWhenReplacementIsDisabled() {
         assertThat(forecast(/* isReplacementEnabled= */ false, WriteCheckResult.Result.CANNOT_WRITE)
-                        .obstacle()
+                        .blockingCheck()
                         .map(Check::gate))
                 .contains(Gate.KIND);
     }
 
     @Test
     void aWriteBlockedByALockIsNotEvidenceOfFailure() {
-        Check blockingCheck =
-                forecast(/* isReplacementEnabled= */ true, WriteCheckResult.Result.FAILED).obstacle().orElseThrow();
+        Check blockingCheck = forecast(/* isReplacementEnabled= */ true, WriteCheckResult.Result.FAILED)
+                .blockingCheck()
+                .orElseThrow();
         assertThat(blockingCheck.gate()).isEqualTo(Gate.EVIDENCE);
         assertThat(blockingCheck.remedy())
                 .isEqualTo("to start a recovery anyway, run: quorate-client force-master-failover db1:3306");

@@ -164,7 +164,7 @@ class IntermediatePlannerTest {
     }
 
     @Test
-    void theOtherReplicasMoveUpIfTheReplicaChosenAsTheirSourceCannotBeMoved() {
+    void theOtherReplicasMoveUpIfTheirIntendedSourceCannotBeMoved() {
         assertThat(simulate("""
                 db1 primary
                 + db2 refused
@@ -266,13 +266,13 @@ class IntermediatePlannerTest {
                   + db6 stopped
                 + db3
                 """, OperationPolicy.DEFAULTS, RecoveryPolicy.LostServers.DEFAULT);
-        Round round = new IntermediatePlanner()
+        RelocationRound round = new IntermediatePlanner()
                 .next(state.withRestartableReplicas(state, List.of()), List.of())
                 .orElseThrow();
         assertThat(round.plan().toString())
                 .contains("db5:3306: start replication")
                 .doesNotContain("db6:3306: start");
-        Round resumedRound = new IntermediatePlanner()
+        RelocationRound resumedRound = new IntermediatePlanner()
                 .next(state.withRestartableReplicas(state, List.of(Topologies.key("db6"))), List.of())
                 .orElseThrow();
         assertThat(resumedRound.plan().toString()).contains("db6:3306: start replication");

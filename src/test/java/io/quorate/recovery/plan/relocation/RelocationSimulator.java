@@ -18,7 +18,7 @@ final class RelocationSimulator {
 
     private final RelocationPlanner planner;
     private final List<String> output = new ArrayList<>();
-    private final List<Round> rounds = new ArrayList<>();
+    private final List<RelocationRound> rounds = new ArrayList<>();
     private final Set<String> failingMoves;
     private RelocationState state;
 
@@ -71,7 +71,7 @@ final class RelocationSimulator {
     }
 
     private String run() {
-        Optional<Round> nextRound = planner.next(state, rounds);
+        Optional<RelocationRound> nextRound = planner.next(state, rounds);
         while (nextRound.isPresent()) {
             applyRound(nextRound.get());
             nextRound = planner.next(state, rounds);
@@ -81,7 +81,7 @@ final class RelocationSimulator {
         return String.join("\n", output).replace(":3306", "") + "\n";
     }
 
-    private void applyRound(Round round) {
+    private void applyRound(RelocationRound round) {
         rounds.add(round);
         output.add(round.describe());
         List<InstanceKey> movedReplicas = round.replicas().stream()

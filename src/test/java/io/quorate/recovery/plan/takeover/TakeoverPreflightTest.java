@@ -13,9 +13,10 @@ import org.junit.jupiter.api.Test;
 
 class TakeoverPreflightTest {
 
-    private static final TakeoverRequest NAMED_TARGET =
-            new TakeoverRequest(Optional.of(Topologies.key("db2")), /* mayChooseTarget= */ false, /* startsOldPrimary= */ true);
-    private static final TakeoverRequest AUTOMATIC_TARGET = new TakeoverRequest(Optional.empty(), /* mayChooseTarget= */ true, /* startsOldPrimary= */ true);
+    private static final TakeoverRequest NAMED_TARGET = new TakeoverRequest(
+            Optional.of(Topologies.key("db2")), /* mayChooseTarget= */ false, /* startsOldPrimary= */ true);
+    private static final TakeoverRequest AUTOMATIC_TARGET =
+            new TakeoverRequest(Optional.empty(), /* mayChooseTarget= */ true, /* startsOldPrimary= */ true);
 
     private final TakeoverPlanner planner = new TakeoverPlanner(TakeoverPolicy.DEFAULT);
 
@@ -26,7 +27,7 @@ class TakeoverPreflightTest {
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),
-                TakeoverProbe.Channel.PORTABLE,
+                TakeoverProbe.ChannelPortability.PORTABLE,
                 Topologies.NOW);
         return (TakeoverPlan)
                 planner.plan(planner.choose(request, topology).value().orElseThrow(), request, takeoverProbe);
@@ -57,7 +58,10 @@ class TakeoverPreflightTest {
 
     @Test
     void allowsATargetWithANewerVersionIfReplicationIsNotStartedOnTheOldPrimary() {
-        TakeoverPlan plan = plan(new TakeoverRequest(NAMED_TARGET.designatedTarget(), /* mayChooseTarget= */ false, /* startsOldPrimary= */ false), """
+        TakeoverPlan plan = plan(
+                new TakeoverRequest(
+                        NAMED_TARGET.designatedTarget(), /* mayChooseTarget= */ false, /* startsOldPrimary= */ false),
+                """
                 db1 primary version=5.7.22
                 + db2
                 + db3

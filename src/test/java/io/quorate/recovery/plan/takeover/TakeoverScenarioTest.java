@@ -25,8 +25,8 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Runs each file in {@code scenarios/takeover}. A file describes a cluster, and its last section holds the expected
- * result: either the obstacles, or the plan (target, steps and resulting topology). To regenerate that section, run with
- * {@code -Dquorate.write-docs=true} and review the diff.
+ * result: either the obstacles, or the plan (target, steps and resulting topology). To regenerate that section, run
+ * with {@code -Dquorate.write-docs=true} and review the diff.
  */
 class TakeoverScenarioTest {
 
@@ -97,7 +97,7 @@ class TakeoverScenarioTest {
                 settings.contains("recovery-running")
                         ? Optional.of("recovery 7 of db9:3306 is running")
                         : Optional.empty(),
-                TakeoverProbe.Channel.PORTABLE,
+                TakeoverProbe.ChannelPortability.PORTABLE,
                 Topologies.NOW);
     }
 
@@ -116,7 +116,8 @@ class TakeoverScenarioTest {
                         .withSameDataCenter(settings.contains("same-data-center"))
                         .withSameRegion(settings.contains("same-region")),
                 scenario.setting("never=").map(UserPattern::compile).stream().toList());
-        Duration window = scenario.setting("window=").map(Topologies::duration).orElse(TakeoverPolicy.DEFAULT.window());
+        Duration window =
+                scenario.setting("window=").map(Topologies::duration).orElse(TakeoverPolicy.DEFAULT.maxWriteOutage());
         return new TakeoverPolicy(RecoveryPolicy.DEFAULT.with(constraints), OperationPolicy.DEFAULTS, window);
     }
 }

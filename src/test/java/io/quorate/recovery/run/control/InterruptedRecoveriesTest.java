@@ -142,7 +142,7 @@ class InterruptedRecoveriesTest {
     void doesNothingWhenNoRecoveryIsUnfinished() {
         checkAtSeconds(0, 60);
         assertThat(resumedUids).isEmpty();
-        assertThat(log.changes()).isEmpty();
+        assertThat(log.acceptedChanges()).isEmpty();
     }
 
     @Test

@@ -222,7 +222,7 @@ class RecoveryLifecycleTest {
     }
 
     @Test
-    void aHookThatFailsBeforeTheFailoverVetoesIt() {
+    void aFailingPreFailoverHookVetoesTheFailover() {
         incident.withHook(HookPoint.PRE_FAILOVER, "echo not tonight; exit 3", Duration.ofSeconds(10));
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.isSuccessful()).isFalse();
@@ -327,7 +327,7 @@ class RecoveryLifecycleTest {
     }
 
     @Test
-    void theRunnerEndsOnlyAfterTheRecoverysLastStep() throws Exception {
+    void allEndedCompletesOnlyAfterTheLastRecoveryStep() throws Exception {
         CompletableFuture<Boolean> wasEndedDuringHook = new CompletableFuture<>();
         incident.hookPointActions.put(
                 HookPoint.POST_FAILOVER,

@@ -34,7 +34,7 @@ class LastCommitWaitTest {
             """);
 
     @Test
-    void theWaitForALaggingReplicaEndsAtTheLimit() {
+    void theWaitForALaggingReplicaEndsAtTheTimeout() {
         incident.servers.server("db2").receiveAfterStatusQueries(Integer.MAX_VALUE);
         assertThat(awaitLastCommit().finalWrites().flatMap(LastWrites::executed))
                 .contains(incident.servers.server("db1").executed());
@@ -52,7 +52,9 @@ class LastCommitWaitTest {
         try (RecoveryContext context =
                 new RecoveryContext(request, incident.services(), LeaderLease.acquire(incident.log), Optional::empty)) {
             return new LastCommitWait(context, new DeadPrimaryPlanner(context.policy()), Duration.ofMillis(100))
-                    .await(new PrimaryFailure(request.topology(), Topologies.key("db1"), Optional.empty()), /* hasAnswered= */ false);
+                    .await(
+                            new PrimaryFailure(request.topology(), Topologies.key("db1"), Optional.empty()),
+                            /* hasAnswered= */ false);
         }
     }
 }

@@ -40,7 +40,8 @@ class ForcedFailoverOfRunningPrimaryTest {
             fixture.servers.server("db2").receiveAfterStatusQueries(3);
             fixture.servers.server("db3").receiveAfterStatusQueries(1000);
         });
-        RecoveryRecord.Result result = result(fixture.forceFailover("force-master-failover", Optional.empty(), /* isDryRun= */ false));
+        RecoveryRecord.Result result =
+                result(fixture.forceFailover("force-master-failover", Optional.empty(), /* isDryRun= */ false));
         assertThat(result.successor()).contains(key("db2"));
         assertThat(fixture.servers.server("db2").executed().contains(LAST_COMMITS))
                 .isTrue();
@@ -78,7 +79,8 @@ class ForcedFailoverOfRunningPrimaryTest {
             List.of("db2", "db3")
                     .forEach(replica -> fixture.servers.server(replica).receiveAfterStatusQueries(3));
         });
-        RecoveryRecord.Result result = result(fixture.forceFailover("force-master-failover", Optional.empty(), /* isDryRun= */ false));
+        RecoveryRecord.Result result =
+                result(fixture.forceFailover("force-master-failover", Optional.empty(), /* isDryRun= */ false));
         FakeServer successor =
                 fixture.servers.server(result.successor().orElseThrow().host());
         assertThat(successor.executed().contains(LAST_COMMITS)).isTrue();
@@ -91,7 +93,8 @@ class ForcedFailoverOfRunningPrimaryTest {
             List.of("db2", "db3")
                     .forEach(replica -> fixture.servers.server(replica).stopIoThread());
         });
-        RecoveryRecord.Result result = result(fixture.forceFailover("force-master-failover", Optional.empty(), /* isDryRun= */ false));
+        RecoveryRecord.Result result =
+                result(fixture.forceFailover("force-master-failover", Optional.empty(), /* isDryRun= */ false));
         assertThat(result.successor()).isPresent();
         assertThat(result.loss().orElseThrow().transactions()).isEqualTo(LAST_COMMITS.toLine());
         assertThat(fixture.timeline())

@@ -99,7 +99,7 @@ class RecoveryPreemptionTest {
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
                         refusedOutcome -> assertThat(
-                                        refusedOutcome.obstacles().get(0).code())
+                                        refusedOutcome.refusals().get(0).code())
                                 .isEqualTo(RefusalCode.WRONG_STATE));
         assertThat(Duration.ofNanos(tasks.nanoTime())).isEqualTo(Duration.ofSeconds(30));
         assertThat(fixture.servers.server("db1").isWritable()).isTrue();

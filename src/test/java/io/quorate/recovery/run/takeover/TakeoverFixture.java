@@ -92,7 +92,12 @@ final class TakeoverFixture {
     }
 
     RecoveryOutcome switchTo(String target) {
-        return runTakeover(new TakeoverRequest(Optional.of(Topologies.key(target)), /* mayChooseTarget= */ false, /* startsOldPrimary= */ true), /* isDryRun= */ false);
+        return runTakeover(
+                new TakeoverRequest(
+                        Optional.of(Topologies.key(target)),
+                        /* mayChooseTarget= */ false,
+                        /* startsOldPrimary= */ true),
+                /* isDryRun= */ false);
     }
 
     RecoveryOutcome runTakeover(TakeoverRequest request, boolean isDryRun) {

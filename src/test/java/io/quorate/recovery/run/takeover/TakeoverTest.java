@@ -155,7 +155,7 @@ class TakeoverTest {
         assertThat(fixture.switchTo("db2"))
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
-                        refused -> assertThat(refused.obstacles())
+                        refused -> assertThat(refused.refusals())
                                 .singleElement()
                                 .satisfies(obstacle ->
                                         assertThat(obstacle.reason()).contains("holds table locks")));
@@ -164,7 +164,9 @@ class TakeoverTest {
 
     @Test
     void aDryRunShowsEachStatementAndChangesNothing() {
-        RecoveryOutcome outcome = fixture.runTakeover(new TakeoverRequest(Optional.empty(), /* mayChooseTarget= */ true, /* startsOldPrimary= */ true), /* isDryRun= */ true);
+        RecoveryOutcome outcome = fixture.runTakeover(
+                new TakeoverRequest(Optional.empty(), /* mayChooseTarget= */ true, /* startsOldPrimary= */ true),
+                /* isDryRun= */ true);
         assertThat(outcome).isInstanceOfSatisfying(RecoveryOutcome.Previewed.class, previewed -> {
             assertThat(previewed.preview().operation())
                     .startsWith("db2:3306 takes over from db1:3306 (db2:3306 is the best replica by ");
@@ -196,7 +198,7 @@ class TakeoverTest {
     }
 
     @Test
-    void aTargetWhoseWaitEndsWithoutTheTransactionsIsNotMadeWritable() {
+    void aTargetThatLacksTransactionsStaysReadOnlyEvenIfTheGtidWaitSucceeds() {
         fixture.servers.server("db2").pauseApplier();
         fixture.servers.server("db2").makeGtidWaitsAlwaysSucceed();
         RecoveryRecord.Result result = result(fixture.switchTo("db2"));
@@ -353,7 +355,7 @@ class TakeoverTest {
                 defaults.isExcludedFromPromotion(),
                 defaults.pseudoGtidSettings(),
                 defaults.ranking(),
-                defaults.movesEvents());
+                defaults.movesScheduledEvents());
         mixedVersions.servers.server("db1").beforeCall("setReadOnly", mixedVersions.log::loseQuorum);
         mixedVersions.switchTo("db2");
         assertThat(mixedVersions.sourceOf("db3")).contains(key("db2"));
@@ -388,7 +390,7 @@ class TakeoverTest {
 
     /** The node regains its leader lease only after the step that sets the primary read-only was refused. */
     @Test
-    void aForcedFailoverIsInterruptedIfALostLeasePreventsSettingThePrimaryReadOnly() {
+    void aForcedFailoverIsInterruptedIfTheLeaseIsLostBeforeThePrimaryIsSetReadOnly() {
         fixture.actionsBeforeHook.put(HookPoint.PRE_FAILOVER, () -> fixture.log.announceUnconfirmedLeadership(7));
         fixture.servers.server("db1").beforeCall("readBinlogEnd", fixture.log::confirmLeadership);
         assertThat(fixture.forceFailover("force-master-failover", Optional.empty(), /* isDryRun= */ false))
@@ -452,7 +454,7 @@ class TakeoverTest {
         assertThat(twoServers.switchTo("db2"))
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
-                        refused -> assertThat(refused.obstacles()).hasSize(1));
+                        refused -> assertThat(refused.refusals()).hasSize(1));
         assertThat(twoServers.log.changeTypes()).isEmpty();
     }
 
@@ -595,7 +597,7 @@ class TakeoverTest {
         assertThat(replicationGroup.forceFailover("force-master-failover", Optional.empty(), /* isDryRun= */ false))
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
-                        refused -> assertThat(refused.obstacles().get(0).reason())
+                        refused -> assertThat(refused.refusals().get(0).reason())
                                 .isEqualTo(
                                         "db1:3306 is in a replication group with db2:3306, and the group elects its own"
                                                 + " primary"));
@@ -607,7 +609,8 @@ class TakeoverTest {
         for (String replica : List.of("db2", "db3", "db4")) {
             fixture.servers.server(replica).failOn("stop", ProbeFailure.Kind.SERVER_ERROR);
         }
-        RecoveryRecord.Result result = result(fixture.forceFailover("force-master-failover", Optional.empty(), /* isDryRun= */ false));
+        RecoveryRecord.Result result =
+                result(fixture.forceFailover("force-master-failover", Optional.empty(), /* isDryRun= */ false));
         assertThat(result.successor()).isEmpty();
         assertThat(fixture.servers.server("db1").isWritable()).isFalse();
         assertThat(result.errors()).last().asString().contains("db1:3306 was set read-only and stays read-only");
@@ -615,7 +618,8 @@ class TakeoverTest {
 
     @Test
     void aForcedFailoverChoosesASuccessorIfNoneIsDesignated() {
-        RecoveryRecord.Result result = result(fixture.forceFailover("force-master-failover", Optional.empty(), /* isDryRun= */ false));
+        RecoveryRecord.Result result =
+                result(fixture.forceFailover("force-master-failover", Optional.empty(), /* isDryRun= */ false));
         assertThat(result.successor()).isPresent();
         assertThat(fixture.servers.countWritableReachableServers()).isEqualTo(1);
     }
@@ -625,22 +629,27 @@ class TakeoverTest {
         assertThat(fixture.forceFailover("force-master-takeover", Optional.of("db9"), /* isDryRun= */ false))
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
-                        refused -> assertThat(refused.obstacles().get(0).reason())
+                        refused -> assertThat(refused.refusals().get(0).reason())
                                 .startsWith("Invalid designated instance: db9:3306"));
     }
 
     @Test
     void aRequestWithAPlanIdIsRefusedIfThePlanHasChanged() {
-        RecoveryOutcome previewed = fixture.forceFailover("force-master-takeover", Optional.of("db4"), /* isDryRun= */ true);
+        RecoveryOutcome previewed =
+                fixture.forceFailover("force-master-takeover", Optional.of("db4"), /* isDryRun= */ true);
         String planId = ((RecoveryOutcome.Previewed) previewed).preview().planId();
-        assertThat(fixture.forceFailover("force-master-takeover", Optional.of("db3"), /* isDryRun= */ false, Optional.of(planId)))
+        assertThat(fixture.forceFailover(
+                        "force-master-takeover", Optional.of("db3"), /* isDryRun= */ false, Optional.of(planId)))
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
                         refused ->
-                                assertThat(refused.obstacles().get(0).code()).isEqualTo(RefusalCode.TOPOLOGY_CHANGED));
+                                assertThat(refused.refusals().get(0).code()).isEqualTo(RefusalCode.TOPOLOGY_CHANGED));
         assertThat(fixture.log.changeTypes()).isEmpty();
         assertThat(result(fixture.forceFailover(
-                                "force-master-takeover", Optional.of("db4"), /* isDryRun= */ false, Optional.of(planId)))
+                                "force-master-takeover",
+                                Optional.of("db4"),
+                                /* isDryRun= */ false,
+                                Optional.of(planId)))
                         .successor())
                 .contains(key("db4"));
     }

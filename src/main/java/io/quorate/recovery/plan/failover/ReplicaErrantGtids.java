@@ -15,9 +15,9 @@ import java.util.Set;
  * server ID that the primary did not have. Without the second part, a write on a replica shortly before the failure
  * would make it look like the most advanced replica.
  */
-final class ErrantSinceProbe {
+final class ReplicaErrantGtids {
 
-    private ErrantSinceProbe() {}
+    private ReplicaErrantGtids() {}
 
     static Optional<GtidSet> of(Instance replica, Optional<GtidSet> executed, Optional<Instance> primary) {
         Optional<GtidSet> knownErrantGtids = replica.gtid().errant();

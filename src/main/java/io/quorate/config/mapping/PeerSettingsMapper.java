@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** Maps the configuration to the settings that let nodes vote on failures and share the probing. */
-public final class ToPeers {
+public final class PeerSettingsMapper {
 
-    private ToPeers() {}
+    private PeerSettingsMapper() {}
 
     public static PeerSettings settings(Configuration config) {
         Map<String, List<String>> fallback = new TreeMap<>();
@@ -24,7 +24,7 @@ public final class ToPeers {
                 codesRequiringVote(config),
                 config.duration(RecoveryKeys.FAILURE_AGREEMENT_TIMEOUT_SECONDS),
                 config.duration(TopologyKeys.PING_TIMEOUT_MILLISECONDS),
-                config.get(RaftKeys.PROBE_ASSIGNMENT).equals("shared") && ToRaft.isRaftMode(config),
+                config.get(RaftKeys.PROBE_ASSIGNMENT).equals("shared") && RaftSettingsMapper.isRaftMode(config),
                 config.get(RaftKeys.PROBE_OWNERS_PRIMARY),
                 config.get(RaftKeys.PROBE_OWNERS_REPLICA),
                 fallback);

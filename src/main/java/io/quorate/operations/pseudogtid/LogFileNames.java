@@ -3,9 +3,9 @@ package io.quorate.operations.pseudogtid;
 import java.util.Optional;
 
 /** Computes adjacent log file names from the numeric suffix, as in {@code relay-bin.000017}. */
-final class FileNumber {
+final class LogFileNames {
 
-    private FileNumber() {}
+    private LogFileNames() {}
 
     /** Empty when the name has no number. */
     static Optional<String> next(String file) {

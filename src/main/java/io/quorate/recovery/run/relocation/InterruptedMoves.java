@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The replicas that an interrupted recovery has repointed, and may or may not have started. */
-record InheritedMoves(Topology topology, InstanceKey failedSource) {
+record InterruptedMoves(Topology topology, InstanceKey failedSource) {
 
     Plan restartPlan(Collection<InstanceKey> replicas, Duration timeout) {
         List<ServerSteps> startSteps = new ArrayList<>();

@@ -22,12 +22,12 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Maps the configuration to the settings of the HTTP server. */
-public final class ToHttp {
+public final class HttpSettingsMapper {
 
     private static final int DEFAULT_PORT = 3000;
     private static final int REDISCOVERY_DELAY_IN_POLLS = 3;
 
-    private ToHttp() {}
+    private HttpSettingsMapper() {}
 
     public static HttpSettings settings(Configuration config) {
         String listenAddress = config.get(ProcessKeys.LISTEN_ADDRESS);
@@ -63,7 +63,7 @@ public final class ToHttp {
     private static Optional<String> identity(Configuration config) {
         return switch (config.get(ProcessKeys.PREPEND_MESSAGES_WITH_ORC_IDENTITY)) {
             case "FQDN" -> LocalHostName.canonical().or(() -> customIdentity(config));
-            case "hostname" -> LocalHostName.plain().or(() -> customIdentity(config));
+            case "hostname" -> LocalHostName.fromOperatingSystem().or(() -> customIdentity(config));
             case "custom" -> customIdentity(config);
             default -> Optional.empty();
         };

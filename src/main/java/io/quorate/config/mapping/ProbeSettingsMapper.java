@@ -8,9 +8,9 @@ import io.quorate.settings.TopologyKeys;
 import java.util.Optional;
 
 /** Maps the configuration to the probe and ping settings. */
-public final class ToProbing {
+public final class ProbeSettingsMapper {
 
-    private ToProbing() {}
+    private ProbeSettingsMapper() {}
 
     /** Empty if write probes are off. */
     public static Optional<WriteProbeTable> writeProbeTable(Configuration config) {

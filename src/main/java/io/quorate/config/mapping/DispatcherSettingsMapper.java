@@ -10,9 +10,9 @@ import java.util.Map;
  * Maps the configuration to the size of the probe dispatcher, as Akka configuration that overrides
  * {@code reference.conf}.
  */
-public final class ToDispatchers {
+public final class DispatcherSettingsMapper {
 
-    private ToDispatchers() {}
+    private DispatcherSettingsMapper() {}
 
     public static Config config(Configuration configuration) {
         return ConfigFactory.parseMap(

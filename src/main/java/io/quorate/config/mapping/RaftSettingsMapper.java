@@ -16,13 +16,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Maps the configuration to this node's Raft settings. */
-public final class ToRaft {
+public final class RaftSettingsMapper {
 
     private static final String LOG_NAME = "quorate";
     private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
     private static final long SNAPSHOT_BYTES_PER_SECOND = 20L * 1024 * 1024;
 
-    private ToRaft() {}
+    private RaftSettingsMapper() {}
 
     public static boolean isRaftMode(Configuration config) {
         return config.get(RaftKeys.LOG_MODE).equals("raft");
@@ -113,7 +113,7 @@ public final class ToRaft {
         if (!config.get(RaftKeys.HTTP_ADVERTISE).isEmpty()) {
             return config.optionalText(RaftKeys.HTTP_ADVERTISE);
         }
-        int port = ToHttp.port(config);
+        int port = HttpSettingsMapper.port(config);
         return port == 0
                 ? Optional.empty()
                 : Optional.of((config.get(HttpSecurityKeys.USE_SSL) ? "https://" : "http://")

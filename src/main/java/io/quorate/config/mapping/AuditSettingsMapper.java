@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** Maps the configuration to the audit settings. */
-public final class ToAudit {
+public final class AuditSettingsMapper {
 
-    private ToAudit() {}
+    private AuditSettingsMapper() {}
 
     public static AuditSettings settings(Configuration config) {
         return new AuditSettings(

@@ -3,7 +3,7 @@ package io.quorate.mysql.sql;
 import java.sql.SQLException;
 
 /** Runs calls on a gateway's connection, within the gateway's call timeout. */
-public interface Calls {
+public interface SessionRunner {
 
     <T> T call(SessionCallback<T> call) throws ServerException;
 

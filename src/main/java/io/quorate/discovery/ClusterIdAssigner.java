@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs on the leader and stores the cluster ID that {@link ClusterMatcher} assigns to each topology. */
-public final class ClusterIdentifier {
+public final class ClusterIdAssigner {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ClusterIdentifier.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterIdAssigner.class);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
     private final ReplicatedLog log;
@@ -42,7 +42,7 @@ public final class ClusterIdentifier {
     private final Set<String> reportedConflicts = new HashSet<>();
     private CompletableFuture<?> pendingProposals = CompletableFuture.completedFuture(null);
 
-    private ClusterIdentifier(ReplicatedLog log, ReadModel readModel, Tasks tasks) {
+    private ClusterIdAssigner(ReplicatedLog log, ReadModel readModel, Tasks tasks) {
         this.log = log;
         this.readModel = readModel;
         this.clock = tasks;
@@ -51,11 +51,11 @@ public final class ClusterIdentifier {
     }
 
     public static void start(Scheduler scheduler, ReplicatedLog log, ReadModel readModel, Tasks tasks) {
-        ClusterIdentifier identifier = new ClusterIdentifier(log, readModel, tasks);
-        scheduler.repeat(CHECK_INTERVAL, "Cluster identification failed", identifier::identifyClusters);
+        ClusterIdAssigner assigner = new ClusterIdAssigner(log, readModel, tasks);
+        scheduler.repeat(CHECK_INTERVAL, "Cluster identification failed", assigner::assignClusterIds);
     }
 
-    private synchronized void identifyClusters() {
+    private synchronized void assignClusterIds() {
         if (!log.leadership().isLeader() || !pendingProposals.isDone()) {
             return;
         }
@@ -98,8 +98,8 @@ public final class ClusterIdentifier {
     }
 
     private CompletableFuture<Void> propose(Change change) {
-        if (change instanceof ClusterChange.RenameCluster primaryChange) {
-            LOG.info("The cluster {} has a new primary and is now named {}", primaryChange.from(), primaryChange.to());
+        if (change instanceof ClusterChange.RenameCluster rename) {
+            LOG.info("The cluster {} has a new primary and is now named {}", rename.from(), rename.to());
         }
         return log.propose(change)
                 .handle((outcome, failure) -> {

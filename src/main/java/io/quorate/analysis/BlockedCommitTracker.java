@@ -18,20 +18,20 @@ import java.util.Optional;
  * <p>The wait is measured up to the latest successful probe, not up to the current time. Otherwise an unreachable
  * server would eventually be diagnosed as blocked by semi-sync.
  */
-public final class FrozenCoordinates {
+public final class BlockedCommitTracker {
 
-    public static final FrozenCoordinates NONE = new FrozenCoordinates(Map.of());
+    public static final BlockedCommitTracker NONE = new BlockedCommitTracker(Map.of());
 
     private final Map<InstanceKey, CommitWait> waits;
 
     private record CommitWait(BinlogCoordinates coordinates, Instant since) {}
 
-    private FrozenCoordinates(Map<InstanceKey, CommitWait> waits) {
+    private BlockedCommitTracker(Map<InstanceKey, CommitWait> waits) {
         this.waits = waits;
     }
 
     /** Adds the topology's observations. Returns this instance if nothing has changed. */
-    public FrozenCoordinates updatedWith(Topology topology) {
+    public BlockedCommitTracker updatedWith(Topology topology) {
         Map<InstanceKey, CommitWait> updatedWaits = null;
         for (Member member : topology.members()) {
             Optional<CommitWait> current = currentWait(member);
@@ -43,7 +43,7 @@ public final class FrozenCoordinates {
         if (updatedWaits == null) {
             return waits.isEmpty() ? this : NONE;
         }
-        return updatedWaits.equals(waits) ? this : new FrozenCoordinates(updatedWaits);
+        return updatedWaits.equals(waits) ? this : new BlockedCommitTracker(updatedWaits);
     }
 
     private Optional<CommitWait> currentWait(Member member) {
@@ -61,7 +61,7 @@ public final class FrozenCoordinates {
     }
 
     /** Whether probes have shown waiting commits at the same coordinates for longer than the given duration. */
-    public boolean isFrozenFor(Member member, Duration duration) {
+    public boolean isBlockedLongerThan(Member member, Duration duration) {
         CommitWait current = waits.get(member.key());
         Optional<Instant> lastSeen = member.observation().lastSeen();
         Optional<BinlogCoordinates> coordinates =

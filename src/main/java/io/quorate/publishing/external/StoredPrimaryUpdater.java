@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
  * read-only, it is no longer known, or it is recorded as a member of the new primary's cluster. This class never
  * publishes a fenced server, never writes during a recovery, and never overwrites a concurrent write.
  */
-final class PrimarySubmission {
+final class StoredPrimaryUpdater {
 
-    private static final Logger LOG = LoggerFactory.getLogger(PrimarySubmission.class);
+    private static final Logger LOG = LoggerFactory.getLogger(StoredPrimaryUpdater.class);
 
     private final ReplicatedLog log;
     private final ReadModel readModel;
@@ -50,7 +50,7 @@ final class PrimarySubmission {
     /** Primaries whose key is too long, so that each is reported once. */
     private final Map<String, InstanceKey> unpublishablePrimaries = new ConcurrentHashMap<>();
 
-    PrimarySubmission(ReplicatedLog log, ReadModel readModel, HostNames hostNames, String prefix) {
+    StoredPrimaryUpdater(ReplicatedLog log, ReadModel readModel, HostNames hostNames, String prefix) {
         this.log = log;
         this.readModel = readModel;
         this.hostNames = hostNames;

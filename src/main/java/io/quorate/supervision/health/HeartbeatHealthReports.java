@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  *
  * @param publish receives the codes of this node's problems
  */
-public record LabelReports(Consumer<List<String>> publish) implements MemberReports {
+public record HeartbeatHealthReports(Consumer<List<String>> publish) implements MemberReports {
 
     @Override
     public void exchange(List<HealthProblem> ownProblems, List<MemberStatus> otherMembers, boolean isUrgent) {

@@ -12,10 +12,10 @@ import java.util.stream.Collectors;
  * @param reason why this target was chosen
  * @param movesReplacement whether the moved replica will become the source of the failed server's other replicas
  */
-public record Round(
+public record RelocationRound(
         InstanceKey target, List<InstanceKey> replicas, String reason, boolean movesReplacement, Plan plan) {
 
-    public Round {
+    public RelocationRound {
         replicas = List.copyOf(replicas);
     }
 

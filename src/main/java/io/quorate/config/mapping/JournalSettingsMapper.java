@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Converts Quorate's configuration to the Akka journal settings that override {@code reference.conf}. */
-public final class ToJournal {
+public final class JournalSettingsMapper {
 
     /**
      * The configuration paths of the journal and the snapshot store, which use the same database. In
@@ -25,7 +25,7 @@ public final class ToJournal {
      */
     private static final List<String> STORE_PATHS = List.of("quorate.journal.store.", "quorate.snapshot-store.store.");
 
-    private ToJournal() {}
+    private JournalSettingsMapper() {}
 
     public static Config config(Configuration configuration) {
         Map<String, Object> values = new HashMap<>();
@@ -99,7 +99,7 @@ public final class ToJournal {
 
     private static boolean isMemoryConfigured(Configuration configuration) {
         return !isMysql(configuration)
-                && !ToRaft.isRaftMode(configuration)
+                && !RaftSettingsMapper.isRaftMode(configuration)
                 && configuration.get(BackendKeys.SQLITE3_DATA_FILE).contains(":memory:");
     }
 
@@ -131,7 +131,7 @@ public final class ToJournal {
     }
 
     /** {@code SQLite3DataFile}, if the backend is SQLite and the setting names a file other than the journal. */
-    public static Optional<Path> dataFile(Configuration configuration) {
+    public static Optional<Path> separateSqliteDataFile(Configuration configuration) {
         String configured = configuration.get(BackendKeys.SQLITE3_DATA_FILE);
         return isMysql(configuration) || configured.isEmpty() || configured.contains(":memory:")
                 ? Optional.empty()
@@ -153,8 +153,8 @@ public final class ToJournal {
      * operator can go back to orchestrator.
      */
     public static Path file(Configuration configuration) {
-        if (ToRaft.isRaftMode(configuration)) {
-            return ToRaft.dataDirectory(configuration).resolve("quorate-log.db");
+        if (RaftSettingsMapper.isRaftMode(configuration)) {
+            return RaftSettingsMapper.dataDirectory(configuration).resolve("quorate-log.db");
         }
         String configured = configuration.get(BackendKeys.SQLITE3_DATA_FILE);
         if (configured.isEmpty() || configured.contains(":memory:")) {

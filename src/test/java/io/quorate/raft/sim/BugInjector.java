@@ -11,9 +11,9 @@ import java.util.List;
  * Hooks through which a mutation test injects a bug into the code around the Raft core. The defaults change nothing.
  * The invariant checks see the altered behaviour, not the core's original output.
  */
-interface Tampering {
+interface BugInjector {
 
-    Tampering NONE = new Tampering() {};
+    BugInjector NONE = new BugInjector() {};
 
     /** Replaces the core's input. */
     default Input input(RaftState state, Input input) {
@@ -41,7 +41,7 @@ interface Tampering {
     }
 
     /** Whether the state machine remembers answered requests, so that a retry is not applied again. */
-    default boolean remembersRequests() {
+    default boolean deduplicatesRequests() {
         return true;
     }
 

@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Maps the configuration to the hook settings. */
-public final class ToHooks {
+public final class HookSettingsMapper {
 
-    private ToHooks() {}
+    private HookSettingsMapper() {}
 
     /** @throws IllegalArgumentException with a message for the operator if a CA file cannot be used */
     public static HookSettings settings(Configuration config) {
@@ -28,7 +28,7 @@ public final class ToHooks {
      *
      * @throws IllegalArgumentException if a CA file cannot be used
      */
-    public static Map<String, HookSettings> sets(Configuration config) {
+    public static Map<String, HookSettings> settingsByHookSet(Configuration config) {
         Map<String, HookSettings> sets = new TreeMap<>();
         config.hookSets().forEach((name, set) -> sets.put(name, settings(config, set)));
         return sets;

@@ -8,14 +8,14 @@ import java.util.function.LongSupplier;
  * Measures how long work waits inside this node before it runs. Submits an empty task to the executors that probes use,
  * and measures the delay until the task runs. At most one such task is pending. Thread-safe.
  */
-public final class LagMeter {
+public final class QueueDelayMeter {
     private final Executor executor;
     private final LongSupplier nanoTime;
     private long submittedAtNanos;
     private long lastDelayNanos;
     private boolean isInFlight;
 
-    public LagMeter(Executor executor, LongSupplier nanoTime) {
+    public QueueDelayMeter(Executor executor, LongSupplier nanoTime) {
         this.executor = executor;
         this.nanoTime = nanoTime;
     }

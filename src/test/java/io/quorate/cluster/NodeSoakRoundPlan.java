@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param faults the faults, which start one by one in the first half of {@code faultDuration} and end together
  * @param killsLeader whether the leader must be among the nodes that are killed together with the primary
  */
-record NodeRoundPlan(int nodeCount, List<Injection> faults, Duration faultDuration, boolean killsLeader) {
+record NodeSoakRoundPlan(int nodeCount, List<Injection> faults, Duration faultDuration, boolean killsLeader) {
 
     private static final String KILL_LEADER = "KILL_LEADER";
 
@@ -35,19 +35,19 @@ record NodeRoundPlan(int nodeCount, List<Injection> faults, Duration faultDurati
     /** Exceeds both the default {@code RaftBackendGoneSeconds} and the delay before a lost member is reported. */
     private static final Duration LONG_FAULT_DURATION = Duration.ofSeconds(35);
 
-    record Injection(NodeFault fault, int role) {
+    record Injection(NodeFault fault, int leaderOffset) {
         @Override
         public String toString() {
-            return fault + "@" + role;
+            return fault + "@" + leaderOffset;
         }
     }
 
-    NodeRoundPlan {
+    NodeSoakRoundPlan {
         faults = List.copyOf(faults);
     }
 
     /** Generates a random plan that depends only on the seed and the round's number, which starts at 1. */
-    static NodeRoundPlan generate(long seed, int number) {
+    static NodeSoakRoundPlan generate(long seed, int number) {
         SplittableRandom random = new SplittableRandom(new SplittableRandom(seed).nextLong() + number);
         int nodeCount = (number - 1) % ROUNDS_PER_BLOCK < THREE_NODE_ROUNDS_PER_BLOCK ? 3 : 5;
         Duration faultDuration =
@@ -63,7 +63,7 @@ record NodeRoundPlan(int nodeCount, List<Injection> faults, Duration faultDurati
                     .limit(Math.max(1, faultTypes.size() - attempt / 50))
                     .map(fault -> new Injection(fault, random.nextBoolean() ? 0 : random.nextInt(1, nodeCount)))
                     .toList();
-            NodeRoundPlan plan = new NodeRoundPlan(nodeCount, faults, faultDuration, killsLeader);
+            NodeSoakRoundPlan plan = new NodeSoakRoundPlan(nodeCount, faults, faultDuration, killsLeader);
             if (plan.isSurvivable()) {
                 return plan;
             }
@@ -75,7 +75,7 @@ record NodeRoundPlan(int nodeCount, List<Injection> faults, Duration faultDurati
      * the leader, wipe the node at offset 2, end the faults after 8 s, and kill the leader together with the primary.
      * The defaults are three nodes and 5 s. Error messages call the offset {@code ROLE}.
      */
-    static NodeRoundPlan parse(String script) {
+    static NodeSoakRoundPlan parse(String script) {
         int nodeCount = 3;
         Duration faultDuration = Duration.ofSeconds(5);
         boolean killsLeader = false;
@@ -91,8 +91,8 @@ record NodeRoundPlan(int nodeCount, List<Injection> faults, Duration faultDurati
                 faults.add(parseFault(word));
             }
         }
-        NodeRoundPlan plan = new NodeRoundPlan(nodeCount, faults, faultDuration, killsLeader);
-        if (faults.stream().anyMatch(fault -> fault.role() >= plan.nodeCount()) || !plan.isSurvivable()) {
+        NodeSoakRoundPlan plan = new NodeSoakRoundPlan(nodeCount, faults, faultDuration, killsLeader);
+        if (faults.stream().anyMatch(fault -> fault.leaderOffset() >= plan.nodeCount()) || !plan.isSurvivable()) {
             throw new IllegalArgumentException(
                     script + " names an unknown node or an unsupported mix of faults; see docs/internals/node-soak.md");
         }
@@ -113,8 +113,8 @@ record NodeRoundPlan(int nodeCount, List<Injection> faults, Duration faultDurati
     }
 
     /** The offset of the second node of a fault that affects a pair of nodes. */
-    int partnerOf(int role) {
-        return (role + 1) % nodeCount;
+    int partnerOf(int leaderOffset) {
+        return (leaderOffset + 1) % nodeCount;
     }
 
     /**
@@ -122,35 +122,36 @@ record NodeRoundPlan(int nodeCount, List<Injection> faults, Duration faultDurati
      * knowing that it lost entries, so in such a round a majority must stay connected and up to date.
      */
     private boolean isSurvivable() {
-        List<Integer> stoppedRoles = roles(Scope.PROCESS, Scope.STORE);
+        List<Integer> stoppedOffsets = offsetsWithFaultsIn(Scope.PROCESS, Scope.STORE);
         boolean rollsBack = faults.stream().anyMatch(injection -> injection.fault() == NodeFault.ROLLBACK);
-        return Set.copyOf(stoppedRoles).size() == stoppedRoles.size()
-                && roles(Scope.STORE).size() <= minoritySize()
-                && (!rollsBack || rolesAffectedByFaults().size() <= minoritySize());
+        return Set.copyOf(stoppedOffsets).size() == stoppedOffsets.size()
+                && offsetsWithFaultsIn(Scope.STORE).size() <= minoritySize()
+                && (!rollsBack || offsetsAffectedByFaults().size() <= minoritySize());
     }
 
-    private Set<Integer> rolesAffectedByFaults() {
+    private Set<Integer> offsetsAffectedByFaults() {
         return Stream.concat(
-                        roles(Scope.NODE_NETWORK, Scope.PAIR_NETWORK, Scope.PROCESS, Scope.STORE).stream(),
-                        roles(Scope.PAIR_NETWORK).stream().map(this::partnerOf))
+                        offsetsWithFaultsIn(Scope.NODE_NETWORK, Scope.PAIR_NETWORK, Scope.PROCESS, Scope.STORE)
+                                .stream(),
+                        offsetsWithFaultsIn(Scope.PAIR_NETWORK).stream().map(this::partnerOf))
                 .collect(Collectors.toSet());
     }
 
-    private List<Integer> roles(Scope... scopes) {
+    private List<Integer> offsetsWithFaultsIn(Scope... scopes) {
         return faults.stream()
                 .filter(injection -> List.of(scopes).contains(injection.fault().scope()))
-                .map(Injection::role)
+                .map(Injection::leaderOffset)
                 .toList();
     }
 
     /** Nodes without faults come first, so that the failover depends on the nodes that had faults. */
-    List<Integer> rolesInKillOrder() {
-        Set<Integer> affectedRoles = rolesAffectedByFaults();
-        List<Integer> targetRoles = roles(Scope.values());
+    List<Integer> leaderOffsetsInKillOrder() {
+        Set<Integer> affectedOffsets = offsetsAffectedByFaults();
+        List<Integer> targetOffsets = offsetsWithFaultsIn(Scope.values());
         return IntStream.range(0, nodeCount)
                 .boxed()
-                .sorted(Comparator.<Integer, Boolean>comparing(targetRoles::contains)
-                        .thenComparing(affectedRoles::contains)
+                .sorted(Comparator.<Integer, Boolean>comparing(targetOffsets::contains)
+                        .thenComparing(affectedOffsets::contains)
                         .thenComparing(Comparator.reverseOrder()))
                 .toList();
     }

@@ -15,11 +15,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The settings of metrics, Graphite and remote JMX. */
-public final class ToMonitoring {
+public final class MonitoringSettingsMapper {
 
     private static final int GRAPHITE_PORT = 2003;
 
-    private ToMonitoring() {}
+    private MonitoringSettingsMapper() {}
 
     public static MetricsSettings metrics(Configuration config, Supplier<Thresholds> thresholds) {
         return new MetricsSettings(
@@ -51,7 +51,7 @@ public final class ToMonitoring {
                         config.get(ProcessKeys.JMX_USER),
                         config.get(ProcessKeys.JMX_PASSWORD),
                         config.get(ProcessKeys.JMX_READ_ONLY),
-                        ToHttp.httpsSettings(config)
+                        HttpSettingsMapper.httpsSettings(config)
                                 .map(files -> Certificates.of(files).context())));
     }
 }

@@ -29,21 +29,21 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Cluster {@code shop} has primary db1 and replica db2. {@code pay1} is the primary of another cluster. */
-class PrimarySubmissionTest {
+class StoredPrimaryUpdaterTest {
 
     private static final String SHOP_KEY = "mysql/master/shop";
 
     private final FakeLog log = new FakeLog();
     private final FakeHostResolver resolver = new FakeHostResolver();
     private final LiveReadModel readModel = SampleServers.readModel(log);
-    private final PrimarySubmission submission = new PrimarySubmission(log, readModel, resolver, "mysql/master/");
+    private final StoredPrimaryUpdater updater = new StoredPrimaryUpdater(log, readModel, resolver, "mysql/master/");
 
     @Test
     void publishesAnUnpublishedPrimary() throws UnknownHostException {
         resolver.addresses = CompletableFuture.completedFuture(List.of(InetAddress.getByName("10.1.2.3")));
-        publishUnanalyzed(readModel, SampleServers.shop());
+        publishUnanalyzed(readModel, SampleServers.shopTopology());
 
-        submission.updateClusters();
+        updater.updateClusters();
 
         assertThat(storedPairs())
                 .containsEntry(SHOP_KEY, "db1:3306")
@@ -55,66 +55,66 @@ class PrimarySubmissionTest {
 
     @Test
     void doesNotRewriteAnUnchangedPrimary() {
-        publishUnanalyzed(readModel, SampleServers.shop());
-        submission.updateClusters();
+        publishUnanalyzed(readModel, SampleServers.shopTopology());
+        updater.updateClusters();
         long revision = log.state().keyValues().revision();
 
-        submission.updateClusters();
+        updater.updateClusters();
 
         assertThat(log.state().keyValues().revision()).isEqualTo(revision);
     }
 
     @Test
     void replacesAPublishedServerThatIsReadOnly() {
-        publishUnanalyzed(readModel, SampleServers.shop());
+        publishUnanalyzed(readModel, SampleServers.shopTopology());
         storePrimary("db2:3306");
 
-        submission.updateClusters();
+        updater.updateClusters();
 
         assertThat(storedPairs()).containsEntry(SHOP_KEY, "db1:3306");
     }
 
     @Test
     void updatesTheKeyOfAFormerAlias() {
-        publishUnanalyzed(readModel, SampleServers.shop());
+        publishUnanalyzed(readModel, SampleServers.shopTopology());
         storePrimary("db2:3306");
         log.propose(new PutKeyValues(new TreeMap<>(Map.of("mysql/master/store", "db2:3306"))));
 
-        submission.updateClusters();
+        updater.updateClusters();
 
         assertThat(storedPairs()).containsEntry("mysql/master/store", "db1:3306");
     }
 
     @Test
     void replacesAPublishedServerThatIsNotMonitored() {
-        publishUnanalyzed(readModel, SampleServers.shop());
+        publishUnanalyzed(readModel, SampleServers.shopTopology());
         storePrimary("unmonitored:3306");
 
-        submission.updateClusters();
+        updater.updateClusters();
 
         assertThat(storedPairs()).containsEntry(SHOP_KEY, "db1:3306");
     }
 
     @Test
     void keepsAPublishedServerThatIsWritable() {
-        publishUnanalyzed(readModel, SampleServers.shop());
-        publishUnanalyzed(readModel, SampleServers.payments());
+        publishUnanalyzed(readModel, SampleServers.shopTopology());
+        publishUnanalyzed(readModel, SampleServers.paymentsTopology());
         storePrimary("pay1:3306");
 
-        submission.updateClusters();
+        updater.updateClusters();
 
         assertThat(storedPairs()).containsEntry(SHOP_KEY, "pay1:3306");
     }
 
     @Test
     void keepsAPublishedServerThatIsUnreachable() {
-        publishUnanalyzed(readModel, SampleServers.shop());
+        publishUnanalyzed(readModel, SampleServers.shopTopology());
         publishUnanalyzed(
                 readModel,
                 SampleServers.topology("dead:3306", SampleServers.failedProbe(SampleServers.primary("dead", "other"))));
         storePrimary("dead:3306");
 
-        submission.updateClusters();
+        updater.updateClusters();
 
         assertThat(storedPairs()).containsEntry(SHOP_KEY, "dead:3306");
     }
@@ -125,14 +125,14 @@ class PrimarySubmissionTest {
                 readModel,
                 SampleServers.topology("dead:3306", SampleServers.failedProbe(SampleServers.primary("dead", "shop"))));
 
-        submission.updateClusters();
+        updater.updateClusters();
 
         assertThat(storedPairs()).isEmpty();
     }
 
     @Test
     void publishesNothingDuringARecovery() {
-        publishUnanalyzed(readModel, SampleServers.shop());
+        publishUnanalyzed(readModel, SampleServers.shopTopology());
         FailureSummary failure = new FailureSummary(
                 SampleServers.key("db1"),
                 "DeadMaster",
@@ -148,7 +148,7 @@ class PrimarySubmissionTest {
         log.propose(
                 new RegisterRecovery("u1", RecoveryKind.PRIMARY, failure, "n1", 1, 0, false, NOW, Duration.ofHours(1)));
 
-        submission.updateClusters();
+        updater.updateClusters();
 
         assertThat(storedPairs()).isEmpty();
     }
@@ -156,8 +156,8 @@ class PrimarySubmissionTest {
     @Test
     void doesNotOverwriteAPrimaryPublishedDuringTheAddressLookup() {
         resolver.addresses = new CompletableFuture<>();
-        publishUnanalyzed(readModel, SampleServers.shop());
-        submission.updateClusters();
+        publishUnanalyzed(readModel, SampleServers.shopTopology());
+        updater.updateClusters();
         storePrimary("db2:3306");
 
         resolver.addresses.complete(List.of());
@@ -172,14 +172,14 @@ class PrimarySubmissionTest {
                 new TreeMap<>(Map.of(SHOP_KEY, "db2:3306", SHOP_KEY + "/hostname", "db2", SHOP_KEY + "/port", "3306"));
         log.propose(new PutKeyValues(pairs));
 
-        submission.addMissingAddresses(List.of(new Publication(SHOP_KEY, pairs, new Stamp("abcd", 1))));
+        updater.addMissingAddresses(List.of(new Publication(SHOP_KEY, pairs, new Stamp("abcd", 1))));
 
         assertThat(storedPairs()).containsEntry(SHOP_KEY, "db2:3306").containsEntry(SHOP_KEY + "/ipv4", "10.1.2.3");
     }
 
     @Test
     void publishesAManuallyPromotedPrimaryWhileTheOldPrimaryIsDead() {
-        publishUnanalyzed(readModel, SampleServers.shop());
+        publishUnanalyzed(readModel, SampleServers.shopTopology());
         publishUnanalyzed(
                 readModel,
                 SampleServers.topology("dead:3306", SampleServers.failedProbe(SampleServers.primary("dead", "shop"))));
@@ -189,20 +189,20 @@ class PrimarySubmissionTest {
                 "shop",
                 new TreeSet<>(List.of(SampleServers.key("dead"), SampleServers.key("db1")))));
         storePrimary("dead:3306");
-        submission.updateChangedClusters();
+        updater.updateChangedClusters();
         assertThat(storedPairs()).containsEntry(SHOP_KEY, "dead:3306");
         log.propose(new ClusterChange.RenameCluster("dead:3306", "db1:3306", ""));
-        submission.updateChangedClusters();
+        updater.updateChangedClusters();
         assertThat(storedPairs()).containsEntry(SHOP_KEY, "db1:3306");
     }
 
     @Test
     void aFencedServerIsNeverPublished() {
-        publishUnanalyzed(readModel, SampleServers.shop());
+        publishUnanalyzed(readModel, SampleServers.shopTopology());
         String uid = new PastRecoveries(log).addRunning(RecoveryKind.PRIMARY, "db9");
         log.propose(
                 new RecoveryChange.SetServerStatus(uid, SampleServers.key("db1"), ServerStatus.Event.FENCE, NOW, ""));
-        submission.updateClusters();
+        updater.updateClusters();
         assertThat(storedPairs()).isEmpty();
     }
 

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-class FrozenCoordinatesTest {
+class BlockedCommitTrackerTest {
 
     private static final Duration THRESHOLD = Duration.ofSeconds(10);
     private static final String PRIMARY_AWAITING_ACK = "db1 semi-sync-active wait=1 clients=0 ";
@@ -22,71 +22,74 @@ class FrozenCoordinatesTest {
         return Topologies.NOW.plusSeconds(second);
     }
 
-    private static boolean isFrozen(FrozenCoordinates frozenCoordinates, Topology topology) {
-        return frozenCoordinates.isFrozenFor(topology.member(key("db1")).orElseThrow(), THRESHOLD);
+    private static boolean isFrozen(BlockedCommitTracker blockedCommits, Topology topology) {
+        return blockedCommits.isBlockedLongerThan(topology.member(key("db1")).orElseThrow(), THRESHOLD);
     }
 
     @Test
     void coordinatesAreFrozenAfterTheThreshold() {
-        FrozenCoordinates frozenCoordinates = FrozenCoordinates.NONE.updatedWith(topologyAt(0, PRIMARY_AWAITING_ACK));
+        BlockedCommitTracker blockedCommits =
+                BlockedCommitTracker.NONE.updatedWith(topologyAt(0, PRIMARY_AWAITING_ACK));
         assertThat(isFrozen(
-                        frozenCoordinates.updatedWith(topologyAt(10, PRIMARY_AWAITING_ACK)),
+                        blockedCommits.updatedWith(topologyAt(10, PRIMARY_AWAITING_ACK)),
                         topologyAt(10, PRIMARY_AWAITING_ACK)))
                 .isFalse();
         assertThat(isFrozen(
-                        frozenCoordinates.updatedWith(topologyAt(11, PRIMARY_AWAITING_ACK)),
+                        blockedCommits.updatedWith(topologyAt(11, PRIMARY_AWAITING_ACK)),
                         topologyAt(11, PRIMARY_AWAITING_ACK)))
                 .isTrue();
     }
 
     @Test
     void unchangedCoordinatesStayFrozenIndefinitely() {
-        FrozenCoordinates frozenCoordinates = FrozenCoordinates.NONE;
+        BlockedCommitTracker blockedCommits = BlockedCommitTracker.NONE;
         for (int second = 0; second <= 600; second += 5) {
-            frozenCoordinates = frozenCoordinates.updatedWith(topologyAt(second, PRIMARY_AWAITING_ACK));
+            blockedCommits = blockedCommits.updatedWith(topologyAt(second, PRIMARY_AWAITING_ACK));
         }
-        assertThat(isFrozen(frozenCoordinates, topologyAt(600, PRIMARY_AWAITING_ACK)))
+        assertThat(isFrozen(blockedCommits, topologyAt(600, PRIMARY_AWAITING_ACK)))
                 .isTrue();
     }
 
     @Test
     void newCoordinatesRestartTheTimer() {
-        FrozenCoordinates frozenCoordinates = FrozenCoordinates.NONE
+        BlockedCommitTracker blockedCommits = BlockedCommitTracker.NONE
                 .updatedWith(topologyAt(0, PRIMARY_AWAITING_ACK))
                 .updatedWith(topologyAt(9, PRIMARY_AWAITING_ACK + "binlog=bin.000001:2000"));
         Topology laterTopology = topologyAt(12, PRIMARY_AWAITING_ACK + "binlog=bin.000001:2000");
 
-        assertThat(isFrozen(frozenCoordinates.updatedWith(laterTopology), laterTopology))
+        assertThat(isFrozen(blockedCommits.updatedWith(laterTopology), laterTopology))
                 .isFalse();
     }
 
     @Test
     void enoughSemiSyncReplicasResetTheTimer() {
-        FrozenCoordinates frozenCoordinates = FrozenCoordinates.NONE
+        BlockedCommitTracker blockedCommits = BlockedCommitTracker.NONE
                 .updatedWith(topologyAt(0, PRIMARY_AWAITING_ACK))
                 .updatedWith(topologyAt(5, "db1 semi-sync-active wait=1 clients=1"))
                 .updatedWith(topologyAt(6, PRIMARY_AWAITING_ACK));
 
         assertThat(isFrozen(
-                        frozenCoordinates.updatedWith(topologyAt(15, PRIMARY_AWAITING_ACK)),
+                        blockedCommits.updatedWith(topologyAt(15, PRIMARY_AWAITING_ACK)),
                         topologyAt(15, PRIMARY_AWAITING_ACK)))
                 .isFalse();
     }
 
     @Test
     void timeWhileUnreachableDoesNotCount() {
-        FrozenCoordinates frozenCoordinates = FrozenCoordinates.NONE.updatedWith(topologyAt(0, PRIMARY_AWAITING_ACK));
+        BlockedCommitTracker blockedCommits =
+                BlockedCommitTracker.NONE.updatedWith(topologyAt(0, PRIMARY_AWAITING_ACK));
         Topology topologyWithFailedProbe = topologyAt(60, PRIMARY_AWAITING_ACK + "timeout failing=58s seen=59s");
 
-        assertThat(isFrozen(frozenCoordinates.updatedWith(topologyWithFailedProbe), topologyWithFailedProbe))
+        assertThat(isFrozen(blockedCommits.updatedWith(topologyWithFailedProbe), topologyWithFailedProbe))
                 .isFalse();
     }
 
     @Test
     void unchangedCoordinatesReturnTheSameObject() {
-        FrozenCoordinates frozenCoordinates = FrozenCoordinates.NONE.updatedWith(topologyAt(0, PRIMARY_AWAITING_ACK));
+        BlockedCommitTracker blockedCommits =
+                BlockedCommitTracker.NONE.updatedWith(topologyAt(0, PRIMARY_AWAITING_ACK));
 
-        assertThat(frozenCoordinates.updatedWith(topologyAt(3, PRIMARY_AWAITING_ACK)))
-                .isSameAs(frozenCoordinates);
+        assertThat(blockedCommits.updatedWith(topologyAt(3, PRIMARY_AWAITING_ACK)))
+                .isSameAs(blockedCommits);
     }
 }

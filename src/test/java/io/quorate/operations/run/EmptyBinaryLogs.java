@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Empty, read-only binary logs; a base interface for test doubles. */
-public interface EmptyLogs extends BinaryLogs {
+public interface EmptyBinaryLogs extends BinaryLogs {
 
     @Override
     default List<BinaryLogFile> list() {

@@ -8,9 +8,9 @@ import io.quorate.supervision.DiscoverySettings;
 import io.quorate.supervision.Housekeeping;
 
 /** Maps the configuration to the discovery and housekeeping settings. */
-public final class ToSupervision {
+public final class SupervisionSettingsMapper {
 
-    private ToSupervision() {}
+    private SupervisionSettingsMapper() {}
 
     public static DiscoverySettings discovery(Configuration config) {
         return new DiscoverySettings(

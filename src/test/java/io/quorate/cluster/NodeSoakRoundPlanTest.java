@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.quorate.TestSeed;
-import io.quorate.cluster.NodeRoundPlan.Injection;
+import io.quorate.cluster.NodeSoakRoundPlan.Injection;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -15,19 +15,20 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests the fault plans of the node soak test. The script {@code 3+CLOCK_BACK@0+MOVE@2} means three nodes, with the
  * fault {@code CLOCK_BACK} on node 0 and {@code MOVE} on node 2. Node 0 is the leader at the start of the round.
  */
-class NodeRoundPlanTest {
+class NodeSoakRoundPlanTest {
 
-    private static List<NodeRoundPlan> generatePlans(long seed) {
+    private static List<NodeSoakRoundPlan> generatePlans(long seed) {
         return IntStream.rangeClosed(1, 2_000)
-                .mapToObj(number -> NodeRoundPlan.generate(seed, number))
+                .mapToObj(number -> NodeSoakRoundPlan.generate(seed, number))
                 .toList();
     }
 
     @Test
     void aPlanCanBeReproducedFromItsSeedOrItsScript() {
-        List<NodeRoundPlan> plans = generatePlans(TestSeed.get());
+        List<NodeSoakRoundPlan> plans = generatePlans(TestSeed.get());
         assertThat(generatePlans(TestSeed.get())).isEqualTo(plans).isNotEqualTo(generatePlans(TestSeed.get() + 1));
-        assertThat(plans).allMatch(plan -> NodeRoundPlan.parse(plan.toString()).equals(plan));
+        assertThat(plans)
+                .allMatch(plan -> NodeSoakRoundPlan.parse(plan.toString()).equals(plan));
     }
 
     @ParameterizedTest
@@ -40,15 +41,15 @@ class NodeRoundPlanTest {
         for (NodeFault fault : NodeFault.values()) {
             assertThat(injections)
                     .contains(new Injection(fault, 0))
-                    .anyMatch(injection -> injection.fault() == fault && injection.role() > 0);
+                    .anyMatch(injection -> injection.fault() == fault && injection.leaderOffset() > 0);
         }
     }
 
     @Test
     void nodesWithFaultsAreKilledLast() {
-        assertThat(NodeRoundPlan.parse("3+CLOCK_BACK@0+MOVE@2").rolesInKillOrder())
+        assertThat(NodeSoakRoundPlan.parse("3+CLOCK_BACK@0+MOVE@2").leaderOffsetsInKillOrder())
                 .startsWith(1);
-        assertThat(NodeRoundPlan.parse("5+BROKEN_LINK@3+WIPE@1").rolesInKillOrder())
+        assertThat(NodeSoakRoundPlan.parse("5+BROKEN_LINK@3+WIPE@1").leaderOffsetsInKillOrder())
                 .startsWith(2, 0, 4);
     }
 
@@ -56,6 +57,6 @@ class NodeRoundPlanTest {
     @ValueSource(
             strings = {"3+WIPE@0+WIPE@1", "3+ROLLBACK@1+PARTITION@0", "5+WIPE@1+HUNG_DISK@1", "3+PAUSE@3", "3+PAUSE"})
     void invalidOrUnsupportedScriptsAreRefused(String script) {
-        assertThatIllegalArgumentException().isThrownBy(() -> NodeRoundPlan.parse(script));
+        assertThatIllegalArgumentException().isThrownBy(() -> NodeSoakRoundPlan.parse(script));
     }
 }

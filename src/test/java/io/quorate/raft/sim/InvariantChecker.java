@@ -8,7 +8,7 @@ import io.quorate.raft.core.log.Entry;
 import io.quorate.raft.core.log.SnapshotMeta;
 
 /** Checks Raft's invariants as events happen, with a global view of all machines. */
-final class Rules {
+final class InvariantChecker {
 
     private final DurabilityRules durabilityRules;
     private final ElectionRules electionRules;
@@ -18,7 +18,7 @@ final class Rules {
     private final MembershipRules membershipRules;
     private final StateRules stateRules;
 
-    Rules(World world) {
+    InvariantChecker(World world) {
         durabilityRules = new DurabilityRules();
         electionRules = new ElectionRules();
         leaseRules = new LeaseRules(world);

@@ -18,14 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Maps the configuration to the settings for monitored servers. */
-public final class ToMysql {
+public final class MySqlSettingsMapper {
 
     private static final Duration DNS_TIMEOUT = Duration.ofSeconds(2);
 
     /** The upper limit of the read timeout, because a socket timeout is an {@code int} of milliseconds. */
     private static final Duration MAX_READ_TIMEOUT = Duration.ofDays(20);
 
-    private ToMysql() {}
+    private MySqlSettingsMapper() {}
 
     public static MySqlSettings settings(Configuration config) {
         return new MySqlSettings(

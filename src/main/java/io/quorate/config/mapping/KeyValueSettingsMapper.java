@@ -20,11 +20,11 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /** Maps the configuration to the external key-value stores in which primaries are published. */
-public final class ToKeyValueStores {
+public final class KeyValueSettingsMapper {
 
     private static final int ETCD_PORT = 2379;
 
-    private ToKeyValueStores() {}
+    private KeyValueSettingsMapper() {}
 
     /**
      * Creates the configured stores in the order ZooKeeper, Consul, etcd. The stores connect later.
@@ -43,7 +43,8 @@ public final class ToKeyValueStores {
 
     private static ConsulSettings consul(Configuration config, String agent) {
         Optional<SSLContext> tls = config.get(PublishingKeys.CONSUL_SKIP_VERIFY)
-                ? Optional.of(TlsContexts.of(Optional.empty(), TlsContexts.trustManager(Optional.empty(), /* skipVerify= */ true)))
+                ? Optional.of(TlsContexts.of(
+                        Optional.empty(), TlsContexts.trustManager(Optional.empty(), /* skipVerify= */ true)))
                 : config.optionalText(PublishingKeys.CONSUL_CA_FILE)
                         .map(Path::of)
                         .map(TlsContexts::trusting);

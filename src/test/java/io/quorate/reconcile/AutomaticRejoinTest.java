@@ -41,7 +41,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Tests which servers rejoin automatically. {@code RejoinTest} covers what the operation does to them. */
-class RejoinRepairTest {
+class AutomaticRejoinTest {
 
     private static final String OLD_PRIMARY_RETURNED = """
             db2 primary gtid=1-905
@@ -52,7 +52,7 @@ class RejoinRepairTest {
     private final FakeLog log = new FakeLog();
     private final String uid = new PastRecoveries(log).addCompleted("db1", "db2", "db3");
     private final List<String> requestedOperations = new ArrayList<>();
-    private Function<OperationRequest, OperationReport> operationResult = RejoinRepairTest::successReport;
+    private Function<OperationRequest, OperationReport> operationResult = AutomaticRejoinTest::successReport;
     private Instant now = Topologies.NOW.plusSeconds(60);
     private Topology topology = Topologies.parse(OLD_PRIMARY_RETURNED, now);
     private final Reconciler reconciler = newReconciler(RejoinMode.ATTACH);
@@ -62,14 +62,14 @@ class RejoinRepairTest {
                 request.operation(), Prediction.UNCHANGED, new PlanReport(List.of(), Map.of()));
     }
 
-    private Reconciler newReconciler(RejoinMode onReturn) {
+    private Reconciler newReconciler(RejoinMode rejoinMode) {
         RecoveryServices services = new RecoveryServices(
                 "n1",
                 log,
                 FakeServers.of(topology),
                 (point, values, listener) -> HookResult.of(point, List.of()),
                 PoliciesFixtures.uniform(withLostServers(
-                        RecoveryPolicy.DEFAULT, withRejoinMode(RecoveryPolicy.LostServers.DEFAULT, onReturn))),
+                        RecoveryPolicy.DEFAULT, withRejoinMode(RecoveryPolicy.LostServers.DEFAULT, rejoinMode))),
                 "",
                 new ThreadTasks(Runnable::run, () -> now),
                 Runnable::run,
@@ -132,7 +132,7 @@ class RejoinRepairTest {
     }
 
     @Test
-    void aRejoinThatAShutdownInterruptsIsRepeatedAfterTheRestart() {
+    void aRejoinInterruptedByAShutdownIsRepeatedAfterTheRestart() {
         operationResult = request -> {
             reconciler.stop();
             return new OperationReport.InterruptedRun(request.operation(), "interrupted");
@@ -140,7 +140,7 @@ class RejoinRepairTest {
         observe("db1");
         assertThat(timeline()).isEmpty();
 
-        operationResult = RejoinRepairTest::successReport;
+        operationResult = AutomaticRejoinTest::successReport;
         observe(newReconciler(RejoinMode.ATTACH), "db1");
         assertThat(requestedOperations).hasSize(2);
     }
@@ -296,7 +296,7 @@ class RejoinRepairTest {
         observe("db1");
         assertThat(requestedOperations).hasSize(1);
         assertThat(timeline()).isEmpty();
-        operationResult = RejoinRepairTest::successReport;
+        operationResult = AutomaticRejoinTest::successReport;
         now = now.plusSeconds(6);
         observe("db1");
         assertThat(requestedOperations).hasSize(2);

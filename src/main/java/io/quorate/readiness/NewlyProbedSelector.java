@@ -15,7 +15,7 @@ import java.util.Set;
 /**
  * Selects the servers that were probed since the previous call, so that each probe is examined once. Not thread-safe.
  */
-final class NewProbes {
+final class NewlyProbedSelector {
 
     private Map<InstanceKey, Optional<Instant>> examinedProbeTimes = Map.of();
 
