@@ -30,10 +30,10 @@ sealed interface Outcome {
     /**
      * The request failed, or its outcome is unknown.
      *
-     * @param exception the failure
+     * @param why the failure
      * @param isRepeatable whether a retry is safe and may succeed
      */
-    record Failed(QuorateException exception, boolean isRepeatable) implements Outcome {}
+    record Failed(QuorateException why, boolean isRepeatable) implements Outcome {}
 
     /** Classifies a response of any status. */
     static Outcome of(Call call, URI endpoint, Exchange.Reply reply) {

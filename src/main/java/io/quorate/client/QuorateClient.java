@@ -135,7 +135,7 @@ public final class QuorateClient {
         }
         long pause = TimeUnit.MILLISECONDS.toNanos(pauseMillis);
         if (!failed.isRepeatable() || System.nanoTime() + pause - deadline >= 0) {
-            return CompletableFuture.failedFuture(failed.exception());
+            return CompletableFuture.failedFuture(failed.why());
         }
         Executor delayedExecutor = CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS);
         long nextPause = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);

@@ -135,7 +135,7 @@ public enum Placeholder {
             List.of("successorHost"),
             Optional.of("SUCCESSOR_HOST"),
             "QUORATE_SUCCESSOR_HOST",
-            "host of the promoted server; absent if there is no successor",
+            "host of the successor; absent if there is no successor",
             context -> context.successor().map(successor -> successor.instance().host())),
     SUCCESSOR_PORT(
             List.of("successorPort"),

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  * @param isExcludedFromPromotion matches the servers that are never chosen as the source of their siblings
  *     ({@code PromotionIgnoreHostnameFilters})
  * @param ranking chooses the replica that becomes the source of its siblings
- * @param movesScheduledEvents given a primary's key, returns the {@code moveScheduledEvents} setting of its cluster
+ * @param movesScheduledEvents whether the cluster of the given primary moves its scheduled events
  */
 public record OperationPolicy(
         ReplicationCompatibility compatibility,

@@ -13,7 +13,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class TallyTest {
 
-    /** Each word is one node's vote. A lower-case word is the vote of a non-voting member, and does not count. */
+    /**
+     * The nodes vote on whether a MySQL server has failed. Each word is one node's vote: its probe failed, or it
+     * reached the server. A lower-case word is the vote of a non-voting member, and does not count.
+     */
     @ParameterizedTest
     @CsvSource({
         "FAILED, CONFIRMED",

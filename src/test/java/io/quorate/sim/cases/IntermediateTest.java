@@ -57,7 +57,7 @@ class IntermediateTest {
 
     /** The delayed replica's name sorts first, so the test fails if replicas are simply moved in name order. */
     @Test
-    void aReplicaThatIsFarBehindMovesLast() {
+    void movesADelayedReplicaLast() {
         Simulation.run(sim -> {
             SimCluster cluster = create(sim, /* hasSibling= */ true, LEAVES);
             sim.addReplica("late", "middle").setSqlDelay(Duration.ofHours(1));

@@ -76,7 +76,8 @@ public record FailoverRanking(RecoveryPolicy policy) implements ReplicaRanking {
         if (source.depth() == 0 || source.isCoPrimary()) {
             return source.isLastCheckValid() ? policy.with(relaxedConstraints) : policy;
         }
-        return policy.with(new RecoveryPolicy.Promotion(/* isApplied= */ false, /* detachesIfNotApplied= */ false))
+        return policy.with(new RecoveryPolicy.Promotion(
+                        /* appliesMySqlPromotion= */ false, /* detachesIfNotApplied= */ false))
                 .with(relaxedConstraints
                         .withSameDataCenter(false)
                         .withSameRegion(false)

@@ -166,13 +166,13 @@ public final class TakeoverPlanner {
                 pair, new PlanContext(takeoverProbe.topology(), policy.operations(), takeoverProbe.now()));
         List<Refusal> obstacles = new ArrayList<>(preFlight.obstacles());
         obstacles.addAll(siblingMoves.obstacles());
-        RoleCheck roleCheck = new RoleCheck(
+        PrimaryRoleHandover roleHandover = new PrimaryRoleHandover(
                 pair,
                 request,
                 takeoverProbe,
                 policy,
                 siblingMoves.replicasLeftBehind().keySet());
-        obstacles.addAll(roleCheck.obstacles());
+        obstacles.addAll(roleHandover.obstacles());
         obstacles.addAll(AccountCheck.checkReplicas(
                 takeoverProbe.topology(),
                 pair.primary().key(),
@@ -182,12 +182,12 @@ public final class TakeoverPlanner {
         }
         List<String> notes = new ArrayList<>(pair.reasons());
         List<String> risks = new ArrayList<>(preFlight.notes());
-        risks.addAll(roleCheck.notes());
+        risks.addAll(roleHandover.notes());
         notes.addAll(risks);
         return new TakeoverPlan(
                 pair,
                 request,
-                new TakeoverSteps(pair, policy, roleCheck),
+                new TakeoverSteps(pair, policy, roleHandover),
                 siblingMoves.movesBeforeSwitch(),
                 siblingMoves.replicasMovedBeforeSwitch(),
                 siblingMoves.movesAfterSwitch(),

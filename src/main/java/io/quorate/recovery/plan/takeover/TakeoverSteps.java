@@ -34,10 +34,10 @@ public final class TakeoverSteps {
     private final Instance target;
     private final ReplicationChannel targetChannel;
     private final TakeoverPolicy policy;
-    private final RoleCheck roleCheck;
+    private final PrimaryRoleHandover roleHandover;
 
-    TakeoverSteps(TakeoverPair pair, TakeoverPolicy policy, RoleCheck roleCheck) {
-        this.roleCheck = roleCheck;
+    TakeoverSteps(TakeoverPair pair, TakeoverPolicy policy, PrimaryRoleHandover roleHandover) {
+        this.roleHandover = roleHandover;
         this.primary = pair.oldPrimary();
         this.target = pair.newPrimary();
         this.targetChannel = pair.targetChannel();
@@ -45,7 +45,7 @@ public final class TakeoverSteps {
     }
 
     EventHandover eventHandover() {
-        return roleCheck.events();
+        return roleHandover.scheduledEvents();
     }
 
     Duration maxWriteOutage() {
@@ -97,7 +97,7 @@ public final class TakeoverSteps {
 
     Plan makeTargetWritable() {
         List<Step> steps = new ArrayList<>();
-        roleCheck.semiSyncSettings().map(this::configureSemiSync).ifPresent(steps::add);
+        roleHandover.semiSyncSettings().map(this::configureSemiSync).ifPresent(steps::add);
         if (needsSemiSyncSource()) {
             steps.add(new Step.SetSemiSync(target.key(), Side.SOURCE, true));
         }
@@ -136,7 +136,7 @@ public final class TakeoverSteps {
             steps.add(new Step.SetSemiSync(target.key(), Side.SOURCE, false));
         }
         steps.add(new Step.StartReplication(target.key(), targetChannel.name(), Step.Threads.BOTH));
-        if (roleCheck.semiSyncSettings().isPresent()) {
+        if (roleHandover.semiSyncSettings().isPresent()) {
             steps.add(configureSemiSync(SemiSyncSettings.of(target.semiSync())));
         }
         return Plan.of(Stage.of(

@@ -435,13 +435,15 @@ class DeadPrimaryPlannerTest {
         String topologyText = "db1 primary refused\n+ db2";
         RecoveryPlan stopOnlyPlan = Plans.plan(
                 topologyText,
-                DEFAULT.with(new RecoveryPolicy.Promotion(/* isApplied= */ false, /* detachesIfNotApplied= */ false)));
+                DEFAULT.with(new RecoveryPolicy.Promotion(
+                        /* appliesMySqlPromotion= */ false, /* detachesIfNotApplied= */ false)));
         assertThat(stopOnlyPlan.stepsUntilWritable().toString())
                 .isEqualTo("1. Promote db2:3306\n   db2:3306: stop replication\n");
         assertThat(stopOnlyPlan.fencing().isEmpty()).isTrue();
         RecoveryPlan detachPlan = Plans.plan(
                 topologyText,
-                DEFAULT.with(new RecoveryPolicy.Promotion(/* isApplied= */ false, /* detachesIfNotApplied= */ true)));
+                DEFAULT.with(new RecoveryPolicy.Promotion(
+                        /* appliesMySqlPromotion= */ false, /* detachesIfNotApplied= */ true)));
         assertThat(detachPlan.stepsUntilWritable().toString()).endsWith("db2:3306: detach it from db1:3306\n");
     }
 

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * Checks that a takeover can move everything that belongs to the primary role: the replication channel settings,
  * semi-sync and the scheduled events. The target is the replica that becomes the primary.
  */
-final class RoleCheck {
+final class PrimaryRoleHandover {
 
     /**
      * MySQL's default semi-sync timeout. If the new primary's commits could wait longer than this for a missing
@@ -40,7 +40,7 @@ final class RoleCheck {
      *
      * @param unmovedReplicas replicas that will not follow the target
      */
-    RoleCheck(
+    PrimaryRoleHandover(
             TakeoverPair pair,
             TakeoverRequest request,
             TakeoverProbe takeoverProbe,
@@ -78,7 +78,7 @@ final class RoleCheck {
         return notes;
     }
 
-    EventHandover events() {
+    EventHandover scheduledEvents() {
         return events;
     }
 
