@@ -65,7 +65,7 @@ class ServerOperationsIT {
         JsonNode dryRunResponse = fixture.command("delay-replication/%s/0?dryRun=true", "replica1");
         assertThat(dryRunResponse.path("Details").toString()).contains("DELAY = 0");
         fixture.command("delay-replication/%s/0", "replica1");
-        assertThat(fixture.expectRefusal("delay-replication/%s/-1", "replica1")).contains("0 or more");
+        assertThat(fixture.expectRefusal("delay-replication/%s/-1", "replica1")).contains("must not be negative");
         assertThat(replica.replication().isRunning()).isTrue();
     }
 
