@@ -4,7 +4,7 @@ import { Dialogs } from "./commands/dialogs.js";
 import { applyMessages } from "./fleet.js";
 import { applyTheme, nextTheme } from "./theme.js";
 
-export function createActions(store, stream, resources) {
+export function createActions(store, stream, resources, session) {
     const toggled = (set, value) => {
         const next = new Set(set);
         if (!next.delete(value)) {
@@ -24,6 +24,7 @@ export function createActions(store, stream, resources) {
     const dialogs = new Dialogs(store, refresh, report);
     return {
         dialogs,
+        session,
         load: (path, refreshMs) => resources.load(path, refreshMs),
         serverMenu: (key) => {
             const found = findServer(store.get(), key);

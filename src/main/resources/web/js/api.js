@@ -3,6 +3,13 @@
 
 const READ_TIMEOUT_MS = 15_000;
 
+let reportUnauthorized = () => {};
+
+/** @param {() => void} listener called when the node rejects the credentials of a request */
+export function onUnauthorized(listener) {
+    reportUnauthorized = listener;
+}
+
 /**
  * A template tag that URL-encodes its values.
  * @param {TemplateStringsArray} parts
@@ -30,6 +37,7 @@ export async function send({ method, path, body }, requestId) {
             method,
             headers: {
                 Accept: "application/json",
+                "X-Requested-With": "quorate-web",
                 ...(body && { "Content-Type": "application/json" }),
                 ...(requestId && { "X-Request-Id": requestId }),
             },
@@ -39,6 +47,9 @@ export async function send({ method, path, body }, requestId) {
         });
         if (response.ok) {
             return { data: response.status === 204 ? {} : await response.json() };
+        }
+        if (response.status === 401 && path !== "session") {
+            reportUnauthorized();
         }
         const json = await response.json().catch(() => null);
         // The remedy for invalid input addresses programmers.

@@ -8,6 +8,7 @@ import { setHiddenHostText } from "./format.js";
 import { enableShortcuts } from "./keyboard.js";
 import { Resources } from "./resources.js";
 import { parseRoute } from "./route.js";
+import { SessionTracker } from "./session.js";
 import { createStore, initialState } from "./store.js";
 import { Stream } from "./stream.js";
 import { storedTheme } from "./theme.js";
@@ -16,7 +17,6 @@ import { page } from "./views/page.js";
 
 const TICK_MS = 1000;
 const BUSY_TICK_MS = 100;
-const SESSION_REFRESH_MS = 10_000;
 
 const store = createStore({ ...initialState(), theme: storedTheme(), route: parseRoute(location.hash) });
 const resources = new Resources(schedule);
@@ -31,10 +31,25 @@ const stream = new Stream("api/v2/", {
             stream.reload();
         }
     },
-    onConnection: (change) => store.update((state) => ({ connection: { ...state.connection, ...change } })),
+    onConnection: (change) => {
+        store.update((state) => ({ connection: { ...state.connection, ...change } }));
+        // EventSource does not report a status code, so a lost stream may mean that the session has ended.
+        if (change.kind === "retrying") {
+            session.refresh();
+        }
+    },
     onServerTime: (now) => store.update(() => ({ clockOffset: now - Date.now() })),
 });
-const actions = createActions(store, stream, resources);
+const session = new SessionTracker(store, (hasAccess) => {
+    if (hasAccess) {
+        stream.start();
+    } else {
+        stream.stop();
+        // The next user must not see the previous user's data.
+        store.update(({ session, signIn, theme }) => ({ ...initialState(), session, signIn, theme }));
+    }
+});
+const actions = createActions(store, stream, resources, session);
 const modal = document.querySelector("dialog");
 const renderPage = renderer(document.getElementById("page"));
 const renderDialog = renderer(modal);
@@ -54,8 +69,7 @@ function schedule() {
 }
 
 function draw() {
-    const session = resources.load("session", SESSION_REFRESH_MS).data;
-    store.update((state) => ({ session: session ?? state.session, now: Date.now() }));
+    store.update(() => ({ now: Date.now() }));
     frame = 0;
     const state = store.get();
     const isBusy = state.dialog?.phase === "running" || [...state.recoveries.values()].some((r) => r.endedAt === null);
@@ -109,5 +123,5 @@ addEventListener("click", (event) => event.target.closest("a")?.href === locatio
 modal.addEventListener("cancel", () => actions.dialogs.close());
 enableShortcuts(store, actions.dialogs);
 enableDragging(store, actions.dialogs);
-stream.start();
+session.start();
 draw();

@@ -35,6 +35,7 @@ export function initialState() {
         log: [],
         announcement: "",
         session: { user: "", mayWrite: false, hasRaft: false, message: "", hiddenHostText: "" },
+        signIn: {},
         dialog: null,
         failure: "",
         serverFilter: "",

@@ -45,14 +45,26 @@ export class Stream {
         this.isFull = false;
         this.hasExactTime = false;
         this.timers = {};
+        this.isRunning = false;
+        this.#watch();
     }
 
     start() {
+        this.isRunning = true;
+        this.attempt = 0;
+        this.#open();
+    }
+
+    stop() {
+        this.isRunning = false;
+        this.#close();
+    }
+
+    #watch() {
         document.addEventListener("visibilitychange", () => this.#visibilityChanged());
         addEventListener("online", () => this.retryNow());
         setInterval(() => this.#watchSilence(), 1000);
         setInterval(() => this.isFull && this.reload(), RELOAD_MS);
-        this.#open();
     }
 
     /** Ends the pause before the next attempt. */
@@ -178,7 +190,7 @@ export class Stream {
                 this.#close();
                 this.onConnection({ kind: "paused", sentence: "paused while the page is hidden" });
             }, HIDDEN_MS);
-        } else if (!this.source) {
+        } else if (!this.source && this.isRunning) {
             this.attempt = 0;
             this.#open();
         }

@@ -38,13 +38,27 @@
  * @typedef {{uid: string, endedAt: number | null, steps: {id: number, ms: number, message: string}[]}} Recovery
  * @typedef {{page: string, name: string, tab: string, query: Record<string, string>}} Route
  *
+ * @typedef {"viewer" | "operator" | "admin"} Role
+ *
+ * @typedef {object} Session
+ * @property {string} user
+ * @property {boolean} mayWrite
+ * @property {boolean} hasRaft
+ * @property {string} message
+ * @property {string} hiddenHostText
+ * @property {{isRequired: boolean, password: boolean, oidc: boolean}} [signIn]
+ * @property {{role: Role, clusters: string[] | null}[]} [grants]
+ *
  * @typedef {object} State
  * @property {boolean} loaded
  * @property {boolean} recoveriesEnabled
  * @property {Route} route
  * @property {Map<string, Cluster>} clusters
  * @property {Map<string, Recovery>} recoveries
- * @property {{user: string, mayWrite: boolean, hasRaft: boolean, message: string, hiddenHostText: string}} session
+ * @property {Session} session
+ * @property {{isBusy?: boolean, isExpired?: boolean, isSignedOut?: boolean, problem?: Problem,
+ *     providerError?: string}} signIn what the sign-in page reports
+ * @property {string} failure the result of a change that no dialog shows
  * @property {string} serverFilter
  * @property {string} group the ID of the selected replica group
  * @property {Dialog | null} dialog
@@ -56,6 +70,7 @@
  * @property {(text: string) => void} filterServers
  * @property {(id: string) => void} selectGroup
  * @property {import("./commands/dialogs.js").Dialogs} dialogs
+ * @property {import("./session.js").SessionTracker} session
  *
  * @typedef {{code: string, status: number, detail: string, remedy: string}} Problem
  * @typedef {{data?: Json, problem?: Problem}} Resource
@@ -74,6 +89,9 @@
  * @property {string} id
  * @property {string} label
  * @property {string} subject the server, cluster or other object that it changes
+ * @property {Role} [role] the role that it needs; operator by default
+ * @property {boolean} [isFleetWide] the role must apply to all clusters
+ * @property {string} [clusterHint] names its cluster, if the subject is neither a cluster nor a server
  * @property {string} [description]
  * @property {Field[]} [fields]
  * @property {(values: Values) => Request} request

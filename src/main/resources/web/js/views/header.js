@@ -2,6 +2,8 @@
 import { switchRecoveries } from "../commands/fleet.js";
 import { h } from "../dom.js";
 import { ago } from "../format.js";
+import { grantText, highestRole } from "../permissions.js";
+import { hasNamedUsers } from "../session.js";
 import { icon } from "./parts.js";
 import { button, commandButton } from "./widgets.js";
 
@@ -27,6 +29,7 @@ export function header(state, items, actions) {
         recoverySwitch(state, actions),
         nodeFacts(state),
         connection(state, actions),
+        hasNamedUsers(state.session) && signedInUser(state.session, actions),
         button("?", () => actions.dialogs.help(), { class: "plain help", "aria-label": "Keyboard shortcuts" }),
         h(
             "button",
@@ -39,6 +42,17 @@ export function header(state, items, actions) {
             },
             icon(state.theme),
         ),
+    );
+}
+
+function signedInUser(session, actions) {
+    const title = session.grants.map(grantText).join("; ");
+    return h(
+        "p",
+        { class: "user" },
+        h("bdi", { class: "user-name", title: session.user }, session.user),
+        h("span", { class: "mark quiet user-role", title }, highestRole(session) ?? "no role"),
+        button("Sign out", () => actions.session.signOut(), { id: "sign-out" }),
     );
 }
 

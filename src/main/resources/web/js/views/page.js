@@ -6,6 +6,8 @@ import { auditPage, detectionsPage, recoveriesPage, recoveryPage } from "../page
 import { nodesPage } from "../pages/nodes.js";
 import { poolsPage } from "../pages/pools.js";
 import { serverPage, serversPage } from "../pages/server.js";
+import { signInPage } from "../pages/sign-in.js";
+import { mustSignIn } from "../session.js";
 import { clusterPage, overview } from "./cluster.js";
 import { clusterList, judgedClusters } from "./clusters.js";
 import { header } from "./header.js";
@@ -27,6 +29,9 @@ const PAGES = new Map([
 
 export function page(state, shown, actions) {
     const { route, session } = state;
+    if (mustSignIn(session)) {
+        return signInPage(state, actions);
+    }
     const items = judgedClusters(state);
     const hasList = items.length > 1 && ["", "cluster"].includes(route.page);
     return h(
