@@ -38,6 +38,9 @@
     <re2j.version>1.8</re2j.version>
     <lanterna.version>3.1.5</lanterna.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <nimbus.version>11.39</nimbus.version>
+    <angus.mail.version>2.0.5</angus.mail.version>
+    <greenmail.version>2.1.13</greenmail.version>
     <d3.hierarchy.version>3.1.2</d3.hierarchy.version>
     <axe.version>4.11.1</axe.version>
     <picocli.version>4.7.7</picocli.version>
@@ -236,6 +239,16 @@
       <version>${bouncycastle.version}</version>
     </dependency>
     <dependency>
+      <groupId>com.nimbusds</groupId>
+      <artifactId>oauth2-oidc-sdk</artifactId>
+      <version>${nimbus.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.angus</groupId>
+      <artifactId>angus-mail</artifactId>
+      <version>${angus.mail.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>d3-hierarchy</artifactId>
       <version>${d3.hierarchy.version}</version>
@@ -377,6 +390,23 @@
         <exclusion>
           <groupId>com.fasterxml.jackson.dataformat</groupId>
           <artifactId>jackson-dataformat-yaml</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.icegreen</groupId>
+      <artifactId>greenmail</artifactId>
+      <version>${greenmail.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- angus-mail has the same classes, and only GreenMail's JUnit 4 rule needs JUnit 4. -->
+        <exclusion>
+          <groupId>org.eclipse.angus</groupId>
+          <artifactId>jakarta.mail</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>junit</groupId>
+          <artifactId>junit</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
