@@ -16,8 +16,10 @@ public final class Formats {
 
     public static final int V3 = 3;
 
+    public static final int V4 = 4;
+
     /** The newest format that this build reads and writes. */
-    public static final int CURRENT = V3;
+    public static final int CURRENT = V4;
 
     private Formats() {}
 

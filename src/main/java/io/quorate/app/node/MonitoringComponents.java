@@ -57,6 +57,7 @@ import io.quorate.service.local.LocalOperationCommands;
 import io.quorate.service.local.OperatorRecovery;
 import io.quorate.service.local.OperatorTakeovers;
 import io.quorate.service.port.LocalMember;
+import io.quorate.service.port.FindingQueries;
 import io.quorate.service.port.Ports;
 import io.quorate.settings.ClassificationKeys;
 import io.quorate.settings.PublishingKeys;
@@ -206,7 +207,8 @@ public final class MonitoringComponents {
                 clock,
                 logProvider.localMember(),
                 audit,
-                reloader);
+                reloader,
+                FindingQueries.NONE);
     }
 
     private boolean isObserveOnly() {

@@ -23,7 +23,8 @@ public record Ports(
         InstantSource clock,
         Optional<LocalMember> localMember,
         Audit audit,
-        ConfigReloader configReloader) {
+        ConfigReloader configReloader,
+        FindingQueries findings) {
 
     public Ports {
         log = log instanceof ClientLog ? log : new ClientLog(log);
@@ -50,6 +51,22 @@ public record Ports(
                 clock,
                 localMember,
                 audit,
-                ConfigReloader.NONE);
+                ConfigReloader.NONE,
+                FindingQueries.NONE);
+    }
+
+    public Ports withFindings(FindingQueries newFindings) {
+        return new Ports(
+                readModel,
+                log,
+                discovery,
+                recovery,
+                operations,
+                hostNames,
+                clock,
+                localMember,
+                audit,
+                configReloader,
+                newFindings);
     }
 }

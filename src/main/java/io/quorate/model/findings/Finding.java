@@ -1,0 +1,25 @@
+package io.quorate.model.findings;
+
+import io.quorate.model.InstanceKey;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A problem of a cluster or of the Quorate service.
+ *
+ * @param id identifies the problem on every node, for as long as the problem lasts
+ * @param code the kind of problem, such as {@code failover_blocked}
+ * @param cluster the cluster's alias; empty for a problem of the service
+ * @param message one sentence, without a duration
+ * @param isSilenced whether an operator's downtime covers the server or cluster
+ */
+public record Finding(
+        String id,
+        String code,
+        FindingSeverity severity,
+        Optional<String> cluster,
+        Optional<InstanceKey> server,
+        String message,
+        Instant since,
+        boolean isSilenced,
+        FindingAction action) {}

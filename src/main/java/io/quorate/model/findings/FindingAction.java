@@ -1,0 +1,32 @@
+package io.quorate.model.findings;
+
+import io.quorate.model.InstanceKey;
+import java.util.Optional;
+
+/**
+ * What an operator can do to resolve a finding.
+ *
+ * @param command the {@code quorate-client} command that performs the action, if there is one
+ * @param failover the failover that the action starts, if it starts one
+ */
+public record FindingAction(Kind kind, String description, Optional<String> command, Optional<Failover> failover) {
+
+    /** Selects the button that the web UI shows. */
+    public enum Kind {
+        ACKNOWLEDGE,
+        RECOVER,
+        ENABLE_RECOVERIES,
+        END_DOWNTIME,
+        REJOIN,
+        EXPORT_TRANSACTIONS,
+        START_REPLICATION,
+        SET_READ_ONLY,
+        SHOW_SERVER,
+        SHOW_READINESS,
+        SHOW_NODES,
+        NONE
+    }
+
+    /** @param to the replica that would be promoted; empty if that is not known yet */
+    public record Failover(InstanceKey from, Optional<InstanceKey> to) {}
+}
