@@ -24,6 +24,7 @@ public final class Catalogue {
             HookKeys.AREA,
             RaftKeys.AREA,
             HttpSecurityKeys.AREA,
+            UserKeys.AREA,
             PublishingKeys.AREA,
             PseudoGtidKeys.AREA,
             AgentKeys.AREA,

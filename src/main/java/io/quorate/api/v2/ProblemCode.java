@@ -10,9 +10,10 @@ public enum ProblemCode {
     INVALID_REQUEST(400, "Invalid request", "Correct the request as described in 'detail'."),
     NOT_AUTHENTICATED(401, "Authentication required", "Send credentials that this node accepts."),
     NOT_PERMITTED(
-            403, "Read-only access", "Use an account with write access, or turn ReadOnly off in the configuration."),
+            403, "Not permitted", "Use an account with write access, or turn ReadOnly off in the configuration."),
     CROSS_SITE_REQUEST(403, "Cross-site request", "Add the page's origin to HTTPAllowedOrigins if you trust it."),
     UNKNOWN_PATH(404, "Unknown path", "GET /api/v2/openapi.json lists all paths."),
+    UNKNOWN_TOKEN(404, "Unknown API token", "GET /api/v2/tokens lists the tokens that you may revoke."),
     UNKNOWN_CLUSTER(404, "Unknown cluster", "GET /api/v2/clusters lists the known clusters."),
     UNKNOWN_INSTANCE(
             404, "Unknown server", "GET /api/v2/instances lists the known servers; POST to that path to add one."),
@@ -37,6 +38,7 @@ public enum ProblemCode {
     UNRESOLVABLE_NAME(422, "The host name cannot be resolved", "Check the name and this node's resolver."),
     NOT_RECOVERED(422, "Nothing was recovered", "Look at the diagnosis of the server: GET /api/v2/analysis."),
     REFUSED(422, "Request refused", "See 'detail' for the reason."),
+    TOO_MANY_SIGN_INS(429, "Too many sign-in attempts", "Wait for Retry-After seconds, then try again."),
     /** An operation on the servers failed. */
     NOT_DONE(502, "Operation failed", "Check the server states in 'detail', then retry."),
     INTERNAL_ERROR(500, "Internal error", "Report the error with this node's log file."),

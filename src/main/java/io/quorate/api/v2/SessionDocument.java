@@ -1,5 +1,9 @@
 package io.quorate.api.v2;
 
+import io.quorate.model.users.Role;
+import java.util.List;
+import java.util.Optional;
+
 @ApiDoc("The caller's permissions and the node's display settings.")
 public record SessionDocument(
         @ApiDoc("Empty if the authentication method has no user names.")
@@ -13,4 +17,30 @@ public record SessionDocument(
         String message,
 
         @ApiDoc("The value of the RemoveTextFromHostnameDisplay setting; empty if not set.")
-        String hiddenHostText) {}
+        String hiddenHostText,
+
+        @ApiDoc("How a person signs in.") SignInMethods signIn,
+
+        @ApiDoc("The caller's roles; empty before signing in.")
+        List<RoleGrant> grants) {
+
+    public SessionDocument(String user, boolean mayWrite, boolean hasRaft, String message, String hiddenHostText) {
+        this(user, mayWrite, hasRaft, message, hiddenHostText, new SignInMethods(false, false, false), List.of());
+    }
+
+    @ApiDoc("The ways to sign in. All fields are false unless AuthenticationMethod is \"users\".")
+    public record SignInMethods(
+            @ApiDoc("Whether the node has named users.") boolean isRequired,
+            @ApiDoc("Whether there are local users.") boolean password,
+
+            @ApiDoc("Whether an OpenID Connect provider is configured.")
+            boolean oidc) {}
+
+    @ApiDoc("A role, and the clusters that it applies to.")
+    public record RoleGrant(
+            @ApiDoc("Each role includes the roles before it.")
+            Role role,
+
+            @ApiDoc("Cluster aliases; null for all clusters.")
+            Optional<List<String>> clusters) {}
+}
