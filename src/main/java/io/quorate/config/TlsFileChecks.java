@@ -4,6 +4,7 @@ import io.quorate.config.Finding.Severity;
 import io.quorate.settings.BackendKeys;
 import io.quorate.settings.HttpSecurityKeys;
 import io.quorate.settings.Key;
+import io.quorate.settings.OidcKeys;
 import io.quorate.settings.ProcessKeys;
 import io.quorate.settings.PublishingKeys;
 import io.quorate.settings.RaftKeys;
@@ -89,6 +90,9 @@ public final class TlsFileChecks {
         }
         if (!config.get(PublishingKeys.CONSUL_ADDRESS).isEmpty() && !config.get(PublishingKeys.CONSUL_SKIP_VERIFY)) {
             checkFile(Severity.ERROR, PublishingKeys.CONSUL_CA_FILE, Pem::certificates);
+        }
+        if (!config.get(OidcKeys.ISSUER).isEmpty()) {
+            checkFile(Severity.ERROR, OidcKeys.CA_FILE, Pem::certificates);
         }
         if (!config.get(PublishingKeys.ETCD_ADDRESS).isEmpty()) {
             checkCertificateAndKey(

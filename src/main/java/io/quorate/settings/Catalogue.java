@@ -25,6 +25,7 @@ public final class Catalogue {
             RaftKeys.AREA,
             HttpSecurityKeys.AREA,
             UserKeys.AREA,
+            OidcKeys.AREA,
             PublishingKeys.AREA,
             PseudoGtidKeys.AREA,
             AgentKeys.AREA,
