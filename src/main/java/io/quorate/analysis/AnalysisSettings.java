@@ -109,7 +109,7 @@ public record AnalysisSettings(
     }
 
     /** Whether the host name, without the port, matches {@code RecoveryIgnoreHostnameFilters}. */
-    boolean ignoresHost(String host) {
+    public boolean ignoresHost(String host) {
         for (UserPattern pattern : ignoredHosts) {
             if (pattern.mayBeFoundIn(host)) {
                 return true;

@@ -1,13 +1,13 @@
 package io.quorate.jmx;
 
 import io.quorate.analysis.DiagnosisCode;
-import io.quorate.api.ClusterHealth;
 import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.metrics.ClusterMetrics;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Thresholds;
+import io.quorate.model.findings.FindingSeverity;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
 import io.quorate.service.port.Ports;
@@ -42,7 +42,21 @@ record ClusterBean(String alias, Ports ports, Supplier<Thresholds> thresholds, J
 
     @Override
     public String getHealth() {
-        return ClusterHealth.of(cluster(), thresholds.get(), ports.clock().instant());
+        return severity().health();
+    }
+
+    @Override
+    public String getSeverity() {
+        return severity().apiName();
+    }
+
+    private FindingSeverity severity() {
+        return FindingSeverity.worstOf(ports.findings().ofCluster(cluster()));
+    }
+
+    @Override
+    public List<FindingRow> getFindings() {
+        return FindingRow.listOf(ports.findings().ofCluster(cluster()));
     }
 
     @Override

@@ -43,6 +43,11 @@ public interface ClusterMXBean {
 
     String getHealth();
 
+    /** The worst severity of the findings: {@code ok}, {@code info}, {@code warning} or {@code critical}. */
+    String getSeverity();
+
+    List<FindingRow> getFindings();
+
     int getServerCount();
 
     @Nullable

@@ -2,11 +2,18 @@ package io.quorate.jmx;
 
 import io.quorate.metrics.ClusterMetrics;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.findings.Finding;
 import io.quorate.readmodel.ReadModel;
+import io.quorate.service.port.FindingQueries;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Exposes this node's status from the read model, and its operations, over JMX. */
-record NodeBean(ReadModel model, JmxOperations operations) implements NodeMXBean {
+record NodeBean(ReadModel model, FindingQueries findings, JmxOperations operations) implements NodeMXBean {
+
+    NodeBean(ReadModel model, JmxOperations operations) {
+        this(model, FindingQueries.NONE, operations);
+    }
 
     @Override
     public String getHostname() {
@@ -31,6 +38,17 @@ record NodeBean(ReadModel model, JmxOperations operations) implements NodeMXBean
     @Override
     public @Nullable String getProblem() {
         return model.node().problem().orElse(null);
+    }
+
+    @Override
+    public String getSeverity() {
+        return findings.report().severity().apiName();
+    }
+
+    @Override
+    public List<FindingRow> getFindings() {
+        return FindingRow.listOf(
+                findings.report().all().stream().sorted(Finding.WORST_FIRST).toList());
     }
 
     @Override

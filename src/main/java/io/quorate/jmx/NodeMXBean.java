@@ -1,5 +1,6 @@
 package io.quorate.jmx;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The MXBean {@code io.quorate:type=Node}. It emits notifications for detections, recoveries and leader changes. */
@@ -15,6 +16,12 @@ public interface NodeMXBean {
     /** Why the node is unhealthy. */
     @Nullable
     String getProblem();
+
+    /** The worst severity of the findings: {@code ok}, {@code info}, {@code warning} or {@code critical}. */
+    String getSeverity();
+
+    /** The findings of the service and of all clusters, worst first. */
+    List<FindingRow> getFindings();
 
     boolean isLeader();
 

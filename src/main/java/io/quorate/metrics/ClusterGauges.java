@@ -2,13 +2,12 @@ package io.quorate.metrics;
 
 import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.DiagnosisCode;
-import io.quorate.api.ClusterHealth;
 import io.quorate.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.Thresholds;
 import io.quorate.model.WallTime;
 import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.ErrantServers;
 import io.quorate.readmodel.FleetView;
 import io.quorate.recovery.plan.readiness.Readiness;
 import java.time.Instant;
@@ -20,8 +19,6 @@ import java.util.stream.Stream;
 
 /** Sets the gauges of each cluster, labelled with the cluster's alias. */
 final class ClusterGauges {
-
-    private static final List<String> HEALTH_LEVELS = List.of("healthy", "degraded", "failing");
 
     private final Gauges gauges;
     private final MetricsSettings settings;
@@ -35,19 +32,22 @@ final class ClusterGauges {
         List<ClusterView> clusters = ClusterMetrics.clusters(view);
         Map<String, List<RecoveryRecord>> recoveries = ClusterMetrics.recoveriesByCluster(view);
         Map<String, List<Member>> leftBehind = ClusterMetrics.leftBehindServersByCluster(view);
-        Thresholds thresholds = settings.thresholds().get();
         gauges.set("clusters", "Known clusters.", clusters.size());
         gauges.set("servers", "Known servers.", view.serverKeys().size());
         for (ClusterView cluster : clusters) {
             String[] labels = {"cluster", cluster.alias()};
-            gauges.set(
-                    "cluster.health",
-                    "Cluster health: 0 is healthy, 1 is degraded, 2 is failing.",
-                    HEALTH_LEVELS.indexOf(ClusterHealth.of(cluster, thresholds, now)),
-                    labels);
             List<Member> leftBehindServers = leftBehind.getOrDefault(cluster.name(), List.of());
             setServerSummaryGauges(cluster, leftBehindServers, now, labels);
             setDiagnosisGauges(cluster);
+            ErrantServers.of(view, cluster, leftBehindServers)
+                    .forEach((server, errant) -> gauges.set(
+                            "server.errant.transactions",
+                            "Transactions that exist only on this server. A lower bound on MariaDB.",
+                            ErrantServers.minimumCount(errant),
+                            "cluster",
+                            cluster.alias(),
+                            "server",
+                            server.toString()));
             setRecoveryGauges(recoveries.getOrDefault(cluster.name(), List.of()), labels);
             Optional.ofNullable(readiness.get(cluster.alias()))
                     .ifPresent(summary -> setReadinessGauges(summary, labels));

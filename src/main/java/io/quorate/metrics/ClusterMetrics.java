@@ -4,6 +4,7 @@ import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
+import io.quorate.readmodel.LeftBehindServers;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,28 +21,19 @@ public record ClusterMetrics(ClusterView cluster) {
      * clusters of their own; those entries are left out.
      */
     public static List<ClusterView> clusters(FleetView view) {
-        return view.clusters().stream()
-                .filter(cluster -> owningClusterOf(cluster, view).isEmpty())
-                .toList();
+        return LeftBehindServers.clusters(view);
     }
 
     /** Former primaries, lost replicas and the servers below them, by the name of the cluster that they belong to. */
     public static Map<String, List<Member>> leftBehindServersByCluster(FleetView view) {
         Map<String, List<Member>> servers = new HashMap<>();
         for (ClusterView listedCluster : view.clusters()) {
-            owningClusterOf(listedCluster, view)
+            LeftBehindServers.owningCluster(view, listedCluster)
                     .ifPresent(owningCluster -> listedCluster.topology().members().stream()
                             .filter(member -> owningCluster.member(member.key()).isEmpty())
                             .forEach(servers.computeIfAbsent(owningCluster.name(), name -> new ArrayList<>())::add));
         }
         return servers;
-    }
-
-    private static Optional<ClusterView> owningClusterOf(ClusterView listedCluster, FleetView view) {
-        return listedCluster
-                .leftBehindStatus()
-                .flatMap(status -> view.clusterOf(status.primary()))
-                .filter(owningCluster -> owningCluster.leftBehindStatus().isEmpty());
     }
 
     /** Empty for an unreachable server, whose last known lag is out of date. */

@@ -19,6 +19,7 @@ final class Registry {
     private final EventMeters eventMeters;
     private final NodeGauges nodeGauges;
     private final VoteMeters voteMeters = new VoteMeters(meters, gauges);
+    private final FindingGauges findingGauges = new FindingGauges(gauges);
     private final ClusterGauges clusterGauges;
     private final ReadinessCache readinessCache;
     private final OrchestratorMetrics orchestratorMetrics;
@@ -54,6 +55,7 @@ final class Registry {
     private byte[] render(FleetView view, Map<String, ReadinessSummary> summaries, Instant now) {
         nodeGauges.update();
         voteMeters.update(ports.recovery().readinessQueries().nodesReport());
+        findingGauges.update(ports.findings().report());
         clusterGauges.update(view, summaries, now);
         gauges.removeUnset();
         return meters.scrape().getBytes(StandardCharsets.UTF_8);

@@ -10,6 +10,7 @@ import io.quorate.operations.executor.PlanPreview;
 import io.quorate.operations.plan.Preview;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
+import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.recovery.plan.gate.RecoveryGate;
 import io.quorate.recovery.plan.readiness.Defect;
@@ -99,6 +100,23 @@ public final class LiveReadiness implements ReadinessQueries {
                         .withNodes(health));
     }
 
+    @Override
+    public Optional<ReadinessEvaluator> evaluator(ClusterView cluster) {
+        return Optional.of(evaluator(cluster, nodesReport(), clock.instant()));
+    }
+
+    @Override
+    public boolean isFailoverOn(ClusterView cluster) {
+        ReadinessEvaluator.Rules clusterRules = rules.apply(cluster);
+        return clusterRules.policy().scope().primaryFilter().matches(cluster.name(), cluster.alias())
+                && cluster.topology()
+                        .primary()
+                        .filter(primary -> clusterRules
+                                .analysis()
+                                .ignoresHost(primary.key().host()))
+                        .isEmpty();
+    }
+
     /** The forecast for each current failure. */
     List<ReadinessForecast> failureForecasts(ClusterView cluster) {
         return evaluator(cluster, nodesReport(), clock.instant()).currentFailures();
@@ -154,7 +172,7 @@ public final class LiveReadiness implements ReadinessQueries {
 
     private FleetReadiness compute(FleetView fleet, Optional<Defect> leaderDefect, Instant now) {
         NodesReport report = nodesReport();
-        List<Readiness> clusters = fleet.clusters().stream()
+        List<Readiness> clusters = LeftBehindServers.clusters(fleet).stream()
                 .map(cluster -> LeaderHealth.applyTo(leaderDefect, Readiness.of(evaluator(cluster, report, now))))
                 .toList();
         return FleetReadiness.of(now, clusters, filters.get().unmatchedEntries(fleet));

@@ -3,11 +3,11 @@ package io.quorate.api.v2;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.analysis.Diagnosis;
-import io.quorate.api.ClusterHealth;
 import io.quorate.api.v2.ServerMetadataDocument.ClusterDowntimeDocument;
 import io.quorate.model.Member;
 import io.quorate.model.ServerCondition;
 import io.quorate.model.Thresholds;
+import io.quorate.model.findings.FindingSeverity;
 import io.quorate.readmodel.ClusterView;
 import java.time.Instant;
 import java.util.List;
@@ -30,8 +30,11 @@ public record ClusterDocument(
         @ApiDoc("The result of DetectClusterDomainQuery, if any.")
         Optional<String> domain,
 
-        @ApiDoc("healthy, degraded or failing; downtimed servers do not count.")
+        @ApiDoc("healthy, degraded or failing; derived from the severity.")
         String health,
+
+        @ApiDoc("The worst severity of the cluster's findings.")
+        FindingSeverity severity,
 
         @ApiDoc("Null when no primary is known.") Optional<String> primary,
         @ApiDoc("The number of servers in the cluster.") int size,
@@ -66,7 +69,11 @@ public record ClusterDocument(
     public record AutoRecovery(boolean primary, boolean intermediate) {}
 
     public static ClusterDocument of(
-            ClusterView cluster, AutoRecovery autoRecovery, Thresholds thresholds, Instant now) {
+            ClusterView cluster,
+            FindingSeverity severity,
+            AutoRecovery autoRecovery,
+            Thresholds thresholds,
+            Instant now) {
         return new ClusterDocument(
                 cluster.name(),
                 cluster.id(),
@@ -75,7 +82,8 @@ public record ClusterDocument(
                         .map(conflict -> new AliasConflictDocument(
                                 conflict.alias(), conflict.holder(), conflict.describe(cluster.name()))),
                 Optional.of(cluster.domain()).filter(domain -> !domain.isEmpty()),
-                ClusterHealth.of(cluster, thresholds, now),
+                severity.health(),
+                severity,
                 cluster.topology().primary().map(primary -> primary.key().toString()),
                 cluster.size(),
                 (int) cluster.topology().members().stream()

@@ -2,6 +2,7 @@ package io.quorate.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.quorate.model.findings.FindingSeverity;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,11 @@ public record FleetDocument(
         Instant now,
         FleetNode node,
         boolean recoveriesEnabled,
+
+        @ApiDoc("The worst severity of the service and all clusters.")
+        FindingSeverity severity,
+
+        @ApiDoc("The findings of the service, worst first.") List<FindingDocument> findings,
         List<FleetCluster> clusters,
 
         @ApiDoc("Running and recent recoveries, newest first.")
@@ -39,7 +45,15 @@ public record FleetDocument(
             @JsonProperty("aliasDispute") @ApiDoc("The alias conflict, if any.")
             Optional<String> aliasConflict,
 
-            @ApiDoc("healthy, degraded or failing.") String health,
+            @ApiDoc("healthy, degraded or failing; derived from the severity.")
+            String health,
+
+            FindingSeverity severity,
+
+            @ApiDoc(
+                    "Worst first. An entry with leftBehind repeats those findings of its cluster that concern its servers.")
+            List<FindingDocument> findings,
+
             String domain,
             @ApiDoc("Null if no primary is known.") Optional<String> primary,
             boolean recoversPrimary,
@@ -128,5 +142,7 @@ public record FleetDocument(
             String state,
 
             boolean wasPrimary,
+
+            @ApiDoc("Whether the server must be kept read-only. Only the state fenced confirms that it is.")
             boolean isFenced) {}
 }

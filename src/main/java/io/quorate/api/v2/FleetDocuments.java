@@ -1,10 +1,10 @@
 package io.quorate.api.v2;
 
 import io.quorate.analysis.Diagnosis;
+import io.quorate.analysis.DiagnosisCode;
 import io.quorate.analysis.Evidence;
 import io.quorate.analysis.Severity;
 import io.quorate.analysis.StructureWarning;
-import io.quorate.api.ClusterHealth;
 import io.quorate.api.v2.FleetDocument.FleetChannel;
 import io.quorate.api.v2.FleetDocument.FleetCluster;
 import io.quorate.api.v2.FleetDocument.FleetDiagnosis;
@@ -23,6 +23,8 @@ import io.quorate.model.ReplicationError;
 import io.quorate.model.ServerCondition;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Thresholds;
+import io.quorate.model.findings.Finding;
+import io.quorate.model.findings.FindingSeverity;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
 import io.quorate.readmodel.NodeFacts;
@@ -31,6 +33,8 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -44,9 +48,15 @@ public final class FleetDocuments {
 
     private final Thresholds thresholds;
     private final Predicate<ClusterView> isPrimaryRecoveryEnabled;
+    private final Function<ClusterView, List<Finding>> findingsOf;
     private final Instant now;
 
-    public FleetDocuments(Thresholds thresholds, Predicate<ClusterView> isPrimaryRecoveryEnabled, Instant now) {
+    public FleetDocuments(
+            Thresholds thresholds,
+            Predicate<ClusterView> isPrimaryRecoveryEnabled,
+            Function<ClusterView, List<Finding>> findingsOf,
+            Instant now) {
+        this.findingsOf = findingsOf;
         this.thresholds = thresholds;
         this.isPrimaryRecoveryEnabled = isPrimaryRecoveryEnabled;
         this.now = now;
@@ -56,13 +66,22 @@ public final class FleetDocuments {
      * @param isLeader whether this node is the leader
      * @param leader empty while no leader is known
      */
-    public FleetDocument fleet(FleetView view, NodeFacts node, boolean isLeader, Optional<String> leader) {
+    public FleetDocument fleet(
+            FleetView view, NodeFacts node, boolean isLeader, Optional<String> leader, List<Finding> serviceFindings) {
+        List<FleetCluster> clusters =
+                view.clusters().stream().map(this::cluster).toList();
         RecoveryHistory history = view.state().recoveries();
         return new FleetDocument(
                 now,
                 new FleetNode(node.hostname(), node.version(), node.isHealthy(), node.problem(), isLeader, leader),
                 !history.areRecoveriesDisabled(),
-                view.clusters().stream().map(this::cluster).toList(),
+                clusters.stream()
+                        .map(FleetCluster::severity)
+                        .reduce(
+                                FindingSeverity.worstOf(serviceFindings),
+                                BinaryOperator.maxBy(Comparator.naturalOrder())),
+                FindingDocument.listOf(serviceFindings),
+                clusters,
                 recentRecoveries(history));
     }
 
@@ -78,19 +97,23 @@ public final class FleetDocuments {
     }
 
     public FleetCluster cluster(ClusterView cluster) {
+        List<Finding> findings = findingsOf.apply(cluster);
+        FindingSeverity severity = FindingSeverity.worstOf(findings);
         return new FleetCluster(
                 cluster.name(),
                 cluster.alias(),
                 cluster.id(),
                 cluster.aliasConflict().map(conflict -> conflict.describe(cluster.name())),
-                ClusterHealth.of(cluster, thresholds, now),
+                severity.health(),
+                severity,
+                FindingDocument.listOf(findings),
                 cluster.domain(),
                 cluster.topology().primary().map(primary -> primary.key().toString()),
                 isPrimaryRecoveryEnabled.test(cluster),
                 cluster.leftBehindStatus().map(FleetDocuments::leftBehindServer),
                 cluster.diagnoses().stream()
                         .filter(diagnosis -> !diagnosis.isIgnored())
-                        .sorted(Comparator.comparing(ClusterHealth::severity))
+                        .sorted(Comparator.comparing(FleetDocuments::severity))
                         .map(diagnosis -> diagnosis(diagnosis, cluster.recoveryRefusalReason(diagnosis.key())))
                         .toList(),
                 cluster.topology().members().stream().map(this::member).toList());
@@ -104,8 +127,14 @@ public final class FleetDocuments {
                 status.isFenced());
     }
 
+    /** A diagnosis is only a notice if it has nothing but structure warnings, or if a downtime suppresses it. */
+    private static Severity severity(Diagnosis diagnosis) {
+        boolean isOnlyNotice = diagnosis.code() == DiagnosisCode.NO_PROBLEM || diagnosis.isSuppressedByDowntime();
+        return isOnlyNotice ? Severity.NOTICE : diagnosis.code().severity();
+    }
+
     private static FleetDiagnosis diagnosis(Diagnosis diagnosis, Optional<String> refusal) {
-        Severity severity = ClusterHealth.severity(diagnosis);
+        Severity severity = severity(diagnosis);
         return new FleetDiagnosis(
                 diagnosis.code().apiName(),
                 diagnosis.key().toString(),

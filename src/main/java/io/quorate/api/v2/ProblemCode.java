@@ -9,8 +9,7 @@ public enum ProblemCode {
     INVALID_BODY(400, "Invalid request body", "Send the JSON object that the OpenAPI document describes."),
     INVALID_REQUEST(400, "Invalid request", "Correct the request as described in 'detail'."),
     NOT_AUTHENTICATED(401, "Authentication required", "Send credentials that this node accepts."),
-    NOT_PERMITTED(
-            403, "Not permitted", "Use an account with write access, or turn ReadOnly off in the configuration."),
+    NOT_PERMITTED(403, "Not permitted", "Use an account with write access, or turn ReadOnly off in the configuration."),
     CROSS_SITE_REQUEST(403, "Cross-site request", "Add the page's origin to HTTPAllowedOrigins if you trust it."),
     UNKNOWN_PATH(404, "Unknown path", "GET /api/v2/openapi.json lists all paths."),
     UNKNOWN_TOKEN(404, "Unknown API token", "GET /api/v2/tokens lists the tokens that you may revoke."),

@@ -3,6 +3,8 @@ package io.quorate.api.v2;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.api.v2.RecoveryDocument.StepDocument;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.findings.Finding;
+import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.nodes.Tally;
 import io.quorate.recovery.plan.readiness.Readiness;
 import io.quorate.recovery.plan.readiness.ReadinessForecast;
@@ -31,7 +33,26 @@ public record RecoveryExplanationDocument(
         @ApiDoc("The recovery's steps, oldest first.") List<StepDocument> steps,
 
         @ApiDoc("The nodes' votes on the cluster's unreachable sources.")
-        List<VotesDocument.TallyDocument> votes) {
+        List<VotesDocument.TallyDocument> votes,
+
+        @ApiDoc("The worst severity of the findings.") FindingSeverity severity,
+
+        @ApiDoc("The findings of the cluster and of the service, worst first.")
+        List<FindingDocument> findings) {
+
+    public RecoveryExplanationDocument withFindings(List<Finding> newFindings) {
+        return new RecoveryExplanationDocument(
+                cluster,
+                alias,
+                remarks,
+                failures,
+                primary,
+                lastRecovery,
+                steps,
+                votes,
+                FindingSeverity.worstOf(newFindings),
+                FindingDocument.listOf(newFindings));
+    }
 
     public RecoveryExplanationDocument withVotes(List<Tally> tallies) {
         return new RecoveryExplanationDocument(
@@ -42,7 +63,9 @@ public record RecoveryExplanationDocument(
                 primary,
                 lastRecovery,
                 steps,
-                tallies.stream().map(VotesDocument.TallyDocument::of).toList());
+                tallies.stream().map(VotesDocument.TallyDocument::of).toList(),
+                severity,
+                findings);
     }
 
     public static RecoveryExplanationDocument of(
@@ -71,6 +94,8 @@ public record RecoveryExplanationDocument(
                                 .map(step -> StepDocument.of(r.startedAt(), step))
                                 .toList())
                         .orElse(List.of()),
+                List.of(),
+                FindingSeverity.OK,
                 List.of());
     }
 

@@ -2,6 +2,7 @@ package io.quorate.model.findings;
 
 import io.quorate.model.InstanceKey;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Optional;
 
 /**
@@ -22,4 +23,16 @@ public record Finding(
         String message,
         Instant since,
         boolean isSilenced,
-        FindingAction action) {}
+        FindingAction action) {
+
+    /** Silenced findings come last. Among equally severe findings, the oldest comes first. */
+    public static final Comparator<Finding> WORST_FIRST = Comparator.comparing(Finding::isSilenced)
+            .thenComparing(Finding::severity, Comparator.reverseOrder())
+            .thenComparing(Finding::since)
+            .thenComparing(Finding::id);
+
+    /** The severity that counts towards a verdict. */
+    public FindingSeverity effectiveSeverity() {
+        return isSilenced ? FindingSeverity.OK : severity;
+    }
+}

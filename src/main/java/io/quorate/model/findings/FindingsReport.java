@@ -1,7 +1,9 @@
 package io.quorate.model.findings;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The findings of the service and of every cluster, as one node sees them. All lists are ordered worst first.
@@ -11,5 +13,25 @@ import java.util.List;
  */
 public record FindingsReport(Instant at, boolean isComplete, List<Finding> service, List<ClusterFindings> clusters) {
 
-    public record ClusterFindings(String name, String alias, List<Finding> findings) {}
+    public record ClusterFindings(String name, String alias, List<Finding> findings) {
+
+        public static final Comparator<ClusterFindings> WORST_FIRST = Comparator.comparing(
+                        ClusterFindings::severity, Comparator.reverseOrder())
+                .thenComparing(ClusterFindings::alias);
+
+        public FindingSeverity severity() {
+            return FindingSeverity.worstOf(findings);
+        }
+    }
+
+    /** The service's findings, followed by those of each cluster. */
+    public List<Finding> all() {
+        return Stream.concat(service.stream(), clusters.stream().flatMap(cluster -> cluster.findings().stream()))
+                .toList();
+    }
+
+    /** The worst severity of the service and the clusters. */
+    public FindingSeverity severity() {
+        return FindingSeverity.worstOf(all());
+    }
 }

@@ -1,6 +1,8 @@
 package io.quorate.service.port;
 
+import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingsReport;
+import io.quorate.readmodel.ClusterView;
 import java.time.Instant;
 import java.util.List;
 
@@ -12,4 +14,19 @@ public interface FindingQueries {
 
     /** Returns the current findings without waiting for I/O. */
     FindingsReport report();
+
+    default List<Finding> ofService() {
+        return report().service();
+    }
+
+    /**
+     * The findings of one cluster, worst first. For the topology of a former primary or lost replica, these are the
+     * findings of its cluster that concern the topology's servers.
+     */
+    default List<Finding> ofCluster(ClusterView cluster) {
+        return report().clusters().stream()
+                .filter(entry -> entry.name().equals(cluster.name()))
+                .flatMap(entry -> entry.findings().stream())
+                .toList();
+    }
 }

@@ -6,6 +6,7 @@ import io.quorate.api.v2.RecoveryExplanationDocument;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
+import io.quorate.recovery.plan.readiness.ReadinessEvaluator;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -49,5 +50,15 @@ public interface ReadinessQueries {
     /** The status of the nodes, and their votes on failures. */
     default NodesReport nodesReport() {
         return NodesReport.NONE;
+    }
+
+    /** Evaluates the cluster's real and simulated failures. Empty on a node that monitors no servers. */
+    default Optional<ReadinessEvaluator> evaluator(ClusterView cluster) {
+        return Optional.empty();
+    }
+
+    /** Whether the filters or the cluster's policy select the cluster's primary for automatic failover. */
+    default boolean isFailoverOn(ClusterView cluster) {
+        return false;
     }
 }

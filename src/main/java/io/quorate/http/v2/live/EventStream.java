@@ -29,6 +29,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Streams fleet changes to the web UI as server-sent events. Each event is rendered once for all clients. A client that
@@ -42,7 +46,13 @@ public final class EventStream implements FleetEvent.Listener {
     /** The first event. It sets the reconnection delay and makes proxies flush the headers. */
     private static final ByteString GREETING = ByteString.fromString("retry: 1000\nevent: hello\ndata: {}\n\n");
 
+    private static final int FINDINGS_INTERVAL_SECONDS = 1;
+
+    private static final Logger LOG = LoggerFactory.getLogger(EventStream.class);
+
     private volatile HttpSettings settings;
+    private final Executor delayedExecutor;
+    private final AtomicBoolean isWatchingFindings = new AtomicBoolean();
     private final Ports ports;
     private final EventBuffers buffers;
     private final Set<EventBuffers.Client> clients = ConcurrentHashMap.newKeySet();
@@ -54,6 +64,7 @@ public final class EventStream implements FleetEvent.Listener {
 
     public EventStream(HttpSettings settings, Ports ports, Executor executor) {
         this.buffers = new EventBuffers(BUFFER_BYTES, executor);
+        this.delayedExecutor = CompletableFuture.delayedExecutor(FINDINGS_INTERVAL_SECONDS, TimeUnit.SECONDS, executor);
         this.settings = settings;
         this.ports = ports;
     }
@@ -81,7 +92,36 @@ public final class EventStream implements FleetEvent.Listener {
         if (buffers.connectionCount() >= MAX_CLIENTS) {
             throw new Rejected(ProblemCode.TOO_MANY_WATCHERS, MAX_CLIENTS + " clients are already watching events");
         }
-        return ApiResponse.raw(buffers.open(GREETING, this::heartbeat, clients::add, clients::remove));
+        return ApiResponse.raw(buffers.open(GREETING, this::heartbeat, this::addClient, clients::remove));
+    }
+
+    private void addClient(EventBuffers.Client client) {
+        clients.add(client);
+        watchFindingsIfNeeded();
+    }
+
+    private void watchFindingsIfNeeded() {
+        if (!clients.isEmpty() && isWatchingFindings.compareAndSet(false, true)) {
+            FindingsWatcher watcher = new FindingsWatcher(
+                    event -> send("findings", render(event)),
+                    name -> ports.readModel().view().cluster(name).ifPresent(this::sendCluster));
+            delayedExecutor.execute(() -> checkFindings(watcher));
+        }
+    }
+
+    /** Repeats itself until the last client has left. */
+    private void checkFindings(FindingsWatcher watcher) {
+        if (clients.isEmpty()) {
+            isWatchingFindings.set(false);
+            watchFindingsIfNeeded();
+            return;
+        }
+        try {
+            watcher.compareWith(ports.findings().report());
+        } catch (RuntimeException e) {
+            LOG.warn("Sending the findings failed with an internal error: {}", e.toString(), e);
+        }
+        delayedExecutor.execute(() -> checkFindings(watcher));
     }
 
     /**
@@ -157,8 +197,8 @@ public final class EventStream implements FleetEvent.Listener {
     }
 
     private void sendCluster(ClusterView cluster) {
-        ByteString json =
-                render(FleetRoutes.documents(settings, ports.clock().instant()).cluster(cluster));
+        ByteString json = render(
+                FleetRoutes.documents(settings, ports, ports.clock().instant()).cluster(cluster));
         SentCluster previous = lastSent.put(cluster.name(), new SentCluster(cluster, json));
         if (previous == null || !previous.json().equals(json)) {
             send("cluster", json);

@@ -12,12 +12,15 @@ import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.PathLookup;
 import io.quorate.http.v1.TopologyRenderer;
 import io.quorate.log.Leadership;
+import io.quorate.model.findings.Finding;
+import io.quorate.model.findings.FindingSeverity;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
 import io.quorate.service.Rejected;
 import io.quorate.service.port.Ports;
 import io.quorate.statemachine.RecoveryHistory;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The API v2 endpoints that provide the web UI's fleet, cluster and recovery documents. */
@@ -59,21 +62,27 @@ public final class FleetRoutes {
                 .orElseThrow(() -> new Rejected(
                         ProblemCode.UNKNOWN_CLUSTER, "no cluster, alias or known server is called '" + hint + "'"));
         return ApiResponse.withoutEnvelope(
-                DocumentCodec.toBody(documents(settings, lookup.now()).cluster(cluster)));
+                DocumentCodec.toBody(documents(settings, ports, lookup.now()).cluster(cluster)));
     }
 
-    static FleetDocuments documents(HttpSettings settings, Instant now) {
-        return new FleetDocuments(settings.thresholds(), settings::recoversPrimary, now);
+    static FleetDocuments documents(HttpSettings settings, Ports ports, Instant now) {
+        return new FleetDocuments(settings.thresholds(), settings::recoversPrimary, ports.findings()::ofCluster, now);
     }
 
     private ApiResponse fleet(ApiRequest request) {
         FleetView view = lookup.view();
         Leadership leadership = ports.readModel().leadership();
+        List<Finding> serviceFindings = ports.findings().ofService();
         return topologyRenderer.cached(
                 view.renderCache(),
-                "v2/fleet/" + leadership.epoch(),
-                () -> DocumentCodec.toBody(documents(settings, lookup.now())
-                        .fleet(view, ports.readModel().node(), leadership.isLeader(), leadership.leader())));
+                "v2/fleet/" + leadership.epoch() + "/" + FindingSeverity.worstOf(serviceFindings),
+                () -> DocumentCodec.toBody(documents(settings, ports, lookup.now())
+                        .fleet(
+                                view,
+                                ports.readModel().node(),
+                                leadership.isLeader(),
+                                leadership.leader(),
+                                serviceFindings)));
     }
 
     private ApiResponse recovery(ApiRequest request) {

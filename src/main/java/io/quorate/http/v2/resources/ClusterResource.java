@@ -19,7 +19,9 @@ import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.WallTime;
+import io.quorate.model.findings.FindingSeverity;
 import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
 import java.time.Instant;
@@ -91,6 +93,7 @@ final class ClusterResource {
     private ClusterDocument document(ClusterView cluster) {
         return ClusterDocument.of(
                 cluster,
+                FindingSeverity.worstOf(fleet.ports().findings().ofCluster(cluster)),
                 new ClusterDocument.AutoRecovery(
                         settings.recoversPrimary(cluster), settings.recoversIntermediate(cluster)),
                 settings.thresholds(),
@@ -102,7 +105,7 @@ final class ClusterResource {
                 .<Predicate<ClusterDocument>>map(
                         health -> cluster -> cluster.health().equals(health))
                 .orElse(cluster -> true);
-        List<ClusterDocument> documents = fleet.view().clusters().stream()
+        List<ClusterDocument> documents = LeftBehindServers.clusters(fleet.view()).stream()
                 .map(this::document)
                 .filter(healthFilter)
                 .toList();

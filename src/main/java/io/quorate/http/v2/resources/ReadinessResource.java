@@ -2,15 +2,21 @@ package io.quorate.http.v2.resources;
 
 import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 
+import io.quorate.api.v2.FindingsDocument;
 import io.quorate.api.v2.NodesDocument;
+import io.quorate.api.v2.PendingFailoverDocument;
 import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.api.v2.ReadinessDocument.FleetReadiness;
 import io.quorate.api.v2.RecoveryExplanationDocument;
 import io.quorate.api.v2.VotesDocument;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
+import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Reply;
+import io.quorate.model.findings.Finding;
+import io.quorate.model.findings.FindingsReport;
 import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
 import io.quorate.service.port.Ports;
@@ -18,8 +24,9 @@ import io.quorate.service.port.ReadinessQueries;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
-/** Failover readiness, node status and the nodes' votes. */
+/** Findings, failover readiness, node status and the nodes' votes. */
 final class ReadinessResource {
 
     private final FleetLookup fleet;
@@ -32,6 +39,21 @@ final class ReadinessResource {
 
     List<Endpoint> endpoints() {
         return List.of(
+                Endpoint.get("findings", "The problems of the service and of every cluster, worst first")
+                        .returns(FindingsDocument.class)
+                        .handledBy(call ->
+                                Reply.of(FindingsDocument.of(ports.findings().report()))),
+                Endpoint.get("clusters/:cluster/findings", "The problems of the service and of one cluster")
+                        .returns(FindingsDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER)
+                        .handledBy(this::clusterFindings),
+                Endpoint.get("pending-failovers", "The failovers that start as soon as an obstacle is removed")
+                        .returnsPage(PendingFailoverDocument.class)
+                        .handledBy(call -> Paging.byName(
+                                call,
+                                PendingFailoverDocument.listOf(ports.findings().report()),
+                                PendingFailoverDocument::from,
+                                failover -> failover)),
                 Endpoint.get("readiness", "The failover readiness of every cluster, worst first")
                         .returns(FleetReadiness.class)
                         .handledBy(call ->
@@ -43,7 +65,7 @@ final class ReadinessResource {
                 Endpoint.get("clusters/:cluster/why", "Why a cluster is, or is not, being recovered")
                         .returns(RecoveryExplanationDocument.class)
                         .mayFailWith(UNKNOWN_CLUSTER)
-                        .handledBy(call -> queryCluster(call, ReadinessQueries::explainRecovery)),
+                        .handledBy(call -> queryCluster(call, this::explain)),
                 Endpoint.get("nodes", "Each node's status, and its share of the servers to probe")
                         .returns(NodesDocument.class)
                         .handledBy(call -> Reply.of(NodesDocument.of(
@@ -52,6 +74,28 @@ final class ReadinessResource {
                         .returns(VotesDocument.class)
                         .handledBy(call -> Reply.of(VotesDocument.of(
                                 ports.recovery().readinessQueries().nodesReport()))));
+    }
+
+    /** A former primary or lost replica stands for the cluster that it belongs to. */
+    private Reply clusterFindings(Call call) {
+        ClusterView topology = fleet.cluster(call.path("cluster"));
+        ClusterView cluster =
+                LeftBehindServers.owningCluster(fleet.view(), topology).orElse(topology);
+        FindingsReport report = ports.findings().report();
+        return Reply.of(FindingsDocument.of(new FindingsReport(
+                report.at(),
+                report.isComplete(),
+                report.service(),
+                List.of(new FindingsReport.ClusterFindings(
+                        cluster.name(), cluster.alias(), ports.findings().ofCluster(cluster))))));
+    }
+
+    private Optional<RecoveryExplanationDocument> explain(ReadinessQueries queries, ClusterView cluster) {
+        List<Finding> findings = Stream.concat(
+                        ports.findings().ofService().stream(), ports.findings().ofCluster(cluster).stream())
+                .sorted(Finding.WORST_FIRST)
+                .toList();
+        return queries.explainRecovery(cluster).map(document -> document.withFindings(findings));
     }
 
     private Reply queryCluster(Call call, BiFunction<ReadinessQueries, ClusterView, Optional<?>> query) {

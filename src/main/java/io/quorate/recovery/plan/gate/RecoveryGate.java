@@ -33,7 +33,7 @@ public final class RecoveryGate {
      */
     public static final Check OBSERVE_ONLY = Check.fail(
             Gate.GLOBAL_SWITCH,
-            "this node is in observe-only mode and changes nothing",
+            "this node is in observe-only mode (ObserveOnly) and changes nothing",
             "ObserveOnly",
             "stop orchestrator, then remove ObserveOnly from every Quorate node and restart the nodes");
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** A problem that makes a cluster with a reachable primary "not ready", even if nothing would block a failover. */
 public record Defect(String sentence, String remedy) {
 
-    static Optional<Defect> of(ReadinessEvaluator.ClusterSnapshot snapshot, ReadinessForecast primaryForecast) {
+    public static Optional<Defect> of(ReadinessEvaluator.ClusterSnapshot snapshot, ReadinessForecast primaryForecast) {
         Topology topology = snapshot.topology();
         return topology.member(primaryForecast.server())
                 .filter(Member::isLastCheckValid)

@@ -93,7 +93,7 @@ public final class ReadinessEvaluator {
         return rules;
     }
 
-    ClusterSnapshot snapshot() {
+    public ClusterSnapshot snapshot() {
         return snapshot;
     }
 
@@ -103,6 +103,14 @@ public final class ReadinessEvaluator {
                 .filter(diagnosis -> diagnosis.code() != DiagnosisCode.NO_PROBLEM)
                 .map(diagnosis -> evaluate(diagnosis, snapshot.topology(), /* isSimulated= */ false))
                 .toList();
+    }
+
+    /** The forecast for the server's current diagnosis; empty if it has none, or only warnings. */
+    public Optional<ReadinessForecast> currentFailureOf(InstanceKey server) {
+        return snapshot.diagnoses().stream()
+                .filter(diagnosis -> diagnosis.key().equals(server) && diagnosis.code() != DiagnosisCode.NO_PROBLEM)
+                .findFirst()
+                .map(diagnosis -> evaluate(diagnosis, snapshot.topology(), /* isSimulated= */ false));
     }
 
     /** The forecast if the server died now. For an unreachable server, the forecast of its real failure. */
@@ -207,6 +215,13 @@ public final class ReadinessEvaluator {
         if (recoveryKind(diagnosis).isEmpty() && probeError.isPresent()) {
             return notKnownToBeDeadCheck(code, probeError.get());
         }
+        Optional<Member> serverThatHidesReplicas = snapshot.topology()
+                .member(diagnosis.key())
+                .filter(server -> diagnosis.code() == DiagnosisCode.DEAD_PRIMARY_WITHOUT_REPLICAS)
+                .filter(MissingGrants::hidesReplicas);
+        if (serverThatHidesReplicas.isPresent()) {
+            return hiddenReplicasCheck(serverThatHidesReplicas.get());
+        }
         boolean isDeadPrimary =
                 !diagnosis.facts().isReachable() && diagnosis.facts().isPrimary();
         return recoveryKind(diagnosis).isPresent()
@@ -219,6 +234,16 @@ public final class ReadinessEvaluator {
                                 ? "to fail over anyway, run: quorate-client force-master-failover "
                                         + ShellWord.of(diagnosis.key())
                                 : "");
+    }
+
+    private static Check hiddenReplicasCheck(Member server) {
+        String privileges = String.join(", ", MissingGrants.of(server));
+        return Check.fail(
+                Gate.KIND,
+                "no replica is known, because the topology account may not list them: it lacks " + privileges + " on "
+                        + server.key(),
+                "MySQLTopologyUser",
+                "GRANT PROCESS, " + privileges + " ON *.* to that account on the primary");
     }
 
     /**
@@ -361,7 +386,7 @@ public final class ReadinessEvaluator {
         return missingPrivileges.isEmpty()
                 ? Check.pass(
                         Gate.PRIVILEGES,
-                        "no privilege is known to be missing on " + successor.get(),
+                        "no privilege that a promotion requires is known to be missing on " + successor.get(),
                         "MySQLTopologyUser")
                 : Check.fail(
                         Gate.PRIVILEGES,

@@ -1,0 +1,53 @@
+package io.quorate.app.node;
+
+import akka.actor.typed.ActorSystem;
+import io.quorate.concurrent.PeriodicTask;
+import io.quorate.config.Configuration;
+import io.quorate.config.LiveConfiguration;
+import io.quorate.findings.FindingSettings;
+import io.quorate.findings.LiveFindings;
+import io.quorate.operations.plan.OperationPolicy;
+import io.quorate.service.port.Ports;
+import io.quorate.settings.ProcessKeys;
+import io.quorate.settings.TopologyKeys;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts the computation of a node's findings. */
+final class FindingsSetup {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FindingsSetup.class);
+
+    /** Regular reports record when each finding first appeared, and keep the cached failover plans current. */
+    private static final int REPORT_INTERVAL_SECONDS = 2;
+
+    private FindingsSetup() {}
+
+    /** Returns the ports with the findings added. */
+    static Ports start(ActorSystem<?> system, LiveConfiguration liveConfiguration, Ports ports) {
+        LiveFindings findings = new LiveFindings(ports, liveConfiguration.derive(FindingsSetup::settings));
+        ScheduledExecutorService executor = PeriodicTask.newDaemonScheduler("findings");
+        var unused = executor.scheduleWithFixedDelay(
+                () -> report(findings), REPORT_INTERVAL_SECONDS, REPORT_INTERVAL_SECONDS, TimeUnit.SECONDS);
+        system.classicSystem().registerOnTermination((Runnable) executor::shutdown);
+        return ports.withFindings(findings);
+    }
+
+    private static void report(LiveFindings findings) {
+        try {
+            findings.report();
+        } catch (RuntimeException e) {
+            LOG.warn("Computing the findings failed with an internal error: {}", e.toString(), e);
+        }
+    }
+
+    private static FindingSettings settings(Configuration configuration) {
+        var ignoredHosts = configuration.patterns(ProcessKeys.PROBLEM_IGNORE_HOSTNAME_FILTERS);
+        return new FindingSettings(
+                OperationPolicy.thresholds(configuration),
+                key -> ignoredHosts.stream().anyMatch(pattern -> pattern.isFoundIn(key.toString())),
+                configuration.get(TopologyKeys.MYSQL_TOPOLOGY_USER));
+    }
+}

@@ -1,0 +1,72 @@
+package io.quorate.findings;
+
+import io.quorate.model.Member;
+import io.quorate.model.Plurals;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.findings.FindingAction.Kind;
+import io.quorate.readmodel.AliasConflict;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Applies all rules to one cluster. */
+final class ClusterRules {
+
+    private ClusterRules() {}
+
+    static List<DraftFinding> evaluate(ClusterFacts facts) {
+        List<DraftFinding> findings = new ArrayList<>();
+        Optional<RecoveryRecord> primaryChange = facts.runningPrimaryChange();
+        if (primaryChange.isPresent()) {
+            findings.add(PrimaryFailureRules.whileRunning(facts, primaryChange.get()));
+        } else {
+            for (Member server : facts.topology().members()) {
+                if (!facts.isLeftBehind(server.key())) {
+                    findings.addAll(ServerRules.evaluate(facts, server));
+                }
+            }
+            facts.leftBehind().forEach(server -> findings.addAll(LeftBehindRules.evaluate(facts, server)));
+            findings.addAll(FailoverRules.evaluate(facts, findings));
+        }
+        staleData(facts).ifPresent(findings::add);
+        facts.cluster().aliasConflict().ifPresent(conflict -> findings.add(aliasConflict(facts, conflict)));
+        if (!facts.hasQuorum()) {
+            findings.add(facts.finding(
+                    FindingCode.FAILOVER_UNAVAILABLE,
+                    "The cluster cannot fail over while Quorate has no quorum",
+                    Actions.SHOW_NODES));
+        }
+        return findings;
+    }
+
+    private static Optional<DraftFinding> staleData(ClusterFacts facts) {
+        Duration maxAge = facts.settings().thresholds().maxRecentCheckAge();
+        List<Member> staleServers = facts.topology().members().stream()
+                .filter(server -> server.observation().failure().isEmpty()
+                        && !server.observation().isCheckedWithin(maxAge, facts.now()))
+                .toList();
+        if (staleServers.isEmpty()) {
+            return Optional.empty();
+        }
+        String others = staleServers.size() > 1 ? " and " + Plurals.of(staleServers.size() - 1, "other server") : "";
+        return Optional.of(facts.finding(
+                        FindingCode.STALE_DATA,
+                        "Quorate has no recent probe of " + staleServers.get(0).key() + others
+                                + ", so a failure could go unnoticed",
+                        Actions.instruction(Kind.SHOW_NODES, "Check the load and the log of the Quorate node."))
+                .withSince(staleServers.stream()
+                        .flatMap(server -> server.observation().lastChecked().stream())
+                        .min(Comparator.naturalOrder()))
+                .silencedIf(staleServers.stream()
+                        .allMatch(server -> DraftFinding.hasOperatorDowntime(server, facts.now()))));
+    }
+
+    private static DraftFinding aliasConflict(ClusterFacts facts, AliasConflict conflict) {
+        return facts.finding(
+                FindingCode.ALIAS_CONFLICT,
+                "The cluster claims the alias '" + conflict.alias() + "', which belongs to " + conflict.holder(),
+                Actions.instruction(Kind.NONE, "Give one of the clusters another alias with set-cluster-alias."));
+    }
+}

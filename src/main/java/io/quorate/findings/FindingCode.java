@@ -1,0 +1,94 @@
+package io.quorate.findings;
+
+import static io.quorate.model.findings.FindingSeverity.CRITICAL;
+import static io.quorate.model.findings.FindingSeverity.INFO;
+import static io.quorate.model.findings.FindingSeverity.WARNING;
+
+import io.quorate.model.findings.FindingSeverity;
+import java.util.Locale;
+
+/**
+ * The kinds of findings. Monitoring systems match on the lower-case names, so they must not change.
+ * {@code docs/reference/findings.md} lists them.
+ */
+enum FindingCode {
+    PRIMARY_UNREACHABLE(CRITICAL, "The primary does not answer probes, but its failure is not confirmed."),
+    FAILOVER_BLOCKED(CRITICAL, "The primary is down, and no automatic failover can start."),
+    FAILOVER_RUNNING(CRITICAL, "The primary is down, and a failover is starting or running."),
+    PRIMARY_READ_ONLY(CRITICAL, "The primary is read-only, so the cluster accepts no writes."),
+    PRIMARY_CANNOT_WRITE(CRITICAL, "The primary is writable, but does not commit."),
+    PRIMARY_IDENTITY_CHANGED(CRITICAL, "The primary lacks transactions that its replicas received from it."),
+    PRIMARY_ROLE_NOT_RESTORED(CRITICAL, "The primary lost its semi-sync settings or event scheduler in a restart."),
+    MULTIPLE_PRIMARIES(CRITICAL, "Several primaries of one cluster are writable."),
+    TOO_MANY_CONNECTIONS(CRITICAL, "A server is at its connection limit. A warning while Quorate can still connect."),
+    SEMI_SYNC_MISMATCH(CRITICAL, "The number of semi-sync replicas is wrong. Critical only while commits are blocked."),
+    SOURCE_UNREACHABLE(CRITICAL, "An intermediate source or co-primary is unreachable. A warning if unconfirmed."),
+    REPLICAS_NOT_REPLICATING(CRITICAL, "No replica of a source replicates. Can be a warning below the primary."),
+    REPLICA_INCOMPLETE(CRITICAL, "A replica lacks transactions that it will not get by replicating."),
+    FENCED_SERVER_WRITABLE(CRITICAL, "A former primary that must be read-only accepts writes."),
+    FENCE_UNCONFIRMED(WARNING, "A former primary has not been seen read-only since the failover."),
+    SERVER_LEFT_BEHIND(WARNING, "A former primary or lost replica has not rejoined its cluster."),
+    ERRANT_TRANSACTIONS(WARNING, "A server has transactions that its source or the current primary lacks."),
+    SERVER_UNREACHABLE(WARNING, "A replica does not answer probes."),
+    REPLICATION_STOPPED(WARNING, "A replication thread is not running. Info while the server is in maintenance."),
+    REPLICATION_LAG(WARNING, "A replica lags by more than `ReasonableReplicationLagSeconds`."),
+    REPLICA_STUCK(WARNING, "A replica has events to fetch or apply, but makes no progress."),
+    REPLICA_WRITABLE(WARNING, "A replica accepts writes."),
+    GROUP_MEMBER_NOT_ONLINE(WARNING, "A Group Replication member is not `ONLINE`."),
+    STALE_DATA(WARNING, "Servers have not been probed for five times `InstancePollSeconds`, or never."),
+    ALIAS_CONFLICT(WARNING, "Another cluster already has this cluster's alias."),
+    MISSING_PRIVILEGES(WARNING, "The topology account lacks privileges. Info if probes and failovers still work."),
+    RECOVERY_FAILED(WARNING, "A recovery failed, and is still in its block period."),
+    RECOVERY_UNACKNOWLEDGED(WARNING, "A failover blocks the next one. Info if automatic failover is off."),
+    FAILOVER_NOT_READY(WARNING, "Automatic failover is on, but would not work if the primary failed now."),
+    FAILOVER_OFF(INFO, "A filter, a policy or a downtime turns automatic failover off for the cluster."),
+    FAILOVER_UNAVAILABLE(INFO, "The cluster cannot fail over, because the service has the finding `no_quorum`."),
+    RECOVERY_RUNNING(INFO, "A planned takeover, or a recovery other than a failover, is running."),
+    STRUCTURE_WARNING(INFO, "The topology has a structure warning, such as mixed binary log formats."),
+
+    NO_QUORUM(CRITICAL, "The node has no leader or no healthy majority, so no failover is possible."),
+    PUBLISHING_FAILED(CRITICAL, "The primaries' addresses cannot be written to an external store."),
+    NODE_UNHEALTHY(WARNING, "A node fails a health check. Critical if that prevents failovers."),
+    NODE_UNREACHABLE(WARNING, "The leader has not heard from a node."),
+    NODE_STARTING(WARNING, "The node has not probed every known server yet, so findings may be missing."),
+    RECOVERIES_DISABLED(WARNING, "An operator has disabled automatic recoveries for all clusters."),
+    OBSERVE_ONLY(INFO, "`ObserveOnly` is set, so the node starts no recovery."),
+    NO_SERVERS(INFO, "The node monitors no servers.");
+
+    private final FindingSeverity severity;
+    private final String meaning;
+
+    FindingCode(FindingSeverity severity, String meaning) {
+        this.severity = severity;
+        this.meaning = meaning;
+    }
+
+    String apiName() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The usual severity. {@link #meaning} names the exceptions. */
+    FindingSeverity severity() {
+        return severity;
+    }
+
+    String meaning() {
+        return meaning;
+    }
+
+    boolean isAboutService() {
+        return compareTo(NO_QUORUM) >= 0;
+    }
+
+    /**
+     * The first part of a finding's ID. Codes that are stages of one incident share it, so that the incident raises one
+     * alert.
+     */
+    String incidentName() {
+        return switch (this) {
+            case PRIMARY_UNREACHABLE, FAILOVER_BLOCKED, FAILOVER_RUNNING -> "primary_down";
+            case FENCED_SERVER_WRITABLE, FENCE_UNCONFIRMED, SERVER_LEFT_BEHIND -> "left_behind";
+            default -> apiName();
+        };
+    }
+}

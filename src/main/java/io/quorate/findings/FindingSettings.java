@@ -1,0 +1,17 @@
+package io.quorate.findings;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Thresholds;
+import java.util.function.Predicate;
+
+/**
+ * The configuration that the rules read.
+ *
+ * @param isExcludedFromProblems whether {@code ProblemIgnoreHostnameFilters} matches a server
+ * @param topologyUser {@code MySQLTopologyUser}, for the suggested {@code GRANT} statement
+ */
+public record FindingSettings(
+        Thresholds thresholds, Predicate<InstanceKey> isExcludedFromProblems, String topologyUser) {
+
+    public static final FindingSettings DEFAULTS = new FindingSettings(Thresholds.DEFAULTS, key -> false, "quorate");
+}

@@ -1,0 +1,79 @@
+package io.quorate.findings;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.findings.FindingAction;
+import io.quorate.model.findings.FindingAction.Kind;
+import io.quorate.readmodel.LeftBehindServers;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The rules for a former primary or lost replica that has not rejoined its cluster. */
+final class LeftBehindRules {
+
+    private LeftBehindRules() {}
+
+    static List<DraftFinding> evaluate(ClusterFacts facts, LeftBehindServers.Server server) {
+        Optional<DraftFinding> errant = ServerRules.errantTransactions(facts, server.member());
+        DraftFinding state = state(facts, server);
+        // A server with errant transactions cannot rejoin, so the suggestion to rejoin is left out.
+        boolean isStateRelevant = errant.isEmpty() || state.code() == FindingCode.FENCED_SERVER_WRITABLE;
+        return Stream.concat(isStateRelevant ? Stream.of(state) : Stream.empty(), errant.stream())
+                .map(finding -> finding.withSince(server.since())
+                        .silencedIf(facts.topology().downtimeAt(facts.now()).isPresent()))
+                .toList();
+    }
+
+    private static DraftFinding state(ClusterFacts facts, LeftBehindServers.Server server) {
+        Member member = server.member();
+        String name = (server.wasPrimary() ? "Former primary " : "Server ") + member.key();
+        boolean isReachable = member.isLastCheckValid();
+        Optional<ServerStatus> fence = server.status().filter(ServerStatus::isFenced);
+        if (fence.isPresent() && isSeenWritable(member, fence.get())) {
+            return facts.finding(
+                    FindingCode.FENCED_SERVER_WRITABLE,
+                    member,
+                    name + " accepts writes, although " + fence.get().primary() + " has replaced it",
+                    Actions.setReadOnly(member.key()));
+        }
+        if (fence.filter(status -> status.state() == ServerStatus.State.FENCE_PENDING)
+                .isPresent()) {
+            return facts.finding(
+                    FindingCode.FENCE_UNCONFIRMED,
+                    member,
+                    name + " has not been confirmed read-only, so it may still accept writes",
+                    Actions.showServer("Make sure that the server is stopped or that no client can reach it."));
+        }
+        return facts.finding(
+                FindingCode.SERVER_LEFT_BEHIND,
+                member,
+                name + (isReachable ? "" : " is unreachable and") + " has not rejoined the cluster",
+                isReachable
+                        ? rejoin(server)
+                        : Actions.showServer("Start the server and rejoin it, or forget it if it is retired."));
+    }
+
+    /** A probe from before the last change of status says nothing about the server's state now. */
+    private static boolean isSeenWritable(Member server, ServerStatus fence) {
+        return server.isLastCheckValid()
+                && server.observation()
+                        .lastSeen()
+                        .filter(fence.since()::isBefore)
+                        .isPresent()
+                && server.instance().filter(instance -> !instance.isReadOnly()).isPresent();
+    }
+
+    private static FindingAction rejoin(LeftBehindServers.Server server) {
+        InstanceKey key = server.member().key();
+        if (server.status().isEmpty()) {
+            return Actions.showServer("Rejoin the server's source, or move the server below the current primary.");
+        }
+        InstanceKey primary = server.status().get().primary();
+        // A former co-primary still has a source, so it needs relocate.
+        return server.member().isCoPrimary()
+                ? Actions.command(Kind.SHOW_SERVER, "Move the server below " + primary + ".", "relocate", key, primary)
+                : Actions.command(Kind.REJOIN, "Make the server a replica of " + primary + ".", "rejoin", key);
+    }
+}

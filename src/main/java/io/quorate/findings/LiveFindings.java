@@ -1,0 +1,244 @@
+package io.quorate.findings;
+
+import io.quorate.findings.ServiceRules.ServiceFacts;
+import io.quorate.model.DetectionRecord;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.findings.Finding;
+import io.quorate.model.findings.FindingsReport;
+import io.quorate.model.findings.FindingsReport.ClusterFindings;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.ErrantServers;
+import io.quorate.readmodel.FleetView;
+import io.quorate.readmodel.LeftBehindServers;
+import io.quorate.readmodel.NodeFacts;
+import io.quorate.readmodel.ReadModel;
+import io.quorate.recovery.plan.readiness.ReadinessForecast;
+import io.quorate.service.port.FindingQueries;
+import io.quorate.service.port.Ports;
+import io.quorate.service.port.ReadinessQueries;
+import io.quorate.statemachine.RecoveryHistory;
+import io.quorate.statemachine.ServerStatuses;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Computes the findings from this node's newest view. The rules are cheap enough to run for every request; only the
+ * failover plans are cached. Thread-safe, and free of locks, because supervisors call it for the event stream.
+ */
+public final class LiveFindings implements FindingQueries {
+
+    /** After this time the node no longer waits for a first probe of every server: its filters may ignore some. */
+    private static final Duration MAX_STARTUP = Duration.ofSeconds(60);
+
+    private static final String SERVICE_SCOPE = "service";
+
+    /** The parts of a recovery history that are costly to look up for each cluster. */
+    private record HistoryIndex(RecoveryHistory history, ServerStatuses statuses, List<RecoveryRecord> active) {}
+
+    private final ReadModel readModel;
+    private final ReadinessQueries readiness;
+    private final InstantSource clock;
+    private final Supplier<FindingSettings> settings;
+    private final FailoverObstacles obstacles = new FailoverObstacles();
+    private final Map<String, Instant> sinceById = new ConcurrentHashMap<>();
+    private volatile HistoryIndex historyIndex =
+            new HistoryIndex(RecoveryHistory.EMPTY, ServerStatuses.EMPTY, List.of());
+    private volatile boolean hadQuorum = true;
+    private volatile boolean hasStarted;
+
+    public LiveFindings(Ports ports, Supplier<FindingSettings> settings) {
+        this.readModel = ports.readModel();
+        this.readiness = ports.recovery().readinessQueries();
+        this.clock = ports.clock();
+        this.settings = settings;
+    }
+
+    @Override
+    public FindingsReport report() {
+        Instant now = clock.instant();
+        FleetView view = readModel.view();
+        ServiceFacts service = serviceFacts(view, now);
+        obstacles.expire(view, now);
+        FindingsReport report = new FindingsReport(
+                now,
+                service.hasQuorum() && !service.isStarting() && service.node().isHealthy(),
+                complete(ServiceRules.evaluate(service), SERVICE_SCOPE, Optional.empty(), now),
+                LeftBehindServers.clusters(view).stream()
+                        .map(cluster ->
+                                new ClusterFindings(cluster.name(), cluster.alias(), evaluate(view, cluster, now)))
+                        .sorted(ClusterFindings.WORST_FIRST)
+                        .toList());
+        sinceById.keySet().retainAll(report.all().stream().map(Finding::id).collect(Collectors.toSet()));
+        return report;
+    }
+
+    @Override
+    public List<Finding> ofService() {
+        Instant now = clock.instant();
+        return complete(
+                ServiceRules.evaluate(serviceFacts(readModel.view(), now)), SERVICE_SCOPE, Optional.empty(), now);
+    }
+
+    @Override
+    public List<Finding> ofCluster(ClusterView cluster) {
+        Instant now = clock.instant();
+        FleetView view = readModel.view();
+        return LeftBehindServers.owningCluster(view, cluster)
+                .map(owner -> evaluate(view, owner, now).stream()
+                        .filter(finding ->
+                                finding.server().flatMap(cluster::member).isPresent())
+                        .toList())
+                .orElseGet(() -> evaluate(view, cluster, now));
+    }
+
+    private ServiceFacts serviceFacts(FleetView view, Instant now) {
+        NodeFacts node = readModel.node();
+        boolean hasLeader = readModel.leadership().leader().isPresent();
+        boolean isStarting = !hasStarted && now.isBefore(node.startedAt().plus(MAX_STARTUP)) && !hasProbedAll(view);
+        // Without a leader, the node may not know all servers yet.
+        if (!isStarting && hasLeader && node.isHealthy()) {
+            hasStarted = true;
+        }
+        ServiceFacts facts = new ServiceFacts(
+                node,
+                node.health().get(),
+                readiness.nodesReport(),
+                hasLeader,
+                view.state().recoveries().areRecoveriesDisabled(),
+                !view.serverKeys().isEmpty(),
+                isStarting);
+        hadQuorum = facts.hasQuorum();
+        return facts;
+    }
+
+    private static boolean hasProbedAll(FleetView view) {
+        return view.state().fleet().known().stream()
+                .allMatch(key -> view.member(key)
+                        .flatMap(member -> member.observation().lastChecked())
+                        .isPresent());
+    }
+
+    private List<Finding> evaluate(FleetView view, ClusterView cluster, Instant now) {
+        HistoryIndex index = indexOf(view.state().recoveries(), now);
+        List<LeftBehindServers.Server> leftBehind = LeftBehindServers.of(view, index.statuses(), cluster, now);
+        ClusterFacts facts = new ClusterFacts(
+                cluster,
+                index.active().stream()
+                        .filter(recovery -> recovery.mayBlockAt(now) && involves(recovery, cluster))
+                        .toList(),
+                leftBehind,
+                ErrantServers.of(
+                        view,
+                        cluster,
+                        leftBehind.stream()
+                                .map(LeftBehindServers.Server::member)
+                                .toList()),
+                server -> detectedAt(index.history(), server, now),
+                new LiveForecasts(cluster, now),
+                hadQuorum && readModel.leadership().leader().isPresent(),
+                settings.get(),
+                now);
+        return complete(ClusterRules.evaluate(facts), scopeOf(view, cluster), Optional.of(cluster.alias()), now);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // an unchanged history is the same object, and equals is costly
+    private HistoryIndex indexOf(RecoveryHistory history, Instant now) {
+        HistoryIndex index = historyIndex;
+        if (index.history() != history) {
+            index = new HistoryIndex(
+                    history,
+                    history.serverStatuses(),
+                    history.recoveries().stream()
+                            .filter(recovery -> recovery.mayBlockAt(now))
+                            .toList());
+            historyIndex = index;
+        }
+        return index;
+    }
+
+    /** A successful failover belongs to its successor's cluster only, not to what remains of the failed primary. */
+    private static boolean involves(RecoveryRecord recovery, ClusterView cluster) {
+        InstanceKey failed = recovery.failure().key();
+        Stream<InstanceKey> servers = recovery.isRunning()
+                ? Stream.concat(Stream.of(failed), recovery.failure().replicas().stream())
+                : Stream.of(recovery.reportedSuccessor().orElse(failed));
+        return servers.anyMatch(server -> cluster.member(server).isPresent());
+    }
+
+    private static Optional<Instant> detectedAt(RecoveryHistory history, InstanceKey server, Instant now) {
+        return Stream.of(false, true)
+                .flatMap(isActionable -> history.activeDetection(server, isActionable, now).stream())
+                .map(DetectionRecord::startedAt)
+                .max(Comparator.naturalOrder());
+    }
+
+    /** The cluster's ID, which a failover does not change, or its name while it has no ID. */
+    private static String scopeOf(FleetView view, ClusterView cluster) {
+        return cluster.id()
+                .or(() -> view.state()
+                        .clusters()
+                        .findByNameOrMember(cluster.name())
+                        .map(entry -> entry.id()))
+                .orElse(cluster.name());
+    }
+
+    /** Gives each finding its ID and start time, drops repeated IDs, and sorts the findings worst first. */
+    private List<Finding> complete(List<DraftFinding> drafts, String scope, Optional<String> alias, Instant now) {
+        Map<String, Finding> findingsById = new HashMap<>();
+        for (DraftFinding draft : drafts) {
+            String id = draft.code().incidentName() + ":" + scope
+                    + (draft.subject().isEmpty() ? "" : ":" + draft.subject());
+            Instant since = sinceById.merge(
+                    id, draft.since().orElse(now), (known, latest) -> latest.isBefore(known) ? latest : known);
+            findingsById.putIfAbsent(
+                    id,
+                    new Finding(
+                            id,
+                            draft.code().apiName(),
+                            draft.severity(),
+                            alias,
+                            draft.server(),
+                            draft.message(),
+                            since,
+                            draft.isSilenced(),
+                            draft.action()));
+        }
+        return findingsById.values().stream().sorted(Finding.WORST_FIRST).toList();
+    }
+
+    private final class LiveForecasts implements ClusterFacts.Forecasts {
+        private final ClusterView cluster;
+        private final Instant now;
+
+        LiveForecasts(ClusterView cluster, Instant now) {
+            this.cluster = cluster;
+            this.now = now;
+        }
+
+        @Override
+        public boolean isFailoverOn() {
+            return readiness.isFailoverOn(cluster);
+        }
+
+        @Override
+        public Optional<ReadinessForecast> ofFailure(InstanceKey server) {
+            return readiness.evaluator(cluster).flatMap(evaluator -> evaluator.currentFailureOf(server));
+        }
+
+        @Override
+        public Optional<String> failoverObstacle() {
+            return obstacles.of(cluster, () -> readiness.evaluator(cluster), now);
+        }
+    }
+}

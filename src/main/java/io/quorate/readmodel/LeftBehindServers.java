@@ -1,0 +1,104 @@
+package io.quorate.readmodel;
+
+import io.quorate.model.Downtime;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
+import io.quorate.statemachine.ServerStatuses;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Assigns former primaries and lost replicas to their clusters. The view lists such a server as a topology of its own,
+ * because the server does not replicate from the current primary.
+ */
+public final class LeftBehindServers {
+
+    /**
+     * A server that a recovery left behind.
+     *
+     * @param status empty for a replica that stayed below such a server, and after a fence was released
+     * @param since when the recovery left the server behind; empty if that is not known
+     */
+    public record Server(Member member, Optional<ServerStatus> status, boolean wasPrimary, Optional<Instant> since) {}
+
+    private LeftBehindServers() {}
+
+    /** The cluster to which this topology belongs; empty if the topology is a cluster of its own. */
+    public static Optional<ClusterView> owningCluster(FleetView view, ClusterView topology) {
+        return topology.leftBehindStatus()
+                .flatMap(status -> view.clusterOf(status.primary()))
+                .filter(cluster -> cluster.leftBehindStatus().isEmpty());
+    }
+
+    /** The view's clusters, without the topologies that belong to another cluster. */
+    public static List<ClusterView> clusters(FleetView view) {
+        return view.clusters().stream()
+                .filter(cluster -> owningCluster(view, cluster).isEmpty())
+                .toList();
+    }
+
+    /**
+     * The left-behind servers of a cluster.
+     *
+     * @param statuses the view's statuses, which the caller should keep because they can be costly to derive
+     */
+    public static List<Server> of(FleetView view, ServerStatuses statuses, ClusterView cluster, Instant now) {
+        Map<InstanceKey, Server> servers = new TreeMap<>();
+        Consumer<Member> add = member -> servers.put(member.key(), describe(view, statuses, member, now));
+        for (Member member : cluster.topology().members()) {
+            statuses.findByPrimary(member.key())
+                    .filter(ServerStatus::isLeftBehind)
+                    .forEach(status -> {
+                        view.cluster(status.key().toString())
+                                .filter(topology ->
+                                        owningCluster(view, topology).isPresent())
+                                .ifPresent(topology -> topology.topology().members().stream()
+                                        .filter(server ->
+                                                cluster.member(server.key()).isEmpty())
+                                        .forEach(add));
+                        // A former co-primary stays in the topology, as the source of its successor.
+                        cluster.member(status.key())
+                                .filter(server -> status.isFenced() && (server.depth() == 0 || server.isCoPrimary()))
+                                .ifPresent(add);
+                    });
+        }
+        cluster.topology()
+                .primary()
+                .filter(root -> cluster.leftBehindStatus().isPresent() || isReleasedAndDown(statuses, root, now))
+                .ifPresent(add);
+        return List.copyOf(servers.values());
+    }
+
+    /** Whether the server is a former primary that is still down, and that no longer has a fence. */
+    private static boolean isReleasedAndDown(ServerStatuses statuses, Member root, Instant now) {
+        return !root.isLastCheckValid()
+                && recoveryDowntime(root, now).isPresent()
+                && statuses.of(root.key())
+                        .filter(status -> status.primary().equals(root.key()))
+                        .isEmpty();
+    }
+
+    private static Optional<Downtime> recoveryDowntime(Member member, Instant now) {
+        return member.annotations().ownDowntimeAt(now).filter(Downtime::isLostInRecovery);
+    }
+
+    private static Server describe(FleetView view, ServerStatuses statuses, Member member, Instant now) {
+        Optional<ServerStatus> status = statuses.of(member.key()).filter(ServerStatus::isLeftBehind);
+        Optional<Instant> since = status.map(found -> view.state()
+                        .recoveries()
+                        .recovery(found.recoveryUid())
+                        .map(RecoveryRecord::startedAt)
+                        .orElse(found.since()))
+                .or(() -> recoveryDowntime(member, now).map(Downtime::begins));
+        boolean wasPrimary = status.filter(found ->
+                        found.role() == ServerStatus.Role.PRIMARY || found.role() == ServerStatus.Role.CO_PRIMARY)
+                .isPresent();
+        return new Server(member, status, wasPrimary, since);
+    }
+}
