@@ -86,7 +86,10 @@ public final class JmxAgent implements AutoCloseable {
             }
             nodeBeanNames.add(register(
                     "Node",
-                    new NamedBean(new NodeBean(ports.readModel(), operations), NodeMXBean.class, notifications)));
+                    new NamedBean(
+                            new NodeBean(ports.readModel(), ports.findings(), operations),
+                            NodeMXBean.class,
+                            notifications)));
         }
         if (ports.localMember().filter(LocalMember::isRaft).isPresent()) {
             nodeBeanNames.add(

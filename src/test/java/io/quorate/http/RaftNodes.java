@@ -5,6 +5,8 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.audit.Audit;
+import io.quorate.findings.FindingSettings;
+import io.quorate.findings.LiveFindings;
 import io.quorate.http.server.HttpServer;
 import io.quorate.log.RaftLog;
 import io.quorate.log.StoreQuota;
@@ -126,7 +128,7 @@ final class RaftNodes implements AutoCloseable {
                 () -> new NodeFacts(address, "ab".repeat(32), "0.1", "quorate.db", Instant.EPOCH, Optional.empty()),
                 new ProbeSamples(Duration.ofMinutes(2)),
                 clock);
-        Ports ports = new Ports(
+        Ports basePorts = new Ports(
                 readModel,
                 log,
                 new TestNode.FakeDiscovery(key -> {}),
@@ -136,6 +138,7 @@ final class RaftNodes implements AutoCloseable {
                 clock,
                 Optional.of(new LocalMember(log, address, address, 10_008, Optional.empty())),
                 Audit.NONE);
+        Ports ports = basePorts.withFindings(new LiveFindings(basePorts, () -> FindingSettings.DEFAULTS));
         return HttpServer.start(system, HttpSettingsFixtures.onLoopback(httpPort), ports, Telemetry.NONE);
     }
 

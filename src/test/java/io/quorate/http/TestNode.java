@@ -14,6 +14,8 @@ import com.typesafe.config.ConfigFactory;
 import io.quorate.analysis.AnalysisSettings;
 import io.quorate.audit.Audit;
 import io.quorate.audit.AuditTrail;
+import io.quorate.findings.FindingSettings;
+import io.quorate.findings.LiveFindings;
 import io.quorate.http.server.RootHandler;
 import io.quorate.log.FakeNodeCluster;
 import io.quorate.model.ClusterFilter;
@@ -151,7 +153,7 @@ public final class TestNode implements AutoCloseable {
 
     private TestNode(HttpSettings settings, Optional<LocalMember> localMember, boolean isAudited, Instant startedAt) {
         this.startedAt = startedAt;
-        ports = new Ports(
+        Ports basePorts = new Ports(
                 readModel,
                 log,
                 new FakeDiscovery(this::discover),
@@ -161,6 +163,7 @@ public final class TestNode implements AutoCloseable {
                 InstantSource.fixed(NOW),
                 localMember,
                 isAudited ? audit() : Audit.NONE);
+        ports = basePorts.withFindings(new LiveFindings(basePorts, () -> FindingSettings.DEFAULTS));
         publishUnanalyzed(readModel, SampleServers.shopTopology());
         publishUnanalyzed(readModel, SampleServers.paymentsTopology());
         rootHandler = new RootHandler(system, settings, ports, Telemetry.NONE);

@@ -202,7 +202,10 @@ final class NodeGuardian {
                 () -> health.facts().withStores(publishingStatuses.get()),
                 probeSamples,
                 clock);
-        Ports ports = mode == NodeMode.ALL ? startMonitoring(readModel) : startKeyValueOnly(readModel);
+        Ports ports = FindingsSetup.start(
+                context.getSystem(),
+                liveConfiguration,
+                mode == NodeMode.ALL ? startMonitoring(readModel) : startKeyValueOnly(readModel));
         if (mode == NodeMode.ALL
                 && logProvider.localMember().isEmpty()
                 && log.leadership().isLeader()) {

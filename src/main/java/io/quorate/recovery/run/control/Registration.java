@@ -71,8 +71,11 @@ final class Registration {
      */
     Optional<NotAttempted> register() {
         if (request.kind().isEmpty()) {
-            return Optional.of(
-                    new NotAttempted(request.uid(), "there is no recovery procedure for " + failure.analysis()));
+            return Optional.of(new NotAttempted(
+                    request.uid(),
+                    context.policy().scope().isObserveOnly()
+                            ? RecoveryGate.OBSERVE_ONLY.message()
+                            : "there is no recovery procedure for " + failure.analysis()));
         }
         List<Check> checks =
                 request.isTakeover() ? List.of() : checks(request.kind().get());
