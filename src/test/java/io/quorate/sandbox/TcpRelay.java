@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /** Makes a loopback port available at another address, such as one that a network namespace reaches. */
 public final class TcpRelay implements AutoCloseable {
@@ -17,20 +18,26 @@ public final class TcpRelay implements AutoCloseable {
     private final Set<Socket> blackholedSockets = ConcurrentHashMap.newKeySet();
 
     public TcpRelay(String address, int port, int targetPort) throws IOException {
+        this(address, port, () -> new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort));
+    }
+
+    /** Acts as a load balancer: asks for the target of each new connection. */
+    public TcpRelay(String address, int port, Supplier<InetSocketAddress> targets) throws IOException {
         listener.setReuseAddress(true);
         listener.bind(new InetSocketAddress(address, port));
         runInBackground(() -> {
             while (!listener.isClosed()) {
-                accept(targetPort);
+                accept(targets);
             }
         });
     }
 
-    private void accept(int targetPort) {
+    private void accept(Supplier<InetSocketAddress> targets) {
         try {
             Socket client = listener.accept();
             sockets.add(client);
-            Socket server = new Socket(InetAddress.getLoopbackAddress(), targetPort);
+            InetSocketAddress target = targets.get();
+            Socket server = new Socket(target.getAddress(), target.getPort());
             sockets.add(server);
             runInBackground(() -> copy(client, server));
             runInBackground(() -> copy(server, client));
