@@ -100,8 +100,7 @@ final class OidcProvider {
                     Reason.INVALID_TOKEN, "the callback's iss parameter is missing or is not OIDCIssuer");
         }
         OIDCTokens tokens = redeem(metadata, attempt, code);
-        IDTokenClaimsSet idToken = verify(metadata, tokens.getIDToken(), attempt);
-        UserClaims user = new UserClaims(idToken.getSubject().getValue(), idToken.toJSONObject());
+        UserClaims user = userOf(verify(metadata, tokens.getIDToken(), attempt));
         boolean isComplete = user.has(settings.nameClaim()) && user.has(settings.groupsClaim());
         return isComplete || metadata.getUserInfoEndpointURI() == null
                 ? user
@@ -181,6 +180,20 @@ final class OidcProvider {
                     "the ID token was refused: " + e.getMessage() + "; check this node's clock and OIDCClientID, and"
                             + " that the provider signs ID tokens with RSA or ECDSA and does not encrypt them");
         }
+    }
+
+    /** Adds the two checks that Nimbus's validator leaves out. */
+    private UserClaims userOf(IDTokenClaimsSet idToken) throws SignInFailure {
+        Object authorizedParty = idToken.getClaim("azp");
+        if (authorizedParty != null && !authorizedParty.equals(settings.clientId())) {
+            throw new SignInFailure(
+                    Reason.INVALID_TOKEN,
+                    "the ID token was issued to the client " + authorizedParty + "; check OIDCClientID");
+        }
+        if (!(idToken.getClaim("sub") instanceof String subject) || subject.isBlank()) {
+            throw new SignInFailure(Reason.INVALID_TOKEN, "the ID token's subject is blank; see the provider's log");
+        }
+        return new UserClaims(subject, idToken.toJSONObject());
     }
 
     private JWKSet keys(OIDCProviderMetadata metadata) throws SignInFailure {
