@@ -127,6 +127,9 @@ class RepairIT {
         FailingTransaction failingTransaction =
                 replica.history().failingTransaction("").orElseThrow();
         assertThat(failingTransaction.errorNumber()).isIn(1062, 1032);
+        assertThat(replica.probe().channel().orElseThrow().sqlError().message())
+                .as("the probe reports the cause, also if a worker of a parallel applier failed")
+                .contains("Duplicate entry '" + id + "'");
         if (replicaServer.distribution().isMariaDb()) {
             assertThat(failingTransaction.gtid()).isEmpty();
             replica.stopReplication("", ReplicationThreads.BOTH);

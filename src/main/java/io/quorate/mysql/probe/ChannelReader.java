@@ -37,9 +37,11 @@ final class ChannelReader {
 
     private final PeerNames names;
     private final GtidCache gtidCache;
+    private final WorkerErrors workerErrors;
 
     /** @param names resolves the source's host name */
-    ChannelReader(PeerNames names, GtidCache gtidCache) {
+    ChannelReader(PeerNames names, GtidCache gtidCache, WorkerErrors workerErrors) {
+        this.workerErrors = workerErrors;
         this.names = names;
         this.gtidCache = gtidCache;
     }
@@ -64,7 +66,7 @@ final class ChannelReader {
                 parseThreadState(row.textOrEmpty("replica_io_running", "slave_io_running")),
                 parseThreadState(row.textOrEmpty("replica_sql_running", "slave_sql_running")),
                 error(row, "last_io_errno", "last_io_error"),
-                error(row, "last_sql_errno", "last_sql_error"),
+                workerErrors.explain(name, error(row, "last_sql_errno", "last_sql_error")),
                 BinlogCoordinates.binary(
                         row.textOrEmpty("source_log_file", "master_log_file"),
                         row.numberOrZero("read_source_log_pos", "read_master_log_pos")),

@@ -50,7 +50,8 @@ public final class InstanceReader {
     /** @param key the key that the instance gets */
     public Instance read(InstanceKey key, ProbeRows probe) {
         Row variables = probe.variables();
-        List<ReplicationChannel> channels = channels(probe.rows(ProbeQuery.CHANNELS));
+        List<ReplicationChannel> channels =
+                channels(probe.rows(ProbeQuery.CHANNELS), probe.rows(ProbeQuery.WORKER_ERRORS));
         int priority = probe.result(UserQuery.SEMI_SYNC_PRIORITY)
                 .map(text -> (int) Row.parse(text).orElse(0))
                 .orElse(0);
@@ -161,14 +162,14 @@ public final class InstanceReader {
                 .findFirst()
                 .orElseGet(Row::of);
         return new ReplicationStatus(
-                channels(results.getOrDefault(ProbeQuery.CHANNELS, List.of())),
+                channels(results.getOrDefault(ProbeQuery.CHANNELS, List.of()), List.of()),
                 gtidState(variables).executed(),
                 variables.isReadOnly(),
                 isSuperReadOnly(variables));
     }
 
-    private List<ReplicationChannel> channels(List<Row> rows) {
-        return new ChannelReader(names, gtidCache).read(rows);
+    private List<ReplicationChannel> channels(List<Row> rows, List<Row> failedWorkers) {
+        return new ChannelReader(names, gtidCache, new WorkerErrors(failedWorkers)).read(rows);
     }
 
     private static String resultOrEmpty(ProbeRows probe, UserQuery userQuery) {

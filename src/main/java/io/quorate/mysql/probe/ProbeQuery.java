@@ -19,6 +19,8 @@ enum ProbeQuery {
      * a backlog.
      */
     WAITING_APPLIERS(Category.OPTIONAL, "the applier threads"),
+    /** The errors of a parallel applier's workers. Sent only while a worker's error has stopped the coordinator. */
+    WORKER_ERRORS(Category.OPTIONAL, "the errors of the applier workers"),
     /** Global, backup and table locks that sessions hold. Sent only to MySQL replicas. */
     HELD_LOCKS(Category.OPTIONAL, "the held locks"),
     SEMI_SYNC_STATUS(Category.OPTIONAL, "the semi-sync status"),

@@ -63,6 +63,7 @@ public final class ProbeScript {
     private int channelAccountsHash;
     private boolean hasResponded;
     private boolean hasBacklog;
+    private boolean hasStoppedCoordinator;
     private boolean isReplica;
     private volatile boolean accountHasRoles;
     private boolean refusesClients;
@@ -160,9 +161,11 @@ public final class ProbeScript {
                 infrequentResults.isEmpty() || hasInfrequentIntervalElapsed(infrequentQueriesReadAt);
         List<ProbeQuery> queries = new ArrayList<>();
         for (ProbeQuery query : ProbeQuery.values()) {
-            boolean isDue = query == ProbeQuery.WAITING_APPLIERS
-                    ? hasBacklog
-                    : areInfrequentQueriesDue || !query.isInfrequent();
+            boolean isDue = switch (query) {
+                case WAITING_APPLIERS -> hasBacklog;
+                case WORKER_ERRORS -> hasStoppedCoordinator;
+                default -> areInfrequentQueriesDue || !query.isInfrequent();
+            };
             isDue |= query == ProbeQuery.GRANTS && isReplica;
             isDue |= query == ProbeQuery.PERSISTED
                     && System.nanoTime() - persistedVariablesReadAt > PERSISTED_VARIABLES_INTERVAL.toNanos();
@@ -206,6 +209,11 @@ public final class ProbeScript {
             // Check the appliers now. Otherwise the readiness check could name a blocked replica as the candidate until
             // the next probe.
             results.putAll(executeNow(session, ProbeQuery.WAITING_APPLIERS, blockedStatements));
+        }
+        hasStoppedCoordinator = results.getOrDefault(ProbeQuery.CHANNELS, List.of()).stream()
+                .anyMatch(channel -> WorkerErrors.isFromCoordinator(channel.textOrEmpty("last_sql_error")));
+        if (hasStoppedCoordinator && !queries.contains(ProbeQuery.WORKER_ERRORS)) {
+            results.putAll(executeNow(session, ProbeQuery.WORKER_ERRORS, blockedStatements));
         }
         Map<UserQuery, String> userResults = userQueries.run(session, blockedStatements);
         return new ProbeRows(

@@ -73,6 +73,7 @@ public record ServerProfile(
         variants.put(ProbeQuery.WAITING_APPLIERS, dialect.waitingAppliers());
         if (hasPerformanceSchema && !version.isMariaDb() && version.isAtLeast(5, 7, 3)) {
             variants.put(ProbeQuery.HELD_LOCKS, List.of(BlockageReader.HELD_LOCKS));
+            variants.put(ProbeQuery.WORKER_ERRORS, List.of(WorkerErrors.QUERY));
         }
         if (has(semiSyncSourceVariable()) || has(semiSyncReplicaVariable())) {
             variants.put(ProbeQuery.SEMI_SYNC_STATUS, List.of("SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync%'"));

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 
 class ChannelReaderTest {
 
-    private final ChannelReader reader = new ChannelReader(host -> host.toLowerCase(Locale.ROOT), new GtidCache());
+    private final ChannelReader reader =
+            new ChannelReader(host -> host.toLowerCase(Locale.ROOT), new GtidCache(), new WorkerErrors(List.of()));
 
     private ReplicationChannel read(Row row) {
         return reader.read(row);

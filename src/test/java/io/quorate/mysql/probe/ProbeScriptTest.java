@@ -195,4 +195,20 @@ class ProbeScriptTest {
         assertThat(rows.userResults()).containsOnlyKeys(UserQuery.DATA_CENTER);
         assertThat(session.sentBatches).noneMatch(batch -> batch.contains("CALL lag()"));
     }
+
+    @Test
+    void readsTheWorkersErrorsOnlyWhileTheCoordinatorHasStopped() throws SQLException {
+        FakeSession replica = FakeSession.of("8.0.31", "server_id", "performance_schema")
+                .withRows("SHOW REPLICA STATUS", Row.of("last_sql_error", "Duplicate entry '1'"))
+                .withRows(WorkerErrors.QUERY, Row.of("last_error_number", "1062"));
+        assertThat(script.run(replica).hasResult(ProbeQuery.WORKER_ERRORS)).isFalse();
+
+        replica.withRows("SHOW REPLICA STATUS", Row.of("last_sql_error", "Coordinator stopped because there were"));
+        assertThat(script.run(replica).rows(ProbeQuery.WORKER_ERRORS)).hasSize(1);
+        assertThat(script.run(replica).rows(ProbeQuery.WORKER_ERRORS)).hasSize(1);
+
+        replica.withRows("SHOW REPLICA STATUS", Row.of("last_sql_error", ""));
+        script.run(replica);
+        assertThat(script.run(replica).hasResult(ProbeQuery.WORKER_ERRORS)).isFalse();
+    }
 }
