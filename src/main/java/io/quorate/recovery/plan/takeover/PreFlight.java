@@ -49,6 +49,7 @@ final class PreFlight {
         TakeoverCandidates candidates =
                 new TakeoverCandidates(takeoverProbe.topology(), primary.key(), policy.recovery());
         checkTarget(candidates);
+        checkLocation();
         checkLag();
         checkReverseReplication(candidates.blockingObjections(target.key()));
         checkAccount();
@@ -67,6 +68,21 @@ final class PreFlight {
 
     private void addObstacle(RefusalCode code, String reason, String remedy) {
         obstacles.add(new Refusal(code, reason, remedy));
+    }
+
+    /** A primary in another place changes the latency of every write, so the operator should know of the move. */
+    private void checkLocation() {
+        noteMove(
+                "data center",
+                primary.location().dataCenter(),
+                target.location().dataCenter());
+        noteMove("region", primary.location().region(), target.location().region());
+    }
+
+    private void noteMove(String kindOfLocation, String from, String to) {
+        if (!from.isEmpty() && !to.isEmpty() && !from.equals(to)) {
+            notes.add("the primary moves from " + kindOfLocation + " " + from + " to " + to);
+        }
     }
 
     private void checkConcurrentActivity() {

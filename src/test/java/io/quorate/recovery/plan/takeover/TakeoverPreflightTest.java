@@ -71,4 +71,17 @@ class TakeoverPreflightTest {
                 .hasAtLeastOneElementOfType(Step.ChangeSource.class)
                 .doesNotHaveAnyElementsOfTypes(Step.StartReplication.class);
     }
+
+    @Test
+    void saysWhenThePrimaryMovesToAnotherDataCenter() {
+        assertThat(plan(NAMED_TARGET, "db1 primary dc=east\n+ db2 dc=west")
+                        .prediction()
+                        .risks())
+                .singleElement()
+                .satisfies(risk -> assertThat(risk).contains("data center", "east", "west"));
+        assertThat(plan(NAMED_TARGET, "db1 primary dc=east\n+ db2 dc=east")
+                        .prediction()
+                        .risks())
+                .isEmpty();
+    }
 }
