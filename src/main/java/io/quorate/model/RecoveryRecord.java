@@ -184,6 +184,32 @@ public record RecoveryRecord(
         return isRunning() || isActiveAt(now);
     }
 
+    /** Whether this is a planned takeover from a healthy primary, and not the response to a failure. */
+    public boolean isPlanned() {
+        return kind == RecoveryKind.TAKEOVER;
+    }
+
+    /**
+     * Whether an operator still has to review and acknowledge this recovery. A planned takeover that succeeded needs no
+     * review, and blocks no other recovery.
+     */
+    public boolean needsAcknowledgement() {
+        return acknowledgement.isEmpty()
+                && result.filter(outcome -> !(isPlanned() && outcome.isSuccessful()))
+                        .isPresent();
+    }
+
+    /**
+     * "Planned takeover" or "Forced failover" if an operator replaced a primary that was not diagnosed as failed. The
+     * {@link FailureSummary#analysis()} of such a recovery is always {@code DeadMaster}, as hooks expect.
+     */
+    public Optional<String> requestedKindLabel() {
+        if (isPlanned()) {
+            return Optional.of("Planned takeover");
+        }
+        return failure.commandHint().startsWith("force-") ? Optional.of("Forced failover") : Optional.empty();
+    }
+
     public boolean isImported() {
         return epoch == IMPORTED_EPOCH;
     }

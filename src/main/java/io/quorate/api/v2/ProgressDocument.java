@@ -4,6 +4,7 @@ import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
+import io.quorate.model.WriteOutage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -32,7 +33,11 @@ public record ProgressDocument(
         List<String> errors,
         boolean isAcknowledged,
         Optional<ProgressAcknowledgement> acknowledgement,
-        @ApiDoc("Oldest first.") List<ProgressStep> steps) {
+        @ApiDoc("Oldest first.") List<ProgressStep> steps,
+        @ApiDoc(RecoveryDocument.LABEL_DOC) String label,
+        @ApiDoc(RecoveryDocument.PLANNED_DOC) boolean isPlanned,
+        @ApiDoc(RecoveryDocument.NEEDS_ACKNOWLEDGEMENT_DOC) boolean needsAcknowledgement,
+        @ApiDoc(RecoveryDocument.WRITE_OUTAGE_DOC) Optional<Long> writeOutageMillis) {
 
     public static ProgressDocument of(RecoveryRecord recovery, List<RecoveryStep> steps) {
         FailureSummary failure = recovery.failure();
@@ -58,7 +63,11 @@ public record ProgressDocument(
                 result.map(RecoveryRecord.Result::errors).orElse(List.of()),
                 recovery.acknowledgement().isPresent(),
                 recovery.acknowledgement().map(a -> new ProgressAcknowledgement(a.owner(), a.comment(), a.at())),
-                steps.stream().map(step -> ProgressStep.of(recovery, step)).toList());
+                steps.stream().map(step -> ProgressStep.of(recovery, step)).toList(),
+                DiagnosisLabel.of(recovery),
+                recovery.isPlanned(),
+                recovery.needsAcknowledgement(),
+                WriteOutage.of(recovery, steps).map(Duration::toMillis));
     }
 
     private static long millisSinceStart(RecoveryRecord recovery, Instant at) {

@@ -8,7 +8,9 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
+import io.quorate.model.WriteOutage;
 import io.quorate.readmodel.BlockedRecovery;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +32,19 @@ public record RecoveryDocument(
         Instant activeUntil,
 
         @ApiDoc("Null while the recovery runs.") Optional<ResultDocument> result,
-        @ApiDoc("Null until acknowledged.") Optional<AcknowledgementDocument> acknowledgement) {
+        @ApiDoc("Null until acknowledged.") Optional<AcknowledgementDocument> acknowledgement,
+        @ApiDoc(RecoveryDocument.LABEL_DOC) String label,
+        @ApiDoc(RecoveryDocument.PLANNED_DOC) boolean isPlanned,
+        @ApiDoc(RecoveryDocument.NEEDS_ACKNOWLEDGEMENT_DOC) boolean needsAcknowledgement,
+        @ApiDoc(RecoveryDocument.WRITE_OUTAGE_DOC) Optional<Long> writeOutageMillis) {
+
+    static final String LABEL_DOC =
+            "Why the recovery ran, for display: 'Planned takeover', 'Forced failover', or a diagnosis such as 'Dead primary'.";
+    static final String PLANNED_DOC = "Whether this is a planned takeover, and not the response to a failure.";
+    static final String NEEDS_ACKNOWLEDGEMENT_DOC =
+            "Whether the recovery has ended and is unacknowledged. False for a planned takeover that succeeded.";
+    static final String WRITE_OUTAGE_DOC =
+            "How long the cluster accepted no writes; null if that is unknown, or if no primary was replaced.";
 
     @ApiDoc("What failed, as it was diagnosed at that time.")
     public record FailureDocument(
@@ -172,7 +186,13 @@ public record RecoveryDocument(
         }
     }
 
+    /** For a caller that has no steps; {@code writeOutageMillis} is then null. */
     public static RecoveryDocument of(RecoveryRecord recovery) {
+        return of(recovery, List.of());
+    }
+
+    /** @param steps the recovery's steps, oldest first */
+    public static RecoveryDocument of(RecoveryRecord recovery, List<RecoveryStep> steps) {
         return new RecoveryDocument(
                 recovery.id(),
                 recovery.uid(),
@@ -186,7 +206,11 @@ public record RecoveryDocument(
                 recovery.result().map(result -> ResultDocument.of(result, recovery.reportedSuccessor())),
                 recovery.acknowledgement()
                         .map(acknowledgement -> new AcknowledgementDocument(
-                                acknowledgement.owner(), acknowledgement.comment(), acknowledgement.at())));
+                                acknowledgement.owner(), acknowledgement.comment(), acknowledgement.at())),
+                DiagnosisLabel.of(recovery),
+                recovery.isPlanned(),
+                recovery.needsAcknowledgement(),
+                WriteOutage.of(recovery, steps).map(Duration::toMillis));
     }
 
     private static List<String> keys(List<InstanceKey> keys) {

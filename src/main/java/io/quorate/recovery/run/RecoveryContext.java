@@ -257,15 +257,6 @@ public final class RecoveryContext implements AutoCloseable {
     }
 
     /**
-     * Adds a message to the timeline, followed by the time since this node decided to recover. That time includes the
-     * registration and the hooks.
-     */
-    public void recordWithElapsedTime(String message) {
-        Duration elapsed = Duration.between(startedAt, tasks.instant());
-        journal.record(message + ", " + elapsed.toMillis() + " ms after the decision");
-    }
-
-    /**
      * Proposes the changes and returns at once. The recovery waits for them only at its end, in {@link #allCommitted}.
      */
     public void propose(List<Change> changes) {

@@ -21,6 +21,7 @@ import io.quorate.model.DetectionRecord;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.RecoveryStep;
 import io.quorate.readmodel.BlockedRecovery;
 import io.quorate.readmodel.ClusterRecoveries;
 import io.quorate.readmodel.ClusterView;
@@ -30,9 +31,11 @@ import io.quorate.service.Rejected;
 import io.quorate.statemachine.RecoveryHistory;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Lists detections and recoveries, newest first, and starts manual recoveries. */
 record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
@@ -69,7 +72,7 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
                 Endpoint.get("recoveries/:uid", "One recovery")
                         .returns(RecoveryDocument.class)
                         .mayFailWith(UNKNOWN_RECOVERY)
-                        .handledBy(call -> Reply.of(RecoveryDocument.of(recovery(call)))),
+                        .handledBy(this::oneRecovery),
                 Endpoint.get("recoveries/:uid/steps", "A recovery's steps, oldest first")
                         .returnsPage(StepDocument.class)
                         .mayFailWith(UNKNOWN_RECOVERY)
@@ -97,6 +100,11 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
         return FleetLookup.recovery(fleet.state(), call.path("uid"));
     }
 
+    private Reply oneRecovery(Call call) {
+        RecoveryRecord recovery = recovery(call);
+        return Reply.of(RecoveryDocument.of(recovery, history().stepsOf(recovery.uid())));
+    }
+
     private Reply recoveries(Call call) {
         FailureFilter failureFilter = failureFilter(call);
         return list(call, recovery -> failureFilter.matches(recovery.id(), recovery.failure(), recovery.successor()));
@@ -119,7 +127,13 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
                 .filter(recovery -> acknowledged.isEmpty()
                         || acknowledged.get() == recovery.acknowledgement().isPresent())
                 .toList();
-        return Paging.newestFirst(call, matchingRecords, RecoveryRecord::id, RecoveryDocument::of);
+        Map<String, List<RecoveryStep>> steps =
+                history().steps().stream().collect(Collectors.groupingBy(RecoveryStep::recoveryUid));
+        return Paging.newestFirst(
+                call,
+                matchingRecords,
+                RecoveryRecord::id,
+                recovery -> RecoveryDocument.of(recovery, steps.getOrDefault(recovery.uid(), List.of())));
     }
 
     private static boolean isInState(RecoveryRecord recovery, String state, Instant now) {

@@ -2,6 +2,7 @@ package io.quorate.recovery.plan.takeover;
 
 import io.quorate.model.FailureSummary;
 import io.quorate.model.Instance;
+import io.quorate.model.WriteOutage;
 import java.util.List;
 
 /**
@@ -11,7 +12,7 @@ import java.util.List;
 public final class TakeoverEvidence {
 
     private static final String WRITABLE = "the primary was writable before the takeover";
-    private static final String READ_ONLY = "the primary was read-only before the takeover";
+    private static final String READ_ONLY = WriteOutage.PRIMARY_WAS_READ_ONLY;
 
     private TakeoverEvidence() {}
 

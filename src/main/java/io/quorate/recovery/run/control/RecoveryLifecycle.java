@@ -256,7 +256,7 @@ final class RecoveryLifecycle {
             }
         }
         List<String> failures = context.policy().failsOnHookFailure() ? List.copyOf(failedHooks) : List.of();
-        context.recordWithElapsedTime(finalTimelineMessage(result, failures));
+        context.record(finalTimelineMessage(result, failures));
         if (!points.isEmpty()) {
             context.propose(List.of(new CompleteHooks(request.uid(), failures)));
         }

@@ -7,6 +7,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Plurals;
 import io.quorate.model.SemiSync;
+import io.quorate.model.WriteOutage;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.recovery.plan.Measurement;
@@ -101,6 +102,6 @@ final class CommitCheck {
     }
 
     private String cannotCommitMessage(String reason) {
-        return primary + " is promoted but cannot commit: " + reason;
+        return primary + WriteOutage.CANNOT_COMMIT + reason;
     }
 }

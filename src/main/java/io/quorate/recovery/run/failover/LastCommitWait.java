@@ -70,7 +70,7 @@ final class LastCommitWait {
         }
         PrimaryFailure updatedFailure = failure.withLastWrites(lastWrites.get());
         String receivedAllText = " has received all that " + failure.failed() + " committed";
-        context.recordWithElapsedTime(awaitFirstReceiver(updatedFailure)
+        context.record(awaitFirstReceiver(updatedFailure)
                 .map(replica -> replica + receivedAllText)
                 .orElse("no replica that may be promoted" + receivedAllText + "; no longer waiting"));
         return updatedFailure;

@@ -89,7 +89,7 @@ final class Repointing {
     }
 
     ProcedureResult run() {
-        context.recordWithElapsedTime(successor + " is promoted");
+        context.record(successor + " is promoted");
         // Runs in the background, so that a hung server cannot delay the recovery. The fence is retried if it fails.
         context.services().activity().fences().fence(context, plan.fencing());
         recordPlannedLosses();
@@ -237,7 +237,7 @@ final class Repointing {
     private void recordOutcome() {
         progress.lostReplicas().forEach((key, reason) -> context.record("lost: " + key + ": " + reason));
         progress.lostReplicas().keySet().forEach(this::reportReplicasOf);
-        context.recordWithElapsedTime("finished repointing the other replicas");
+        context.record("finished repointing the other replicas");
         stepsPerServer(plan.repointing())
                 .filter(replica -> !progress.lostReplicas().containsKey(replica.key()))
                 .filter(replica -> replica.steps().stream().noneMatch(Step.StartReplication.class::isInstance))

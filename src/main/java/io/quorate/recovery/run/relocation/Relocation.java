@@ -226,7 +226,7 @@ public final class Relocation implements Procedure {
         }
         int replicaCount = diagnosedState.pendingReplicas().size()
                 + diagnosedState.unreachableReplicas().size();
-        context.recordWithElapsedTime(
+        context.record(
                 (replicaCount == 1 ? "the replica of " : history.movedCount() + " of " + replicaCount + " replicas of ")
                         + diagnosedState.failed() + (history.movedCount() == 1 ? " has" : " have") + " a new source");
         BinlogCoordinates binlogEnd = tasks.await(context.readBinlogEnd(successor.get()));

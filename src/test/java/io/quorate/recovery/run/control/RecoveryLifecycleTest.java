@@ -74,10 +74,9 @@ class RecoveryLifecycleTest {
         assertThat(incident.timeline())
                 .startsWith("detected DeadMaster of db1:3306: the primary does not answer")
                 .anyMatch(step -> step.matches("db2:3306: make it writable: \\d+ ms"))
-                .anyMatch(step -> step.matches("db2:3306 is promoted, \\d+ ms after the decision"))
+                .contains("db2:3306 is promoted")
                 .anyMatch(step -> step.startsWith("db3:3306 is not promoted: it has received 5 transactions fewer"));
-        assertThat(incident.timeline().get(incident.timeline().size() - 1))
-                .matches("recovery finished, \\d+ ms after the decision");
+        assertThat(incident.timeline().get(incident.timeline().size() - 1)).isEqualTo("recovery finished");
     }
 
     @Test

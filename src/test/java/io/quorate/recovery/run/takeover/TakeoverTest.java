@@ -15,6 +15,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.WriteOutage;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.OperationPolicy;
@@ -25,6 +26,7 @@ import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.takeover.TakeoverRequest;
 import io.quorate.recovery.run.RecoveryOutcome;
 import io.quorate.recovery.run.RecoveryRequest;
+import io.quorate.statemachine.RecoveryHistory;
 import io.quorate.statemachine.Registrations;
 import java.time.Duration;
 import java.time.Instant;
@@ -87,7 +89,15 @@ class TakeoverTest {
                 .isEqualTo(fixture.servers.server("db1").executed());
         assertThat(fixture.timeline())
                 .anyMatch(step -> step.matches("db2:3306 is writable; writes were unavailable for \\d+ ms"))
-                .anyMatch(step -> step.startsWith("takeover finished, "));
+                .contains("takeover finished");
+        RecoveryHistory history = fixture.log.state().recoveries();
+        RecoveryRecord takeover = history.recoveries().get(0);
+        assertThat(takeover.needsAcknowledgement()).isFalse();
+        assertThat(fixture.timeline())
+                .contains("db2:3306 is writable; writes were unavailable for "
+                        + WriteOutage.of(takeover, history.steps())
+                                .orElseThrow()
+                                .toMillis() + " ms");
     }
 
     @Test
