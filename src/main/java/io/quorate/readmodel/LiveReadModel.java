@@ -8,6 +8,7 @@ import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
 import io.quorate.statemachine.ReplicatedState;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,12 +36,14 @@ public final class LiveReadModel implements ReadModel, ViewPublisher {
     private final ViewBuilder builder;
     private final CopyOnWriteArrayList<Consumer<FleetEvent>> listeners = new CopyOnWriteArrayList<>();
     private final HistoryEvents historyEvents;
+    private final LagHistory lagHistory = new LagHistory();
 
     /** Guarded by {@code this}. Maps a cluster name to its update, or to empty if the cluster was withdrawn. */
     private final Map<String, Optional<Update>> pendingUpdates = new LinkedHashMap<>();
 
     private volatile boolean hasPendingUpdates;
     private volatile FleetView currentView;
+    private volatile Instant nextLagCleanup = Instant.MIN;
 
     /**
      * Starts with an empty view.
@@ -93,6 +96,10 @@ public final class LiveReadModel implements ReadModel, ViewPublisher {
             Map<InstanceKey, String> refusals) {
         ClusterView.Analysis analysis = new ClusterView.Analysis(diagnoses, changelog, refusals);
         enqueue(topology.name(), Optional.of(new Update(topology, analysis)));
+        lagHistory.record(topology);
+        if (clock.instant().isAfter(nextLagCleanup)) {
+            dropLagOfForgottenServers();
+        }
         if (!listeners.isEmpty()) {
             view().cluster(topology.name()).ifPresent(cluster -> emit(new FleetEvent.ClusterChanged(cluster)));
         }
@@ -101,7 +108,16 @@ public final class LiveReadModel implements ReadModel, ViewPublisher {
     @Override
     public void removeCluster(String clusterName) {
         enqueue(clusterName, Optional.empty());
+        dropLagOfForgottenServers();
         emit(new FleetEvent.ClusterRemoved(clusterName));
+    }
+
+    /** A server that is moving between two topologies is briefly in neither, but remains known. */
+    private void dropLagOfForgottenServers() {
+        nextLagCleanup = clock.instant().plusSeconds(LagHistory.STEP_SECONDS);
+        FleetView view = view();
+        lagHistory.retain(server -> view.serverKeys().contains(server)
+                || view.state().fleet().known().contains(server));
     }
 
     private synchronized void enqueue(String name, Optional<Update> update) {
@@ -132,6 +148,11 @@ public final class LiveReadModel implements ReadModel, ViewPublisher {
     @Override
     public ProbeSamples probes() {
         return probes;
+    }
+
+    @Override
+    public LagHistory lagHistory() {
+        return lagHistory;
     }
 
     @Override

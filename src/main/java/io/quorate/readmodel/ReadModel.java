@@ -29,6 +29,8 @@ public interface ReadModel {
     /** Timings of recent probes. */
     ProbeSamples probes();
 
+    LagHistory lagHistory();
+
     /**
      * Calls the listener for each later event, on the thread that causes the event. The listener must be quick and must
      * not throw.
