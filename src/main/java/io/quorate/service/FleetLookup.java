@@ -98,7 +98,17 @@ public record FleetLookup(Ports ports, int defaultPort) {
 
     /** @param hint a cluster name, an alias or one of the cluster's servers */
     public Optional<ClusterView> findCluster(String hint) {
-        return NameLookup.resolveCluster(view(), hint, defaultPort);
+        return NameLookup.resolveCluster(view(), hint, defaultPort).or(() -> findClusterByResolvedHost(hint));
+    }
+
+    /**
+     * A server that was discovered by its IP address or a DNS alias is monitored under the name that it reports. The
+     * host name cache maps one name to the other.
+     */
+    private Optional<ClusterView> findClusterByResolvedHost(String address) {
+        return InstanceKey.parse(address, defaultPort)
+                .flatMap(key -> Optional.ofNullable(ports.hostNames().cache().get(key.host()))
+                        .flatMap(host -> view().clusterOf(new InstanceKey(host, key.port()))));
     }
 
     public ClusterView cluster(String hint) {
