@@ -1,6 +1,7 @@
 package io.quorate.audit;
 
 import io.quorate.model.InstanceKey;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -25,4 +26,15 @@ public interface Audit {
      * @param message the outcome, in one sentence without secrets
      */
     void record(String type, Optional<InstanceKey> key, String requester, String message);
+
+    /**
+     * Records one change with the arguments that the timeline needs to describe it. An implementation that cannot
+     * store arguments drops them.
+     *
+     * @param arguments values that the message does not contain, such as a downtime's reason; no secrets
+     */
+    default void record(
+            String type, Optional<InstanceKey> key, String requester, String message, Map<String, String> arguments) {
+        record(type, key, requester, message);
+    }
 }

@@ -1,8 +1,14 @@
 package io.quorate.model;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * An audit log entry for a change or an attempted change.
@@ -12,6 +18,8 @@ import java.util.Optional;
  * @param key the affected server, if any
  * @param requestedBy the requester's user name, address or both; empty if unknown
  * @param message the outcome, in one sentence
+ * @param arguments the request's arguments that the message does not contain, such as a downtime's reason; empty in
+ *     records from before log format 4
  */
 public record AuditRecord(
         long id,
@@ -19,7 +27,20 @@ public record AuditRecord(
         String type,
         Optional<InstanceKey> key,
         @JsonProperty("by") String requestedBy,
-        String message) {
+        String message,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        Map<String, String> arguments) {
+
+    public AuditRecord {
+        arguments = arguments.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(arguments));
+    }
+
+    /** Creates a record without arguments. */
+    public AuditRecord(
+            long id, Instant at, String type, Optional<InstanceKey> key, String requestedBy, String message) {
+        this(id, at, type, key, requestedBy, message, Map.of());
+    }
 
     /** The message and the requester in one string. */
     public String text() {

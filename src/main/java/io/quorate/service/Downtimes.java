@@ -48,6 +48,17 @@ public record Downtimes(FleetLookup fleet, Changes changes) {
                 .thenApply(state -> downtime(state, key).orElse(downtime));
     }
 
+    /** Warns if Quorate does not monitor the server, because its name is then probably mistyped. */
+    public List<String> warnings(InstanceKey key) {
+        boolean isMonitored = fleet.view().clusterOf(key).isPresent()
+                || fleet.state().fleet().known().contains(key);
+        return isMonitored
+                ? List.of()
+                : List.of("Quorate does not monitor " + key
+                        + ", so this downtime has no effect until that server is discovered. Check the host name and"
+                        + " the port.");
+    }
+
     public CompletionStage<ReplicatedState> end(Requester requester, InstanceKey key) {
         return changes.propose(requester, new MetadataChange.EndDowntime(key));
     }

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.timeline;
+
+import org.jspecify.annotations.NullMarked;
