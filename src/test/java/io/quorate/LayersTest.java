@@ -61,7 +61,8 @@ class LayersTest {
             readiness: audit service config api analysis operations.plan operations recovery.plan policy supervision readmodel \
             log statemachine
             findings: service analysis recovery.plan statemachine readmodel log
-            http: service policy analysis statemachine operations.plan operations api readmodel log audit publishing
+            timeline: service api statemachine readmodel
+            http: timeline service policy analysis statemachine operations.plan operations api readmodel log audit publishing
             metrics: service analysis recovery.plan statemachine api readmodel log
             jmx: metrics service analysis recovery.plan statemachine api readmodel log
             cli: client

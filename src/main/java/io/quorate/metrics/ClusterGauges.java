@@ -142,9 +142,9 @@ final class ClusterGauges {
             RecoveryRecord lastRecovery = endedRecoveries.get(endedRecoveries.size() - 1);
             gauges.set(
                     "cluster.unacknowledged.recoveries",
-                    "Finished recoveries that have not been acknowledged.",
+                    "Finished recoveries that have not been acknowledged, except successful planned takeovers.",
                     endedRecoveries.stream()
-                            .filter(recovery -> recovery.acknowledgement().isEmpty())
+                            .filter(RecoveryRecord::needsAcknowledgement)
                             .count(),
                     labels);
             gauges.setBoolean(

@@ -88,7 +88,7 @@ public record RecoveryExplanationDocument(
                         .primaryForecast()
                         .filter(ReadinessForecast::isSimulated)
                         .map(forecast -> RecoveryForecastDocument.of(forecast, List.of())),
-                latestRecovery.map(RecoveryDocument::of),
+                latestRecovery.map(r -> RecoveryDocument.of(r, history.stepsOf(r.uid()))),
                 latestRecovery
                         .map(r -> history.stepsOf(r.uid()).stream()
                                 .map(step -> StepDocument.of(r.startedAt(), step))

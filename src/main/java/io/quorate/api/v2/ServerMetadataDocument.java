@@ -7,6 +7,7 @@ import io.quorate.model.Downtime;
 import io.quorate.model.Maintenance;
 import io.quorate.model.PromotionRule;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -38,11 +39,29 @@ public record ServerMetadataDocument(
     }
 
     @ApiDoc("A period during which a server's failures are not recovered automatically.")
-    public record DowntimeDocument(String instance, String owner, String reason, Instant since, Instant until) {
+    public record DowntimeDocument(
+            String instance,
+            String owner,
+            String reason,
+            Instant since,
+            Instant until,
 
+            @ApiDoc("Not empty if Quorate does not monitor the server.")
+            List<String> warnings) {
+
+        /** Describes the downtime of a monitored server. */
         public static DowntimeDocument of(Downtime downtime) {
+            return of(downtime, List.of());
+        }
+
+        public static DowntimeDocument of(Downtime downtime, List<String> warnings) {
             return new DowntimeDocument(
-                    downtime.key().toString(), downtime.owner(), downtime.reason(), downtime.begins(), downtime.ends());
+                    downtime.key().toString(),
+                    downtime.owner(),
+                    downtime.reason(),
+                    downtime.begins(),
+                    downtime.ends(),
+                    warnings);
         }
     }
 

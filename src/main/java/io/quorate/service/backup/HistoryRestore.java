@@ -169,11 +169,16 @@ record HistoryRestore(RestorePlan plan, LiveServers servers) {
     /**
      * Restores only as many audit records as the history has room for, so that old records do not displace current
      * ones.
+     *
+     * @param keepsArguments whether the log format can store the records' arguments
      */
-    void addAudits() {
-        Set<AuditChange.Entry> currentEntries = audits(plan.currentState).collect(Collectors.toSet());
+    void addAudits(boolean keepsArguments) {
+        Set<AuditChange.Entry> currentEntries = audits(plan.currentState)
+                .map(AuditChange.Entry::withoutArguments)
+                .collect(Collectors.toSet());
         List<AuditChange.Entry> missingRecords = audits(plan.savedState)
-                .filter(entry -> !currentEntries.contains(entry))
+                .filter(entry -> !currentEntries.contains(entry.withoutArguments()))
+                .map(entry -> keepsArguments ? entry : entry.withoutArguments())
                 .toList();
         int count = Math.min(
                 missingRecords.size(),
@@ -190,7 +195,12 @@ record HistoryRestore(RestorePlan plan, LiveServers servers) {
     private static Stream<AuditChange.Entry> audits(ReplicatedState state) {
         return state.audits().records().stream()
                 .map(audit -> new AuditChange.Entry(
-                        audit.at(), audit.type(), audit.key(), audit.requestedBy(), audit.message()));
+                        audit.at(),
+                        audit.type(),
+                        audit.key(),
+                        audit.requestedBy(),
+                        audit.message(),
+                        audit.arguments()));
     }
 
     /**

@@ -110,7 +110,7 @@ public record Restore(
         new ClusterRestore(plan, servers).addClusters();
         metadata.addServers();
         metadata.addRegistrations();
-        history.addAudits();
+        history.addAudits(log.supports(Formats.V4));
         history.addTopologies();
         metadata.addKeyValues(primaryKeyPrefix);
         if (!plan.keysToRemove(

@@ -53,6 +53,7 @@ public final class Resources {
         endpoints.addAll(new ImportResource(services).endpoints());
         endpoints.addAll(new PoolResource(fleet, services.pools()).endpoints());
         endpoints.addAll(new AuditResource(fleet, ports.log()).endpoints());
+        endpoints.addAll(new TimelineResource(fleet).endpoints());
         endpoints.addAll(new SessionResource(settings.webUi(), ports).endpoints());
         endpoints.addAll(new OperationProgressResource(ports.operations()).endpoints());
         endpoints.addAll(new NodeResource(ports, fleet).endpoints());
