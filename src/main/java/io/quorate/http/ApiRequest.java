@@ -6,9 +6,11 @@ import akka.http.javadsl.model.Uri;
 import akka.http.scaladsl.model.IllegalUriException;
 import akka.japi.Pair;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.users.Permissions;
 import io.quorate.operations.run.RequestRegistry;
 import io.quorate.service.Requester;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -60,6 +62,14 @@ public final class ApiRequest implements Requester {
     /** The first value of the query parameter, trimmed; an empty string if it is absent. */
     public String query(String name) {
         return parsedQuery().get(name).map(String::strip).orElse("");
+    }
+
+    /** All values of the query parameter that are not blank, trimmed. */
+    public List<String> queryValues(String name) {
+        return parsedQuery().getAll(name).stream()
+                .map(String::strip)
+                .filter(value -> !value.isEmpty())
+                .toList();
     }
 
     @Override
@@ -154,6 +164,11 @@ public final class ApiRequest implements Requester {
     @Override
     public String user() {
         return caller.user();
+    }
+
+    @Override
+    public Permissions permissions() {
+        return caller.permissions();
     }
 
     /** Parses a query parameter as a number from 1 to {@code max}; empty if it is absent. */

@@ -1,7 +1,9 @@
 package io.quorate.jmx;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.users.Role;
 import io.quorate.service.Acknowledgements;
+import io.quorate.service.Authorizer;
 import io.quorate.service.Failures;
 import io.quorate.service.Membership;
 import io.quorate.service.Services;
@@ -39,7 +41,8 @@ public final class JmxOperations {
         callAndWait(currentServices -> currentServices.runAudited(
                 verb + "-global-recoveries",
                 Optional.empty(),
-                RemoteAccess.caller(),
+                RemoteAccess.caller().name(),
+                RemoteAccess.caller().permissions(),
                 "Recoveries " + verb + "d",
                 requester -> currentServices.recoveries().setEnabled(requester, isEnabled)));
     }
@@ -50,7 +53,8 @@ public final class JmxOperations {
         callAndWait(currentServices -> currentServices.runAudited(
                 "ack-recovery",
                 Optional.empty(),
-                RemoteAccess.caller(),
+                RemoteAccess.caller().name(),
+                RemoteAccess.caller().permissions(),
                 "Acknowledged recovery " + uid,
                 requester -> currentServices.acknowledgements().acknowledgeRecovery(requester, uid, note)));
     }
@@ -60,7 +64,8 @@ public final class JmxOperations {
         callAndWait(currentServices -> currentServices.runAudited(
                 "ack-recovery",
                 Optional.empty(),
-                RemoteAccess.caller(),
+                RemoteAccess.caller().name(),
+                RemoteAccess.caller().permissions(),
                 "Acknowledged the recoveries of " + alias,
                 requester -> currentServices.acknowledgements().acknowledgeCluster(requester, alias, note)));
     }
@@ -71,11 +76,12 @@ public final class JmxOperations {
             throw new IllegalArgumentException("minutes must be at least 1");
         }
         InstanceKey key = resolveKey(server);
-        String user = RemoteAccess.caller();
+        String user = RemoteAccess.caller().name();
         callAndWait(currentServices -> currentServices.runAudited(
                 "begin-downtime",
                 Optional.of(key),
                 user,
+                RemoteAccess.caller().permissions(),
                 "Downtime begun: " + reason,
                 requester -> currentServices
                         .downtimes()
@@ -90,7 +96,8 @@ public final class JmxOperations {
         callAndWait(currentServices -> currentServices.runAudited(
                 "end-downtime",
                 Optional.of(key),
-                RemoteAccess.caller(),
+                RemoteAccess.caller().name(),
+                RemoteAccess.caller().permissions(),
                 "Downtime ended",
                 requester -> currentServices.downtimes().end(requester, key)));
     }
@@ -100,9 +107,13 @@ public final class JmxOperations {
         return callAndWait(currentServices -> currentServices.runAudited(
                 "raft-yield",
                 Optional.empty(),
-                RemoteAccess.caller(),
+                RemoteAccess.caller().name(),
+                RemoteAccess.caller().permissions(),
                 "Leadership transferred",
-                requester -> new Membership(localMember).transferLeadership(target)));
+                requester -> {
+                    Authorizer.requireOnAllClusters(requester, Role.ADMIN);
+                    return new Membership(localMember).transferLeadership(target);
+                }));
     }
 
     private InstanceKey resolveKey(String server) {
@@ -112,7 +123,7 @@ public final class JmxOperations {
 
     private static Acknowledgements.Note note(String comment) {
         requireNonBlank("comment", comment);
-        return new Acknowledgements.Note(RemoteAccess.caller(), comment);
+        return new Acknowledgements.Note(RemoteAccess.caller().name(), comment);
     }
 
     private static void requireNonBlank(String name, @Nullable String value) {
@@ -128,6 +139,9 @@ public final class JmxOperations {
         try {
             return operation.apply(services.get()).toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException e) {
+            if (e.getCause() != null && Failures.isDenial(e.getCause())) {
+                throw new SecurityException(Failures.messageOf(e.getCause()));
+            }
             throw new IllegalStateException(Failures.messageOf(Objects.requireNonNullElse(e.getCause(), e)));
         } catch (RuntimeException e) {
             // Do not attach the cause: a JMX client does not have Quorate's exception classes, and could not

@@ -5,7 +5,9 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
@@ -14,10 +16,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits remote clients to reading and to Quorate's own operations. The operations of the JVM's and Akka's MBeans could
  * load code, dump the heap with its passwords, or mark an Akka Cluster member as down without an audit record.
+ *
+ * @param client evaluated at each call; empty once the client's API token has expired or was revoked
  */
-record RemoteAccess(MBeanServer server, String user, boolean isReadOnly) implements InvocationHandler {
+record RemoteAccess(MBeanServer server, Supplier<Optional<JmxCaller>> client, boolean isReadOnly)
+        implements InvocationHandler {
 
-    private static final ThreadLocal<String> CALLER = ThreadLocal.withInitial(() -> "jmx");
+    private static final ThreadLocal<JmxCaller> CALLER = ThreadLocal.withInitial(() -> JmxCaller.LOCAL);
     private static final Pattern READ_METHODS =
             Pattern.compile("(get|query|is).*|(add|remove)NotificationListener|equals|hashCode|toString");
 
@@ -25,8 +30,8 @@ record RemoteAccess(MBeanServer server, String user, boolean isReadOnly) impleme
     private static final Set<String> THREAD_READ_OPERATIONS =
             Set.of("getThreadInfo", "dumpAllThreads", "findDeadlockedThreads", "findMonitorDeadlockedThreads");
 
-    /** The name of the current caller, for the audit log. */
-    static String caller() {
+    /** The client whose call the current thread is serving. */
+    static JmxCaller caller() {
         return CALLER.get();
     }
 
@@ -46,7 +51,7 @@ record RemoteAccess(MBeanServer server, String user, boolean isReadOnly) impleme
                             ? "Remote JMX is read-only, because JmxReadOnly is set"
                             : "Remote JMX permits only reads and the operations under io.quorate; attach locally to run other operations");
         }
-        CALLER.set("jmx:" + user);
+        CALLER.set(client.get().orElseThrow(() -> new SecurityException("The API token has expired or was revoked")));
         try {
             return method.invoke(server, arguments);
         } catch (InvocationTargetException e) {

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Proposes changes to the replicated log. A dry run applies them to a copy of the state instead. */
-public record Changes(ReplicatedLog log) {
+/** Proposes changes to the replicated log, if the requester's roles permit them. A dry run applies them to a copy of the state instead. */
+public record Changes(ReplicatedLog log, Authorizer authorizer) {
 
     /** Completes with the resulting state, or fails with {@link Rejected}. Takes effect once per request ID. */
     CompletionStage<ReplicatedState> propose(Requester requester, Change change) {
@@ -28,6 +28,7 @@ public record Changes(ReplicatedLog log) {
      * reproduced for a retry.
      */
     public CompletionStage<Long> proposeWithoutRequestId(Requester requester, Change change) {
+        authorizer.require(requester, change);
         return requester.isDryRun()
                 ? proposeAndCount(requester, change)
                 : log.propose(change).thenApply(Changes::valueOrThrow);
@@ -38,6 +39,7 @@ public record Changes(ReplicatedLog log) {
      * are ignored.
      */
     CompletionStage<Long> proposeAll(Requester requester, List<? extends Change> changes) {
+        changes.forEach(change -> authorizer.require(requester, change));
         CompletionStage<Long> sum = CompletableFuture.completedFuture(0L);
         ReplicatedState state = log.state();
         for (Change change : changes) {
@@ -55,6 +57,7 @@ public record Changes(ReplicatedLog log) {
 
     /** Like {@link #propose}, but a refusal is part of the result. */
     CompletionStage<Transition> apply(Requester requester, Change change) {
+        authorizer.require(requester, change);
         return requester.isDryRun()
                 ? CompletableFuture.completedFuture(change.applyTo(log.state()))
                 : log.propose(change, requester.idempotentRequest("").changeId())
@@ -66,7 +69,7 @@ public record Changes(ReplicatedLog log) {
         return result.state();
     }
 
-    private static long valueOrThrow(Outcome outcome) {
+    public static long valueOrThrow(Outcome outcome) {
         return outcome.fold(value -> value, reason -> {
             throw new Rejected(ProblemCode.REFUSED_BY_STATE, reason);
         });

@@ -22,9 +22,17 @@ public final class Failures {
         return thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
     }
 
-    /** Rethrows a failure of the replicated log, so that all endpoints report such failures in the same way. */
-    public static void rethrowLogFailure(Throwable thrown) {
+    /** Whether the requester lacks a role. */
+    public static boolean isDenial(Throwable thrown) {
+        return cause(thrown) instanceof Rejected rejection && rejection.code() == ProblemCode.NOT_PERMITTED;
+    }
+
+    /** Rethrows a denial or a failure of the replicated log, which all endpoints report in the same way. */
+    public static void rethrowCommonFailure(Throwable thrown) {
         Throwable cause = cause(thrown);
+        if (isDenial(cause)) {
+            throw (Rejected) cause;
+        }
         if (cause instanceof LogUnavailable unavailable) {
             throw unavailable;
         }

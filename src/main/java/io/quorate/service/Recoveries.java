@@ -30,6 +30,8 @@ public record Recoveries(FleetLookup fleet, Changes changes, Ports ports) {
     /** Recovers the failed server. This method has no dry run; use {@link #preview} for that. */
     public CompletionStage<RecoveryCommands.ManualRecoveryResult> recover(
             Requester requester, InstanceKey failedServer, Optional<InstanceKey> candidate, boolean skipHooks) {
+        changes.authorizer().requireOperator(requester, failedServer);
+        candidate.ifPresent(server -> changes.authorizer().requireOperator(requester, server));
         return commands(requester, "recover " + failedServer).recover(failedServer, candidate, skipHooks);
     }
 
@@ -49,6 +51,7 @@ public record Recoveries(FleetLookup fleet, Changes changes, Ports ports) {
     }
 
     public CompletionStage<TakeoverOutcome> takeOver(Requester requester, PlannedRequest takeover) {
+        requireOperator(requester, takeover.cluster(), takeover.designated());
         return commands(
                         requester,
                         "let a replica take over in " + takeover.cluster().alias())
@@ -58,6 +61,7 @@ public record Recoveries(FleetLookup fleet, Changes changes, Ports ports) {
 
     public CompletionStage<TakeoverOutcome> forceFailover(
             Requester requester, ClusterView cluster, Optional<InstanceKey> target, Optional<String> planId) {
+        requireOperator(requester, cluster, target);
         String command = target.isPresent() ? "force-master-takeover" : "force-master-failover";
         return commands(requester, "replace the primary of " + cluster.alias())
                 .takeovers()
@@ -66,6 +70,7 @@ public record Recoveries(FleetLookup fleet, Changes changes, Ports ports) {
 
     /** Releases the server's fence. Completes with whether the server was fenced. */
     public CompletionStage<Boolean> releaseFence(Requester requester, InstanceKey key) {
+        changes.authorizer().requireOperator(requester, key);
         Optional<Change> release =
                 StatusWriter.fenceReleaseChange(ports.log(), key, ports.clock().instant());
         if (release.isPresent()) {
@@ -90,6 +95,11 @@ public record Recoveries(FleetLookup fleet, Changes changes, Ports ports) {
                 .orElseThrow(() -> new Rejected(
                         ProblemCode.REFUSED,
                         "No known recovery has replaced " + failedServer + "; name the source to replicate from"));
+    }
+
+    private void requireOperator(Requester requester, ClusterView cluster, Optional<InstanceKey> successor) {
+        changes.authorizer().requireOperator(requester, cluster);
+        successor.ifPresent(server -> changes.authorizer().requireOperator(requester, server));
     }
 
     private RecoveryCommands commands(Requester requester, String description) {

@@ -48,6 +48,10 @@ public final class Rejected extends RuntimeException {
         return new Rejected(code, typeName, String.valueOf(getMessage()), remedy, newCauses);
     }
 
+    public ProblemCode code() {
+        return code;
+    }
+
     public List<Cause.Detail> causes() {
         return causes;
     }

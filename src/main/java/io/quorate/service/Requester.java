@@ -1,5 +1,6 @@
 package io.quorate.service;
 
+import io.quorate.model.users.Permissions;
 import io.quorate.operations.run.RequestRegistry;
 
 /** The caller and options of a change request. HTTP and JMX each supply an implementation. */
@@ -7,6 +8,8 @@ public interface Requester {
 
     /** Empty when callers are anonymous. */
     String user();
+
+    Permissions permissions();
 
     /** A request that is repeated with the same ID takes effect once. */
     String id();

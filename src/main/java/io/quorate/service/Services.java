@@ -1,6 +1,7 @@
 package io.quorate.service;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.users.Permissions;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationRequest;
@@ -29,7 +30,11 @@ public record Services(Ports ports, Options options) {
     }
 
     public Changes changes() {
-        return new Changes(ports.log());
+        return new Changes(ports.log(), authorizer());
+    }
+
+    public Authorizer authorizer() {
+        return new Authorizer(fleet());
     }
 
     public Downtimes downtimes() {
@@ -69,6 +74,7 @@ public record Services(Ports ports, Options options) {
     }
 
     public CompletionStage<OperationReport> run(Requester requester, Operation operation, Optional<String> planId) {
+        operation.namedServers().forEach(server -> authorizer().requireOperator(requester, server));
         ObserveOnly.refuseUnlessDryRun(ports, requester);
         return ports.operations()
                 .run(new OperationRequest(
@@ -80,10 +86,11 @@ public record Services(Ports ports, Options options) {
             String auditType,
             Optional<InstanceKey> subject,
             String user,
+            Permissions permissions,
             String successMessage,
             Function<Requester, CompletionStage<T>> useCase) {
         return CompletableFuture.completedFuture(
-                        new DirectRequester(user, UUID.randomUUID().toString(), false))
+                        new DirectRequester(user, permissions, UUID.randomUUID().toString(), false))
                 .thenCompose(useCase)
                 .whenComplete((result, failure) -> ports.audit()
                         .record(
@@ -93,7 +100,8 @@ public record Services(Ports ports, Options options) {
                                 failure == null ? successMessage : "failed: " + Failures.messageOf(failure)));
     }
 
-    private record DirectRequester(String user, String id, boolean isDryRun) implements Requester {
+    private record DirectRequester(String user, Permissions permissions, String id, boolean isDryRun)
+            implements Requester {
         @Override
         public RequestRegistry.Request idempotentRequest(String description) {
             return RequestRegistry.Request.of(id, description, "");

@@ -20,15 +20,16 @@ public final class HttpSecurityKeys {
             .doc("Other origins from which a browser may send requests that make changes, as"
                     + " `scheme://host[:port]`; `*` = any site.");
     public static final Key<String> AUTHENTICATION_METHOD = AREA.choice(
-                    "AuthenticationMethod", "", "", "none", "basic", "multi", "proxy", "token", "oauth")
+                    "AuthenticationMethod", "", "", "none", "basic", "multi", "proxy", "token", "users", "oauth")
             .requiresRestart()
-            .doc("HTTP [authentication](security.md#authentication): `basic` (one account), `multi` (that"
+            .doc("HTTP [authentication](security.md#authentication): `users` ([named users](users.md) with roles),"
+                    + " `basic` (one account), `multi` (that"
                     + " account plus the read-only user `readonly`), `proxy` (a proxy passes the user name in a"
                     + " header) or `token`; empty = none.");
     public static final Key<String> HTTP_AUTH_USER = AREA.text("HTTPAuthUser")
             .requiresRestart()
             .doc("User name for `basic` and `multi` authentication. With `token` authentication, this is the"
-                    + " user who creates access tokens.");
+                    + " user who creates access tokens. With `users`, it is the admin account that nodes use to join.");
     public static final Key<Secret> HTTP_AUTH_PASSWORD =
             AREA.secret("HTTPAuthPassword").requiresRestart().doc("Password of `HTTPAuthUser`.");
     public static final Key<String> AUTH_USER_HEADER = AREA.text("AuthUserHeader", "X-Forwarded-User")

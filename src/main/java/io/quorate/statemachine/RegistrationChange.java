@@ -9,7 +9,13 @@ import java.util.SortedSet;
 import org.pcollections.TreePSet;
 
 /** Changes to the {@link Registrations}. */
-public sealed interface RegistrationChange extends Change {
+public sealed interface RegistrationChange extends Change
+        permits RegistrationChange.SubmitPool,
+                RegistrationChange.PutHostAttribute,
+                RegistrationChange.RecordInjectedPseudoGtid,
+                RegistrationChange.GenerateAccessToken,
+                RegistrationChange.AcquireAccessToken,
+                UserChange {
 
     /**
      * Replaces the members of a pool. An empty set deletes the pool.

@@ -1,10 +1,12 @@
 package io.quorate.statemachine;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.InstanceKey;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -12,18 +14,20 @@ import java.util.function.Predicate;
 import org.pcollections.TreePMap;
 
 /**
- * Server pools, host attributes, Pseudo-GTID injections and access tokens for the web UI.
+ * Server pools, host attributes, Pseudo-GTID injections, access tokens for the web UI, and the state of named users.
  *
  * @param pools by name
  * @param hostAttributes by host, then by attribute name; {@link #NO_HOST} holds the attributes that belong to no host
  * @param pseudoGtidInjections the time of the last Pseudo-GTID injection, by cluster name
  * @param accessTokens by public token
+ * @param users absent while empty, so that nodes without log format 4 can read the snapshot
  */
 public record Registrations(
         SortedMap<String, Pool> pools,
         SortedMap<String, SortedMap<String, HostAttribute>> hostAttributes,
         @JsonProperty("injectedMarkers") SortedMap<String, Instant> pseudoGtidInjections,
-        SortedMap<String, AccessToken> accessTokens) {
+        SortedMap<String, AccessToken> accessTokens,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UserState> users) {
 
     /** Beyond this count the oldest access token is dropped. */
     static final int MAX_ACCESS_TOKENS = 1_000;
@@ -35,7 +39,7 @@ public record Registrations(
     public static final String NO_HOST = "*";
 
     public static final Registrations EMPTY =
-            new Registrations(TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
+            new Registrations(TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), Optional.empty());
 
     /** A named set of servers that a script submitted, with its expiry time. */
     public record Pool(SortedSet<InstanceKey> members, Instant registeredAt, Instant expiresAt) {
@@ -83,18 +87,36 @@ public record Registrations(
         hostAttributes = PersistentCollections.map(hostAttributes);
         pseudoGtidInjections = PersistentCollections.map(pseudoGtidInjections);
         accessTokens = PersistentCollections.map(accessTokens);
+        users = users.filter(userState -> !userState.equals(UserState.EMPTY));
+    }
+
+    public UserState userState() {
+        return users.orElse(UserState.EMPTY);
+    }
+
+    Registrations with(UserState userState) {
+        return new Registrations(pools, hostAttributes, pseudoGtidInjections, accessTokens, Optional.of(userState));
+    }
+
+    /** Leaves out access tokens, API tokens and sign-outs. */
+    public Registrations withoutCredentials() {
+        return new Registrations(pools, hostAttributes, pseudoGtidInjections, TreePMap.empty(), Optional.empty());
     }
 
     Registrations withPool(String name, Pool pool) {
         SortedMap<String, Pool> updatedPools =
                 pool.members().isEmpty() ? ServerMetadata.minus(pools, name) : ServerMetadata.plus(pools, name, pool);
-        return new Registrations(updatedPools, hostAttributes, pseudoGtidInjections, accessTokens);
+        return new Registrations(updatedPools, hostAttributes, pseudoGtidInjections, accessTokens, users);
     }
 
     Registrations withHostAttribute(String host, String name, HostAttribute attribute) {
         SortedMap<String, HostAttribute> attributes = ServerMetadata.plus(attributesOf(host), name, attribute);
         return new Registrations(
-                pools, ServerMetadata.plus(hostAttributes, host, attributes), pseudoGtidInjections, accessTokens);
+                pools,
+                ServerMetadata.plus(hostAttributes, host, attributes),
+                pseudoGtidInjections,
+                accessTokens,
+                users);
     }
 
     private SortedMap<String, HostAttribute> attributesOf(String host) {
@@ -103,12 +125,12 @@ public record Registrations(
 
     Registrations withInjectedPseudoGtid(String clusterName, Instant at) {
         return new Registrations(
-                pools, hostAttributes, ServerMetadata.plus(pseudoGtidInjections, clusterName, at), accessTokens);
+                pools, hostAttributes, ServerMetadata.plus(pseudoGtidInjections, clusterName, at), accessTokens, users);
     }
 
     Registrations withAccessToken(String publicToken, AccessToken token) {
         SortedMap<String, AccessToken> tokens = ServerMetadata.plus(accessTokens, publicToken, token);
-        return new Registrations(pools, hostAttributes, pseudoGtidInjections, withinTokenLimit(tokens));
+        return new Registrations(pools, hostAttributes, pseudoGtidInjections, withinTokenLimit(tokens), users);
     }
 
     private static SortedMap<String, AccessToken> withinTokenLimit(SortedMap<String, AccessToken> tokens) {
@@ -129,10 +151,11 @@ public record Registrations(
                 filtered(pools, pool -> now.isBefore(pool.expiresAt())),
                 hostAttributes,
                 filtered(pseudoGtidInjections, at -> at.isAfter(injectionCutoff)),
-                filtered(accessTokens, token -> token.isReentrant() || now.isBefore(token.expiresAt())));
+                filtered(accessTokens, token -> token.isReentrant() || now.isBefore(token.expiresAt())),
+                users.map(userState -> userState.withoutExpired(now)));
     }
 
-    private static <V> SortedMap<String, V> filtered(SortedMap<String, V> map, Predicate<V> shouldKeep) {
+    static <V> SortedMap<String, V> filtered(SortedMap<String, V> map, Predicate<V> shouldKeep) {
         if (map.values().stream().allMatch(shouldKeep)) {
             return map;
         }

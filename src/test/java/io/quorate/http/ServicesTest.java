@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.users.Permissions;
 import io.quorate.service.Downtimes;
 import io.quorate.service.Rejected;
 import io.quorate.service.Services;
@@ -28,6 +29,7 @@ class ServicesTest {
                     "begin-downtime",
                     Optional.of(key),
                     "ann",
+                    Permissions.ADMIN,
                     "begun",
                     origin -> downtimes.begin(origin, key, downtimes.period("ann", "upgrade", duration))));
 

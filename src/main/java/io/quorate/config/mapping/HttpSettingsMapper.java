@@ -6,20 +6,28 @@ import io.quorate.http.Authentication;
 import io.quorate.http.HttpSettings;
 import io.quorate.http.HttpsSettings;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Secret;
 import io.quorate.model.UserPattern;
+import io.quorate.model.users.Grant;
+import io.quorate.model.users.UserDirectory;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.policy.ConfiguredPolicy;
 import io.quorate.settings.ClassificationKeys;
 import io.quorate.settings.DiscoveryKeys;
 import io.quorate.settings.HttpSecurityKeys;
+import io.quorate.settings.OidcKeys;
 import io.quorate.settings.ProcessKeys;
 import io.quorate.settings.PublishingKeys;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.settings.TopologyKeys;
+import io.quorate.settings.UserKeys;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Maps the configuration to the settings of the HTTP server. */
 public final class HttpSettingsMapper {
@@ -100,7 +108,30 @@ public final class HttpSettingsMapper {
                 config.get(HttpSecurityKeys.HTTP_AUTH_PASSWORD).reveal(),
                 config.get(HttpSecurityKeys.AUTH_USER_HEADER),
                 config.get(HttpSecurityKeys.POWER_AUTH_USERS),
-                config.get(HttpSecurityKeys.POWER_AUTH_GROUPS));
+                config.get(HttpSecurityKeys.POWER_AUTH_GROUPS),
+                users(config),
+                OidcSettingsMapper.settings(config));
+    }
+
+    /** Gives no user a role unless {@code AuthenticationMethod} is {@code users}. */
+    public static UserDirectory users(Configuration config) {
+        if (Authentication.Method.of(config.get(HttpSecurityKeys.AUTHENTICATION_METHOD))
+                != Authentication.Method.USERS) {
+            return UserDirectory.NONE;
+        }
+        return new UserDirectory(
+                mapValues(config.get(UserKeys.USERS), Secret::of),
+                mapValues(config.get(UserKeys.USER_ROLES), Grant::parseList),
+                mapValues(config.get(UserKeys.GROUP_ROLES), Grant::parseList),
+                config.optionalText(OidcKeys.ISSUER),
+                config.get(UserKeys.SESSION_SECRET),
+                config.duration(UserKeys.SESSION_EXPIRY_MINUTES),
+                config.duration(UserKeys.API_TOKEN_MAX_DAYS));
+    }
+
+    private static <T> Map<String, T> mapValues(Map<String, String> texts, Function<String, T> parser) {
+        return texts.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, entry -> parser.apply(entry.getValue())));
     }
 
     /** Empty without {@code UseSSL}. */

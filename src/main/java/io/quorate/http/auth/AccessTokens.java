@@ -1,6 +1,5 @@
 package io.quorate.http.auth;
 
-import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
@@ -76,24 +75,12 @@ public final class AccessTokens {
 
     /** The owner of the request's access token; empty without a valid cookie. */
     Optional<String> owner(HttpRequest request) {
-        for (HttpHeader header : request.getHeaders()) {
-            if (header.is("cookie")) {
-                for (String cookiePair : header.value().split(";", -1)) {
-                    Optional<String> owner = cookieOwner(cookiePair.strip());
-                    if (owner.isPresent()) {
-                        return owner;
-                    }
-                }
-            }
-        }
-        return Optional.empty();
+        return Cookies.values(request, COOKIE)
+                .flatMap(value -> cookieOwner(value).stream())
+                .findFirst();
     }
 
-    private Optional<String> cookieOwner(String cookiePair) {
-        if (!cookiePair.startsWith(COOKIE + "=")) {
-            return Optional.empty();
-        }
-        String value = cookiePair.substring(COOKIE.length() + 1).replace("\"", "");
+    private Optional<String> cookieOwner(String value) {
         int colon = value.indexOf(':');
         if (colon < 0) {
             return Optional.empty();

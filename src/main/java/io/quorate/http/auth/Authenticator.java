@@ -10,10 +10,9 @@ import io.quorate.http.Authentication;
 import io.quorate.http.Caller;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.util.Base64;
 import java.util.Optional;
 
-/** Identifies the caller of a request. All authentication methods are implemented here. */
+/** Identifies the caller of a request. Named users are left to {@link UserAuthenticator}. */
 public final class Authenticator {
 
     private static final String READ_ONLY_USER = "readonly";
@@ -32,21 +31,20 @@ public final class Authenticator {
         this.tokens = tokens;
     }
 
-    private record Credentials(String user, String password) {}
-
     /** Empty if the caller has no access at all. */
     public Optional<Caller> caller(HttpRequest request) {
         return switch (authentication.method()) {
             case NONE -> Optional.of(new Caller("", /* mayWrite= */ true)).map(this::applyReadOnly);
+            case USERS -> Optional.empty();
             case READ_ONLY -> Optional.of(new Caller("", /* mayWrite= */ false));
             case TOKEN -> Optional.of(tokenCaller(request)).map(this::applyReadOnly);
             case PROXY -> Optional.of(proxyCaller(request)).map(this::applyReadOnly);
             case BASIC ->
-                credentials(request)
+                BasicCredentials.of(request)
                         .filter(this::matchesConfiguredAccount)
                         .map(credentials -> applyReadOnly(new Caller(credentials.user(), /* mayWrite= */ true)));
             case MULTI ->
-                credentials(request)
+                BasicCredentials.of(request)
                         .filter(credentials ->
                                 credentials.user().equals(READ_ONLY_USER) || matchesConfiguredAccount(credentials))
                         .map(credentials -> applyReadOnly(new Caller(
@@ -64,7 +62,9 @@ public final class Authenticator {
 
     private Caller tokenCaller(HttpRequest request) {
         boolean isConfiguredAccount = !authentication.user().isEmpty()
-                && credentials(request).filter(this::matchesConfiguredAccount).isPresent();
+                && BasicCredentials.of(request)
+                        .filter(this::matchesConfiguredAccount)
+                        .isPresent();
         return isConfiguredAccount
                 ? new Caller(authentication.user(), /* mayWrite= */ true)
                 : tokens.owner(request)
@@ -83,28 +83,10 @@ public final class Authenticator {
         return new Caller(user, allowsAll || isPowerUser || isInPowerGroup);
     }
 
-    private static Optional<Credentials> credentials(HttpRequest request) {
-        String value = request.getHeader("Authorization").map(HttpHeader::value).orElse("");
-        if (!value.regionMatches(true, 0, "Basic ", 0, 6)) {
-            return Optional.empty();
-        }
-        try {
-            byte[] decodedBytes = Base64.getDecoder().decode(value.substring(6).strip());
-            String userAndPassword = new String(decodedBytes, StandardCharsets.UTF_8);
-            int colon = userAndPassword.indexOf(':');
-            return colon < 0
-                    ? Optional.empty()
-                    : Optional.of(
-                            new Credentials(userAndPassword.substring(0, colon), userAndPassword.substring(colon + 1)));
-        } catch (IllegalArgumentException notBase64) {
-            return Optional.empty();
-        }
-    }
-
     /** Whether the user name and password match the configured account. Compares in constant time. */
-    private boolean matchesConfiguredAccount(Credentials supplied) {
+    private boolean matchesConfiguredAccount(BasicCredentials supplied) {
         boolean userMatches = constantTimeEquals(supplied.user(), authentication.user());
-        boolean passwordMatches = constantTimeEquals(supplied.password(), authentication.password());
+        boolean passwordMatches = constantTimeEquals(supplied.password().reveal(), authentication.password());
         return userMatches && passwordMatches;
     }
 

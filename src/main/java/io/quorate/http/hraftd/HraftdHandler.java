@@ -23,6 +23,8 @@ import io.quorate.http.routing.LeaderProxy;
 import io.quorate.log.ChangeRejected;
 import io.quorate.log.LogUnavailable;
 import io.quorate.log.OutcomeUnknown;
+import io.quorate.model.users.Role;
+import io.quorate.service.Authorizer;
 import io.quorate.service.Failures;
 import io.quorate.service.port.Ports;
 import java.util.Map;
@@ -43,6 +45,7 @@ public final class HraftdHandler {
     private static final Logger LOG = LoggerFactory.getLogger(HraftdHandler.class);
     private static final String KEY_PATH = PREFIX + "key";
     private static final String RAFT_PATH = PREFIX + "raft/";
+    public static final String HEALTH_PATH = RAFT_PATH + "health";
     private static final String JOB_PATH = PREFIX + "dojob";
     static final HttpResponse EMPTY_RESPONSE = HttpResponse.create().withEntity(HttpEntities.EMPTY);
 
@@ -90,6 +93,12 @@ public final class HraftdHandler {
             return discardBodyAndRespond(request, json(403, HraftdJson.failed(CrossSiteCheck.REFUSAL_MESSAGE)));
         }
         try {
+            if (!isRead) {
+                // Keys can name the primary of any cluster.
+                Authorizer.requireOnAllClusters(
+                        new ApiRequest(request, Map.of(), caller, ""),
+                        path.startsWith(KEY_PATH) ? Role.OPERATOR : Role.ADMIN);
+            }
             if (!isRead && !KeyQuery.isEmpty(request)) {
                 refuseDryRun(new ApiRequest(request, Map.of(), caller, ""));
             }
@@ -161,6 +170,9 @@ public final class HraftdHandler {
         Throwable failure = Failures.cause(thrown);
         if (failure instanceof BadRequest badRequest) {
             return json(400, HraftdJson.failed(badRequest.explanation()));
+        }
+        if (Failures.isDenial(failure)) {
+            return json(403, HraftdJson.failed("Unauthorized: " + failure.getMessage()));
         }
         if (failure instanceof RequestBodies.TooLong) {
             return json(413, HraftdJson.failed(Failures.messageOf(failure)));

@@ -3,6 +3,7 @@ package io.quorate.http.routing;
 import akka.actor.typed.ActorSystem;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntities;
+import akka.http.javadsl.model.HttpMethod;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
@@ -13,6 +14,7 @@ import io.quorate.api.v1.Envelope;
 import io.quorate.audit.Audit;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
+import io.quorate.http.Authentication;
 import io.quorate.http.BadRequest;
 import io.quorate.http.Caller;
 import io.quorate.http.CrossSiteCheck;
@@ -22,6 +24,10 @@ import io.quorate.http.RequestBodies;
 import io.quorate.http.RequestIds;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.users.Identity;
+import io.quorate.model.users.Role;
+import io.quorate.service.FleetLookup;
+import io.quorate.service.Rejected;
 import io.quorate.service.port.Ports;
 import java.util.List;
 import java.util.Objects;
@@ -63,6 +69,8 @@ public final class ApiHandler {
     private final Audit audit;
     private final CallerNames callerNames;
     private final CrossSiteCheck crossSiteCheck;
+    private final Authentication authentication;
+    private final NamedServers namedServers;
     private final boolean allowsMutationsByGet;
     private final Optional<NodePrefix> messagePrefix;
 
@@ -81,12 +89,22 @@ public final class ApiHandler {
         this.audit = ports.audit();
         this.callerNames = new CallerNames(ports.localMember(), HttpThreads.blockingExecutor(system));
         this.crossSiteCheck = new CrossSiteCheck(settings.transport().allowedOrigins());
+        this.authentication = settings.authentication();
+        this.namedServers = new NamedServers(new FleetLookup(ports, settings.defaultPort()));
         this.allowsMutationsByGet = settings.transport().allowsMutationsByGet();
         this.messagePrefix = settings.identity().map(NodePrefix::new);
     }
 
     public static ApiResponse notFound() {
         return NOT_FOUND;
+    }
+
+    /** Whether a node with named users serves this request without credentials. */
+    public boolean isPublic(List<String> path, HttpMethod method) {
+        return endpoints
+                .find(path, method)
+                .filter(match -> !RouteAccess.of(match.endpoint()).needsCredentials())
+                .isPresent();
     }
 
     /** @param path decoded elements after {@code /api/} */
@@ -109,7 +127,7 @@ public final class ApiHandler {
         if (endpoint.isChange() && !allowsMutationsByGet && request.method().equals(HttpMethods.GET)) {
             return discardBodyAndRespond(request, POST_REQUIRED);
         }
-        if (endpoint.requiresWriteAccess() && !caller.mayWrite()) {
+        if (endpoint.requiresWriteAccess() && isReadOnlyFor(caller, endpoint)) {
             return discardBodyAndRespond(request, endpoint.errorFormat().unauthorized());
         }
         String requestId;
@@ -119,13 +137,16 @@ public final class ApiHandler {
         try {
             requestId = endpoint.isChange() ? RequestIds.of(request) : "";
             apiRequest = new ApiRequest(request, match.get().parameters(), caller, requestId);
+            if (authentication.hasNamedUsers()) {
+                RouteAccess.of(endpoint).require(apiRequest);
+            }
             if (endpoint.isChange() && !endpoint.isV2()) {
                 apiRequest.rejectMisspeltDryRun();
             }
             isDryRun = endpoint.isChange() && apiRequest.isDryRun();
             hasPlanId = endpoint.isChange() && apiRequest.planId().isPresent();
-        } catch (BadRequest badRequest) {
-            return discardBodyAndRespond(request, endpoint.errorFormat().of(endpoint, "", badRequest));
+        } catch (BadRequest | Rejected refusal) {
+            return discardBodyAndRespond(request, endpoint.errorFormat().of(endpoint, "", refusal));
         }
         if ((isDryRun || hasPlanId) && !endpoint.supportsDryRun()) {
             return discardBodyAndRespond(request, DRY_RUN_UNSUPPORTED);
@@ -139,11 +160,18 @@ public final class ApiHandler {
                 : run(apiRequest, endpoint);
         CompletionStage<ApiResponse> apiResponse =
                 handlerResponse.handle((response, failure) -> responseOrError(endpoint, requestId, response, failure));
-        return endpoint.isChange() && !isDryRun
+        return endpoint.isChange() && !isDryRun && RouteAccess.of(endpoint) != RouteAccess.SESSION
                 ? apiResponse.thenCombine(
                         callerNames.of(request, caller),
                         (response, auditUser) -> recordAudit(apiRequest, endpoint, response, auditUser))
                 : apiResponse;
+    }
+
+    /** With named users, only {@code ReadOnly} counts here; {@link RouteAccess} checks their roles. */
+    private boolean isReadOnlyFor(Caller caller, EndpointTable.Endpoint endpoint) {
+        return authentication.hasNamedUsers()
+                ? authentication.readOnly() && RouteAccess.of(endpoint) != RouteAccess.SESSION
+                : !caller.mayWrite();
     }
 
     private static ApiResponse responseOrError(
@@ -166,7 +194,12 @@ public final class ApiHandler {
                 .or(() -> request.hasPathParameter("instance")
                         ? InstanceKey.parse(request.path("instance"))
                         : Optional.empty());
-        audit.record(endpoint.auditType(), subject, auditUser, message);
+        String tokenNote = request.caller()
+                .identity()
+                .flatMap(Identity::token)
+                .map(token -> " (API token " + token.name() + ")")
+                .orElse("");
+        audit.record(endpoint.auditType(), subject, auditUser, message + tokenNote);
         return apiResponse;
     }
 
@@ -239,10 +272,22 @@ public final class ApiHandler {
 
     private CompletionStage<ApiResponse> run(ApiRequest request, EndpointTable.Endpoint endpoint) {
         // API v1 endpoints and all reads take their input from the path and the query only.
-        if (endpoint.requiredMethod().isEmpty() || !endpoint.isChange()) {
+        boolean readsBody = endpoint.requiredMethod().isPresent() && endpoint.isChange();
+        if (!readsBody) {
             RequestBodies.discard(request.http(), system);
         }
         try {
+            boolean isLimitedToClusters = !request.permissions().hasOnAllClusters(Role.OPERATOR);
+            if (isLimitedToClusters && RouteAccess.of(endpoint) == RouteAccess.SERVER_OPERATOR) {
+                return namedServers
+                        .requireOperator(request)
+                        .whenComplete((done, denial) -> {
+                            if (denial != null && readsBody) {
+                                RequestBodies.discard(request.http(), system);
+                            }
+                        })
+                        .thenCompose(done -> endpoint.handler().handle(request));
+            }
             return endpoint.handler().handle(request);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);

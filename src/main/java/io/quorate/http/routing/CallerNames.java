@@ -42,8 +42,12 @@ public final class CallerNames {
      * unknown, that part is omitted.
      */
     public static String ofDirectRequest(HttpRequest request, Caller caller) {
+        return ofDirectRequest(request, caller.user());
+    }
+
+    public static String ofDirectRequest(HttpRequest request, String user) {
         return format(
-                caller, remoteAddress(request).map(InetAddress::getHostAddress).orElse(""));
+                user, remoteAddress(request).map(InetAddress::getHostAddress).orElse(""));
     }
 
     /**
@@ -68,8 +72,8 @@ public final class CallerNames {
                 || !IP_ADDRESS.matcher(clientAddress).matches()) {
             return CompletableFuture.completedFuture(directName);
         }
-        String forwardedName =
-                format(caller, clientAddress) + " via " + remoteAddress.get().getHostAddress();
+        String forwardedName = format(caller.user(), clientAddress) + " via "
+                + remoteAddress.get().getHostAddress();
         return hasAddress(peer.get(), remoteAddress.get())
                 .thenApplyAsync(isPeer -> isPeer ? forwardedName : directName, blockingExecutor)
                 .completeOnTimeout(directName, LOOKUP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -96,8 +100,8 @@ public final class CallerNames {
         return isFound;
     }
 
-    private static String format(Caller caller, String address) {
-        return caller.user().isEmpty() || address.isEmpty() ? caller.user() + address : caller.user() + "@" + address;
+    private static String format(String user, String address) {
+        return user.isEmpty() || address.isEmpty() ? user + address : user + "@" + address;
     }
 
     private static Optional<InetAddress> remoteAddress(HttpRequest request) {

@@ -68,6 +68,10 @@ public interface ErrorFormat {
             if (failure instanceof BadRequest badRequest) {
                 return ApiResponse.error(badRequest.explanation(), badRequest.details());
             }
+            if (Failures.isDenial(failure)) {
+                String message = "Unauthorized: " + failure.getMessage();
+                return ApiResponse.withStatus(403, Envelope.error(message)).withMessage(message);
+            }
             if (failure instanceof Rejected rejection) {
                 return ApiResponse.error(
                         OrchestratorPhrases.message(rejection.causes(), "", Failures.messageOf(failure)));

@@ -3,6 +3,7 @@ package io.quorate.http.routing;
 import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntities;
+import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
@@ -21,6 +22,7 @@ import io.quorate.log.LogUnavailable;
 import io.quorate.log.OutcomeUnknown;
 import io.quorate.service.Failures;
 import io.quorate.service.Rejected;
+import io.quorate.service.users.TooManySignIns;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -31,6 +33,9 @@ public final class ProblemFormat implements ErrorFormat {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProblemFormat.class);
     private static final ContentType PROBLEM_JSON = ContentTypes.parse("application/problem+json");
+
+    /** A Basic challenge would make browsers show their own password dialog instead of the sign-in page. */
+    private static final HttpHeader BEARER_CHALLENGE = RawHeader.create("WWW-Authenticate", "Bearer realm=\"Quorate\"");
 
     static ApiResponse problemResponse(Problem problem) {
         return ApiResponse.raw(HttpResponse.create()
@@ -50,7 +55,30 @@ public final class ProblemFormat implements ErrorFormat {
      * details of API v2 and the envelope fields of API v1.
      */
     public static ApiResponse malformedRequest(int status, String detail) {
-        Problem problem = Problem.of(ProblemCode.INVALID_REQUEST, detail, Optional.empty());
+        return forBothApiVersions(status, Problem.of(ProblemCode.INVALID_REQUEST, detail, Optional.empty()));
+    }
+
+    /** The response of a node with named users to a request without valid credentials. */
+    public static ApiResponse notSignedIn(boolean isV2) {
+        ProblemCode code = ProblemCode.NOT_AUTHENTICATED;
+        Problem problem = Problem.of(
+                code,
+                code.apiName(),
+                "the credentials are missing, wrong, expired or revoked",
+                "Sign in, or send a valid API token or a local user's password.",
+                Optional.empty());
+        return (isV2 ? problemResponse(problem) : forBothApiVersions(code.status(), problem))
+                .withHeader(BEARER_CHALLENGE);
+    }
+
+    public static ApiResponse tooManySignIns(TooManySignIns failure, boolean isV2) {
+        Problem problem = Problem.of(ProblemCode.TOO_MANY_SIGN_INS, Failures.messageOf(failure), Optional.empty());
+        return (isV2 ? problemResponse(problem) : forBothApiVersions(problem.status(), problem))
+                .withHeader(RawHeader.create("Retry-After", Long.toString(failure.waitSeconds())));
+    }
+
+    private static ApiResponse forBothApiVersions(int status, Problem problem) {
+        String detail = problem.detail();
         Json.Body body = json -> {
             json.writeStartObject();
             json.writeStringField("Code", "ERROR");
@@ -106,7 +134,11 @@ public final class ProblemFormat implements ErrorFormat {
         Optional<String> requestId = Optional.of(id).filter(text -> !text.isEmpty());
         Throwable failure = Failures.cause(thrown);
         if (failure instanceof Rejected rejection) {
-            return problemResponse(rejection.problem(requestId));
+            ApiResponse response = problemResponse(rejection.problem(requestId));
+            return rejection.code() == ProblemCode.NOT_AUTHENTICATED ? response.withHeader(BEARER_CHALLENGE) : response;
+        }
+        if (failure instanceof TooManySignIns tooMany) {
+            return tooManySignIns(tooMany, /* isV2= */ true);
         }
         if (failure instanceof BadRequest badRequest) {
             return problemResponse(ProblemCode.INVALID_REQUEST, badRequest.explanation(), requestId);

@@ -34,13 +34,16 @@ import io.quorate.http.v1.topology.ProxyCheckRoutes;
 import io.quorate.http.v1.topology.PublicationRoutes;
 import io.quorate.http.v1.topology.TagRoutes;
 import io.quorate.http.v2.EndpointAdapter;
+import io.quorate.http.v2.live.ApiTokenRoutes;
 import io.quorate.http.v2.live.BackupRoutes;
 import io.quorate.http.v2.live.FleetRoutes;
 import io.quorate.http.v2.live.MembershipRoutes;
+import io.quorate.http.v2.live.SessionRoutes;
 import io.quorate.http.v2.resources.Resources;
 import io.quorate.service.Services;
 import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.Ports;
+import io.quorate.service.users.ApiTokens;
 
 /** Registers all endpoints under {@code /api/}. */
 public final class ApiRoutes {
@@ -90,6 +93,16 @@ public final class ApiRoutes {
         new FleetRoutes(ports, lookup, topologyRenderer, settings).addTo(table);
         new BackupRoutes(system, ports, settings).addTo(table);
         sharedResources.events().addTo(table);
+        new EndpointAdapter(system)
+                .addTo(table, new SessionRoutes(ports, settings, sharedResources.users()).endpoints());
+        new EndpointAdapter(system)
+                .addTo(
+                        table,
+                        new ApiTokenRoutes(new ApiTokens(
+                                        ports.log(),
+                                        ports.clock(),
+                                        settings.authentication().users()))
+                                .endpoints());
         new EndpointAdapter(system).addTo(table, Resources.endpoints(ports, settings));
         return table;
     }

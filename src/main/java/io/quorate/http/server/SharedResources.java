@@ -3,6 +3,7 @@ package io.quorate.http.server;
 import akka.actor.typed.ActorSystem;
 import io.quorate.http.HttpSettings;
 import io.quorate.http.HttpThreads;
+import io.quorate.http.auth.UserAuthenticator;
 import io.quorate.http.hraftd.HraftdHandler;
 import io.quorate.http.routing.LeaderProxy;
 import io.quorate.http.v2.live.EventStream;
@@ -18,6 +19,7 @@ import java.util.Optional;
  */
 public record SharedResources(
         EventStream events,
+        UserAuthenticator users,
         HraftdHandler hraftdHandler,
         Optional<LeaderChangeTracker> leaderChangeTracker,
         Optional<LeaderProxy> leaderProxy) {
@@ -27,6 +29,7 @@ public record SharedResources(
                 ports.localMember().map(localMember -> new LeaderProxy(system, localMember));
         return new SharedResources(
                 new EventStream(settings, ports, HttpThreads.requestExecutor(system)),
+                new UserAuthenticator(system, settings, ports),
                 new HraftdHandler(system, settings, ports, leaderProxy),
                 ports.localMember().map(localMember -> new LeaderChangeTracker(ports.log(), ports.clock())),
                 leaderProxy);

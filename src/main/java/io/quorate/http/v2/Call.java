@@ -7,7 +7,9 @@ import akka.http.scaladsl.model.IllegalUriException;
 import akka.japi.Pair;
 import io.quorate.api.v2.DocumentCodec;
 import io.quorate.api.v2.ProblemCode;
+import io.quorate.http.Caller;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.users.Permissions;
 import io.quorate.operations.run.RequestRegistry;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
@@ -32,28 +34,18 @@ public final class Call implements Requester {
     private final Map<String, String> path;
     private final List<Pair<String, String>> query;
     private final byte[] body;
-    private final String user;
-    private final boolean mayWrite;
+    private final Caller caller;
     private final String id;
 
     /**
      * @param path the decoded path parameters
-     * @param user empty if callers are anonymous
      * @param id the request ID of a change; empty for a read
      */
-    public Call(
-            Endpoint endpoint,
-            HttpRequest http,
-            Map<String, String> path,
-            byte[] body,
-            String user,
-            boolean mayWrite,
-            String id) {
+    public Call(Endpoint endpoint, HttpRequest http, Map<String, String> path, byte[] body, Caller caller, String id) {
         this.http = http;
         this.path = path;
         this.body = body;
-        this.user = user;
-        this.mayWrite = mayWrite;
+        this.caller = caller;
         this.id = id;
         this.query = parseQuery(http);
         query.forEach(parameter -> validateParameter(endpoint, parameter.first(), parameter.second()));
@@ -159,11 +151,24 @@ public final class Call implements Requester {
 
     @Override
     public String user() {
-        return user;
+        return caller.user();
     }
 
     public boolean mayWrite() {
-        return mayWrite;
+        return caller.mayWrite();
+    }
+
+    @Override
+    public Permissions permissions() {
+        return caller.permissions();
+    }
+
+    public Caller caller() {
+        return caller;
+    }
+
+    public HttpRequest http() {
+        return http;
     }
 
     @Override

@@ -73,13 +73,7 @@ public final class EndpointAdapter {
             ApiRequest request, Endpoint endpoint, Endpoint.Handler handler) {
         return readBody(request, endpoint)
                 .thenCompose(body -> handler.handle(new Call(
-                                endpoint,
-                                request.http(),
-                                request.path(),
-                                body,
-                                request.caller().user(),
-                                request.caller().mayWrite(),
-                                request.id()))
+                                endpoint, request.http(), request.path(), body, request.caller(), request.id()))
                         .thenApply(reply -> endpoint.isMutating()
                                 ? withAuditMessage(mutationResponse(reply, request), reply, request, endpoint, body)
                                 : readResponse(reply, request)));

@@ -5,6 +5,7 @@ import static io.quorate.api.v2.ProblemCode.TOO_MANY_WATCHERS;
 import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 import static io.quorate.api.v2.ProblemCode.UNKNOWN_RECOVERY;
 
+import io.quorate.api.v2.ApiTokenDocument;
 import io.quorate.api.v2.FleetDocument;
 import io.quorate.api.v2.FleetDocument.FleetCluster;
 import io.quorate.api.v2.NewMember;
@@ -13,6 +14,8 @@ import io.quorate.api.v2.ProgressDocument;
 import io.quorate.api.v2.RaftClusterDocument;
 import io.quorate.api.v2.RaftClusterDocument.RaftChangeDocument;
 import io.quorate.api.v2.RestoreDocument;
+import io.quorate.api.v2.SessionDocument;
+import io.quorate.api.v2.SignInRequest;
 import io.quorate.http.v2.Endpoint.BodyFormat;
 import io.quorate.http.v2.Endpoint.Success;
 import java.util.ArrayList;
@@ -38,12 +41,47 @@ public final class LiveEndpoints {
             .mayFailWith(REFUSED_BY_STATE, ProblemCode.STORE_FULL)
             .supportsDryRun();
 
+    public static final Endpoint SESSION = Endpoint.get(
+                    "session", "The caller's permissions and this node's display settings")
+            .returns(SessionDocument.class)
+            .servedLocally();
+
+    public static final Endpoint SIGN_IN = Endpoint.post(
+                    "session", "Signs a local user in, and sets the session cookie")
+            .takes(SignInRequest.class)
+            .returns(SessionDocument.class)
+            .mayFailWith(ProblemCode.REFUSED, ProblemCode.TOO_MANY_SIGN_INS)
+            .servedLocally();
+
+    public static final Endpoint SIGN_OUT = Endpoint.delete("session", "Ends the cookie's session, if any")
+            .returnsNoContent()
+            .mayFailWith(ProblemCode.REFUSED)
+            .servedLocally();
+
+    public static final Endpoint TOKENS = Endpoint.get("tokens", "The API tokens that the caller may revoke")
+            .returns(ApiTokenDocument.ApiTokenList.class);
+
+    public static final Endpoint CREATE_TOKEN = Endpoint.post("tokens", "Creates an API token; a retry creates another")
+            .takes(ApiTokenDocument.ApiTokenRequest.class)
+            .returns(201, ApiTokenDocument.class)
+            .mayFailWith(ProblemCode.REFUSED, REFUSED_BY_STATE, ProblemCode.STORE_FULL);
+
+    public static final Endpoint REVOKE_TOKEN = Endpoint.delete("tokens/:id", "Revokes an API token")
+            .returnsNoContent()
+            .mayFailWith(ProblemCode.REFUSED, ProblemCode.UNKNOWN_TOKEN);
+
     private LiveEndpoints() {}
 
     public static List<Endpoint> endpoints(boolean hasRaft) {
         List<Endpoint> endpoints = new ArrayList<>(List.of(
                 BACKUP,
                 RESTORE,
+                SESSION,
+                SIGN_IN,
+                SIGN_OUT,
+                TOKENS,
+                CREATE_TOKEN,
+                REVOKE_TOKEN,
                 Endpoint.get("fleet", "The fleet overview for the web UI").returns(FleetDocument.class),
                 Endpoint.get("cluster/:clusterHint", "A cluster, for the web UI")
                         .returns(FleetCluster.class)

@@ -55,9 +55,15 @@ final class OpenApi {
         document.put(
                 "components",
                 Map.of(
-                        "schemas", schemas.components(),
-                        "securitySchemes", Map.of("basic", Map.of("type", "http", "scheme", "basic"))));
-        document.put("security", List.of(Map.of(), Map.of("basic", List.of())));
+                        "schemas",
+                        schemas.components(),
+                        "securitySchemes",
+                        new TreeMap<>(Map.of(
+                                "basic",
+                                Map.of("type", "http", "scheme", "basic"),
+                                "bearer",
+                                Map.of("type", "http", "scheme", "bearer")))));
+        document.put("security", List.of(Map.of(), Map.of("basic", List.of()), Map.of("bearer", List.of())));
         document.put("tags", tags(endpoints));
         return document;
     }

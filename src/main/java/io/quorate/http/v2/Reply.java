@@ -48,4 +48,8 @@ public record Reply(int status, Optional<Object> document, Map<String, String> h
     public Reply withAuditNote(String message, InstanceKey subject) {
         return new Reply(status, document, headers, Optional.of(new AuditNote(message, Optional.of(subject))));
     }
+
+    public Reply withAuditNote(String message) {
+        return new Reply(status, document, headers, Optional.of(new AuditNote(message, Optional.empty())));
+    }
 }

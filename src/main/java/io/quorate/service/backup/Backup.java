@@ -1,7 +1,6 @@
 package io.quorate.service.backup;
 
 import io.quorate.statemachine.Formats;
-import io.quorate.statemachine.Registrations;
 import io.quorate.statemachine.ReplicatedState;
 import io.quorate.statemachine.StateCodec;
 import java.io.BufferedOutputStream;
@@ -16,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -40,9 +38,8 @@ public record Backup(Instant takenAt, ReplicatedState state) {
         }
     }
 
-    /** Leaves out the access tokens, so that a backup does not grant access. */
+    /** Leaves out access tokens and API tokens, so that a backup does not grant access. */
     public static Backup of(ReplicatedState fullState, Instant now) {
-        Registrations registrations = fullState.registrations();
         return new Backup(
                 now,
                 new ReplicatedState(
@@ -50,11 +47,7 @@ public record Backup(Instant takenAt, ReplicatedState state) {
                         fullState.metadata(),
                         fullState.recoveries(),
                         fullState.keyValues(),
-                        new Registrations(
-                                registrations.pools(),
-                                registrations.hostAttributes(),
-                                registrations.pseudoGtidInjections(),
-                                new TreeMap<>()),
+                        fullState.registrations().withoutCredentials(),
                         fullState.audits(),
                         fullState.topologies(),
                         fullState.operations(),

@@ -5,6 +5,7 @@ import io.quorate.api.Json;
 import io.quorate.api.v1.HealthJson;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
+import io.quorate.http.Caller;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.log.NodeClusterStatus;
 import io.quorate.readmodel.NodeFacts;
@@ -36,8 +37,8 @@ public final class HealthRoutes {
     }
 
     public void addTo(EndpointTable table) {
-        table.readLocal("health", request -> health());
-        table.readLocal("status", request -> health());
+        table.readLocal("health", request -> health(request.caller()));
+        table.readLocal("status", request -> health(request.caller()));
         table.constant("lb-check", () -> ApiResponse.withoutEnvelope(Json.string("OK")));
         table.constant("_ping", () -> ApiResponse.withoutEnvelope(Json.string("OK")));
         table.readLocal("leader-check", request -> leaderCheck(NOT_LEADER_RESPONSE));
@@ -63,8 +64,14 @@ public final class HealthRoutes {
         return CompletableFuture.completedFuture(ApiResponse.error(reason));
     }
 
-    public ApiResponse health() {
+    /** A caller who has not signed in gets the same status, but no details. */
+    public ApiResponse health(Caller caller) {
         NodeFacts node = ports.readModel().node();
+        if (caller.permissions().isEmpty()) {
+            return node.problem().isPresent()
+                    ? ApiResponse.error("Application node is unhealthy; send credentials to see the reason")
+                    : ApiResponse.ok("Application node is healthy", Json.nullValue());
+        }
         HealthJson details = new HealthJson(
                 node.hostname(),
                 node.token(),

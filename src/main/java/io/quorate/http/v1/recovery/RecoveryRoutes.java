@@ -74,7 +74,7 @@ public record RecoveryRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
             ApiRequest request, InstanceKey failedServer, Optional<InstanceKey> candidate, boolean skipHooks) {
         return recoveries.recover(request, failedServer, candidate, skipHooks).handle((outcome, failure) -> {
             if (failure != null) {
-                Failures.rethrowLogFailure(failure);
+                Failures.rethrowCommonFailure(failure);
                 return ApiResponse.error(
                         "Recovery of " + failedServer + " failed: " + Failures.messageOf(failure),
                         KeyJson.of(failedServer));

@@ -69,7 +69,7 @@ public record TakeoverRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
 
     private ApiResponse toResponse(@Nullable TakeoverOutcome outcome, @Nullable Throwable failure, String command) {
         if (failure != null) {
-            Failures.rethrowLogFailure(failure);
+            Failures.rethrowCommonFailure(failure);
             return ApiResponse.error(command + ": " + Failures.messageOf(failure));
         }
         return toResponse(Objects.requireNonNull(outcome), command);

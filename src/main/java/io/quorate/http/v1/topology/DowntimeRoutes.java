@@ -78,7 +78,7 @@ public record DowntimeRoutes(PathLookup lookup, Downtimes downtimes, InstanceMet
                 key -> downtimes.beginMaintenance(request, key, period).exceptionally(failure -> {
                     // As in orchestrator, the Details field of this error response is the number 0. Orchestrator's
                     // clients print that field.
-                    throw Failures.cause(failure) instanceof Rejected
+                    throw Failures.cause(failure) instanceof Rejected && !Failures.isDenial(failure)
                             ? new BadRequest(
                                     "Cannot begin maintenance for instance: " + key + "; "
                                             + Failures.messageOf(failure),

@@ -71,14 +71,7 @@ public final class BackupRoutes {
     }
 
     private static Call validatedCall(Endpoint endpoint, ApiRequest request) {
-        return new Call(
-                endpoint,
-                request.http(),
-                request.path(),
-                new byte[0],
-                request.user(),
-                request.caller().mayWrite(),
-                request.id());
+        return new Call(endpoint, request.http(), request.path(), new byte[0], request.caller(), request.id());
     }
 
     private CompletionStage<Void> awaitCatchUp() {
