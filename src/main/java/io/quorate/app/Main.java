@@ -3,6 +3,7 @@ package io.quorate.app;
 import io.quorate.app.command.AccessTokenCommand;
 import io.quorate.app.command.BackupCommand;
 import io.quorate.app.command.CheckConfigCommand;
+import io.quorate.app.command.HashPasswordCommand;
 import io.quorate.app.command.HooksCommand;
 import io.quorate.app.command.ImportCommand;
 import io.quorate.app.command.KvCommand;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Command;
             RaftCommand.class,
             AccessTokenCommand.class,
             CheckConfigCommand.class,
+            HashPasswordCommand.class,
             ImportCommand.class,
             HooksCommand.class,
             WarmUpCommand.class,

@@ -18,6 +18,7 @@ final class Checks {
             NodeChecks::check,
             PeerChecks::check,
             HttpChecks::check,
+            UserChecks::check,
             OidcChecks::check,
             PatternChecks::check,
             HookChecks::check);

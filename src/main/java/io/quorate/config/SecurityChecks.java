@@ -120,7 +120,7 @@ public final class SecurityChecks {
                     exposureMessage + "claim any user name in the header "
                             + config.get(HttpSecurityKeys.AUTH_USER_HEADER) + "; set UseMutualTLS" + remedy);
         }
-        if (isAuthenticationMethodOneOf("basic", "multi", "token") && !config.get(HttpSecurityKeys.USE_SSL)) {
+        if (isAuthenticationMethodOneOf("basic", "multi", "token", "users") && !config.get(HttpSecurityKeys.USE_SSL)) {
             warn(HttpSecurityKeys.USE_SSL, "is off, so credentials cross the network unencrypted; turn it on" + remedy);
         }
     }

@@ -102,6 +102,10 @@ public final class StateCodec {
         names.put("injected-pseudo-gtid", RegistrationChange.RecordInjectedPseudoGtid.class);
         names.put("generate-access-token", RegistrationChange.GenerateAccessToken.class);
         names.put("acquire-access-token", RegistrationChange.AcquireAccessToken.class);
+        names.put("create-api-token", UserChange.CreateApiToken.class);
+        names.put("revoke-api-token", UserChange.RevokeApiToken.class);
+        names.put("update-token-owner", UserChange.UpdateTokenOwner.class);
+        names.put("end-session", UserChange.EndSession.class);
         names.put("record-audits", AuditChange.RecordAudits.class);
         names.put("record-topologies", TopologyChange.RecordTopologies.class);
         names.put("begin-operation", OperationChange.BeginOperation.class);

@@ -18,6 +18,7 @@ import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.service.Services;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.Telemetry;
+import io.quorate.service.users.ApiTokens;
 import io.quorate.settings.HttpSecurityKeys;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -53,7 +54,12 @@ final class TelemetrySetup {
         system.classicSystem().registerOnTermination((Runnable) agent::close);
         Optional<RemoteJmx.Listener> listener = MonitoringSettingsMapper.remoteJmx(liveConfiguration.current());
         if (listener.isPresent()) {
-            RemoteJmx remoteJmx = new RemoteJmx(listener.get(), ManagementFactory.getPlatformMBeanServer());
+            RemoteJmx remoteJmx = new RemoteJmx(
+                    listener.get(),
+                    ManagementFactory.getPlatformMBeanServer(),
+                    secret -> new ApiTokens(
+                                    ports.log(), ports.clock(), HttpSettingsMapper.users(liveConfiguration.current()))
+                            .authenticate(secret));
             system.classicSystem().registerOnTermination((Runnable) remoteJmx::close);
         }
         return metrics;

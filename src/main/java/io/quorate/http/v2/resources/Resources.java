@@ -54,7 +54,6 @@ public final class Resources {
         endpoints.addAll(new PoolResource(fleet, services.pools()).endpoints());
         endpoints.addAll(new AuditResource(fleet, ports.log()).endpoints());
         endpoints.addAll(new TimelineResource(fleet).endpoints());
-        endpoints.addAll(new SessionResource(settings.webUi(), ports).endpoints());
         endpoints.addAll(new OperationProgressResource(ports.operations()).endpoints());
         endpoints.addAll(new NodeResource(ports, fleet).endpoints());
         endpoints.addAll(LiveEndpoints.endpoints(
