@@ -24,6 +24,7 @@ import java.util.function.Function;
  * @param operations the requested operations by request ID
  * @param clusters the identities and settings of replication clusters
  * @param activatedFormat the log format that was last activated; empty while format 1 is in use
+ * @param alerts empty until an alert state is stored, which needs format 4; read {@link #alertState()} instead
  */
 public record ReplicatedState(
         FleetState fleet,
@@ -35,7 +36,8 @@ public record ReplicatedState(
         TopologyHistory topologies,
         OperationRegistry operations,
         ClusterRegistry clusters,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> activatedFormat) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> activatedFormat,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<AlertState> alerts) {
 
     public static final ReplicatedState EMPTY = new ReplicatedState(
             FleetState.EMPTY,
@@ -58,6 +60,36 @@ public record ReplicatedState(
         activatedFormat.ifPresent(Formats::requireSupported);
     }
 
+    /** Creates a state without alerts. */
+    public ReplicatedState(
+            FleetState fleet,
+            ServerMetadata metadata,
+            RecoveryHistory recoveries,
+            KeyValues keyValues,
+            Registrations registrations,
+            AuditHistory audits,
+            TopologyHistory topologies,
+            OperationRegistry operations,
+            ClusterRegistry clusters,
+            Optional<Integer> activatedFormat) {
+        this(
+                fleet,
+                metadata,
+                recoveries,
+                keyValues,
+                registrations,
+                audits,
+                topologies,
+                operations,
+                clusters,
+                activatedFormat,
+                Optional.empty());
+    }
+
+    public AlertState alertState() {
+        return alerts.orElse(AlertState.EMPTY);
+    }
+
     /** The log format in use (see {@link Formats}); never decreases. */
     public int format() {
         return activatedFormat.orElse(Formats.V1);
@@ -76,7 +108,8 @@ public record ReplicatedState(
                         topologies,
                         operations,
                         clusters,
-                        Optional.of(format));
+                        Optional.of(format),
+                        alerts);
     }
 
     /** Returns a lookup for the annotations of each server in a cluster, including the cluster's downtime. */
@@ -97,7 +130,8 @@ public record ReplicatedState(
                 topologies,
                 operations,
                 clusters,
-                activatedFormat);
+                activatedFormat,
+                alerts);
     }
 
     ReplicatedState with(ServerMetadata newMetadata) {
@@ -111,7 +145,8 @@ public record ReplicatedState(
                 topologies,
                 operations,
                 clusters,
-                activatedFormat);
+                activatedFormat,
+                alerts);
     }
 
     ReplicatedState with(RecoveryHistory newRecoveries) {
@@ -125,7 +160,8 @@ public record ReplicatedState(
                 topologies,
                 operations,
                 clusters,
-                activatedFormat);
+                activatedFormat,
+                alerts);
     }
 
     ReplicatedState with(KeyValues newKeyValues) {
@@ -139,7 +175,8 @@ public record ReplicatedState(
                 topologies,
                 operations,
                 clusters,
-                activatedFormat);
+                activatedFormat,
+                alerts);
     }
 
     ReplicatedState with(Registrations newRegistrations) {
@@ -153,7 +190,8 @@ public record ReplicatedState(
                 topologies,
                 operations,
                 clusters,
-                activatedFormat);
+                activatedFormat,
+                alerts);
     }
 
     ReplicatedState with(AuditHistory newAudits) {
@@ -167,7 +205,8 @@ public record ReplicatedState(
                 topologies,
                 operations,
                 clusters,
-                activatedFormat);
+                activatedFormat,
+                alerts);
     }
 
     ReplicatedState with(TopologyHistory newTopologies) {
@@ -181,7 +220,8 @@ public record ReplicatedState(
                 newTopologies,
                 operations,
                 clusters,
-                activatedFormat);
+                activatedFormat,
+                alerts);
     }
 
     ReplicatedState with(OperationRegistry newOperations) {
@@ -195,7 +235,8 @@ public record ReplicatedState(
                 topologies,
                 newOperations,
                 clusters,
-                activatedFormat);
+                activatedFormat,
+                alerts);
     }
 
     ReplicatedState with(ClusterRegistry newClusters) {
@@ -209,6 +250,22 @@ public record ReplicatedState(
                 topologies,
                 operations,
                 newClusters,
-                activatedFormat);
+                activatedFormat,
+                alerts);
+    }
+
+    ReplicatedState with(AlertState newAlerts) {
+        return new ReplicatedState(
+                fleet,
+                metadata,
+                recoveries,
+                keyValues,
+                registrations,
+                audits,
+                topologies,
+                operations,
+                clusters,
+                activatedFormat,
+                Optional.of(newAlerts));
     }
 }
