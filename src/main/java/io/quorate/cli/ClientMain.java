@@ -15,7 +15,7 @@ public final class ClientMain {
 
     /**
      * Exits with 0 on success and 1 on failure. For an invalid command line the exit code is 2, or 1 if the command was
-     * given with {@code -c}.
+     * given with {@code -c}. The {@code status} command has the exit codes of a Nagios plugin instead.
      */
     public static void main(String[] arguments) {
         SystemTerminal terminal = new SystemTerminal();
@@ -56,8 +56,26 @@ public final class ClientMain {
             return run(arguments, environment, terminal, CommandTable.read());
         } catch (RuntimeException | Error e) {
             terminal.err().println(environment.program() + ": " + internalErrorMessage(e));
-            return EXIT_FAILURE;
+            return isStatusCommand(arguments) ? StatusCommand.EXIT_UNKNOWN : EXIT_FAILURE;
         }
+    }
+
+    /** Whether a failure must exit with the Nagios code for "unknown", because 1 and 2 would report a finding. */
+    private static boolean isStatusCommand(List<String> arguments) {
+        try {
+            return CommandLine.parse(arguments).command().orElse("").equals("status");
+        } catch (RuntimeException invalidCommandLine) {
+            return arguments.contains("status");
+        }
+    }
+
+    /** Adds the remedy to the errors for which only the command line knows it. */
+    static String errorMessage(RuntimeException error) {
+        if (error instanceof QuorateException.Refused && OldNodes.isUnknownPath(error)) {
+            return error.getMessage() + "; the node may be older than this client";
+        }
+        boolean needsCredentials = error instanceof QuorateException.NotAllowed refusal && refusal.status() == 401;
+        return error.getMessage() + (needsCredentials ? "\n" + ConnectionOptions.CREDENTIALS_HINT : "");
     }
 
     static int run(List<String> arguments, Environment environment, Terminal terminal, CommandTable table) {
@@ -83,9 +101,10 @@ public final class ClientMain {
                     .run(command);
         } catch (UsageError | CommandFailedException | QuorateException e) {
             String pid = isLegacySyntax ? "[" + ProcessHandle.current().pid() + "]" : "";
-            terminal.err()
-                    .println(environment.program() + pid + ": "
-                            + TerminalText.escapeMultiLine(String.valueOf(e.getMessage())));
+            terminal.err().println(environment.program() + pid + ": " + TerminalText.escapeMultiLine(errorMessage(e)));
+            if (isStatusCommand(arguments)) {
+                return StatusCommand.EXIT_UNKNOWN;
+            }
             return e instanceof UsageError && !isLegacySyntax ? EXIT_USAGE : EXIT_FAILURE;
         }
     }

@@ -11,10 +11,10 @@ import java.util.Optional;
 final class CommandArguments implements PathTemplate.Resolver {
 
     /**
-     * The name of the variable that collects all remaining positional arguments. Unlike other variables, its value is
-     * not put into the API path.
+     * The names of the variables that collect all remaining positional arguments. Unlike other variables, their values
+     * are not put into the API path.
      */
-    private static final String REMAINING_ARGUMENTS_VARIABLE = "changes";
+    private static final List<String> REMAINING_ARGUMENTS_VARIABLES = List.of("changes", "subcommand");
 
     private final EnumMap<Option, String> options = new EnumMap<>(Option.class);
     private final Environment environment;
@@ -34,7 +34,7 @@ final class CommandArguments implements PathTemplate.Resolver {
             if (positionals.isEmpty()) {
                 break;
             }
-            if (variable.name().equals(REMAINING_ARGUMENTS_VARIABLE)) {
+            if (REMAINING_ARGUMENTS_VARIABLES.contains(variable.name())) {
                 commandArguments.remainingArguments = List.copyOf(positionals);
                 positionals.clear();
             } else if (!commandArguments.isOptionOnly(variable.name()) && !commandArguments.isGiven(variable.name())) {
@@ -60,7 +60,8 @@ final class CommandArguments implements PathTemplate.Resolver {
         return switch (name) {
             case "instance", "server", "text" -> options.containsKey(Option.INSTANCE);
             case "position" -> options.containsKey(Option.BINLOG);
-            case "cluster", "cluster-name" -> options.containsKey(Option.ALIAS) || options.containsKey(Option.INSTANCE);
+            case "cluster", "cluster-name", "cluster-filter" ->
+                options.containsKey(Option.ALIAS) || options.containsKey(Option.INSTANCE);
             default -> Option.ofLongName(name).filter(options::containsKey).isPresent();
         };
     }
@@ -69,7 +70,7 @@ final class CommandArguments implements PathTemplate.Resolver {
         switch (name) {
             case "instance", "server", "text" -> options.put(Option.INSTANCE, value);
             case "position" -> options.put(Option.BINLOG, value);
-            case "cluster", "cluster-name" -> cluster = Optional.of(value);
+            case "cluster", "cluster-name", "cluster-filter" -> cluster = Optional.of(value);
             default -> Option.ofLongName(name).ifPresent(option -> options.put(option, value));
         }
     }
@@ -103,7 +104,7 @@ final class CommandArguments implements PathTemplate.Resolver {
         return get(Option.INSTANCE).or(() -> environment.clientVariable("INSTANCE"));
     }
 
-    private ServerKey parseServer(String text) {
+    ServerKey parseServer(String text) {
         String port = get(Option.DEFAULT_PORT).orElse(Integer.toString(ServerKey.DEFAULT_PORT));
         try {
             return ServerKey.parse(text, Integer.parseInt(port));
@@ -146,6 +147,7 @@ final class CommandArguments implements PathTemplate.Resolver {
             case "server" -> instance().map(key -> List.of(key.toString()));
             case "text" -> instanceText().map(List::of);
             case "cluster", "cluster-name" -> cluster().map(List::of);
+            case "cluster-filter" -> namedCluster().map(List::of);
             case "destination" -> get(Option.DESTINATION).map(this::parseServer).map(CommandArguments::pathElements);
             case "position" -> get(Option.BINLOG).map(CommandArguments::parseBinlogPosition);
             case "owner" -> Optional.of(List.of(get(Option.OWNER).orElseGet(environment::user)));

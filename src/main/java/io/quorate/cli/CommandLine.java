@@ -88,7 +88,8 @@ record CommandLine(
             Optional<Option> shortOption =
                     argument.startsWith("--") ? Optional.empty() : Option.ofLetter(argument.charAt(1));
             if (shortOption.isEmpty()) {
-                throw new UsageError("There is no option " + argument + "; see help");
+                // The value is left out, because it may be a secret.
+                throw new UsageError("There is no option " + argument.split("=", -1)[0] + "; see help --all");
             }
             return new ParsedOption(
                     shortOption.get(), argument.length() > 2 ? Optional.of(argument.substring(2)) : Optional.empty());

@@ -128,7 +128,9 @@ final class CommandTable {
         }
         List<String> similarNames = similarTo(name);
         return "There is no command " + name
-                + (similarNames.isEmpty() ? "; see help" : "; did you mean " + String.join(", ", similarNames) + "?");
+                + (similarNames.isEmpty()
+                        ? "; see help --all"
+                        : "; did you mean " + String.join(", ", similarNames) + "?");
     }
 
     private List<String> similarTo(String name) {

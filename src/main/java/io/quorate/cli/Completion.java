@@ -29,8 +29,11 @@ final class Completion {
             --output) words='text table json' ;;
             --color) words='auto always never' ;;
             -R|--promotion-rule) words='prefer neutral prefer_not must_not' ;;
-            -a|--alias) listing=clusters-alias ;;
-            -i|-d|-s|--instance|--destination) listing=all-instances ;;
+            --role) words='viewer operator admin' ;;
+            --token-file) compopt -o default 2>/dev/null ;;
+            --user|--since|--limit|--expires) ;;
+            -a|--alias|--clusters) listing=clusters-alias ;;
+            -i|-d|-s|--instance|--destination|--server) listing=all-instances ;;
             *)
               if [[ $current == -* ]]; then
                 words='%3$s'
@@ -39,6 +42,8 @@ final class Completion {
               else
                 case $command in
                   completion) words='bash zsh' ;;
+                  tokens) [[ $previous != tokens ]] || words='create list revoke' ;;
+                  alerts) words='test' ;;
                   %4$s) listing=clusters-alias ;;
                   *) listing=all-instances ;;
                 esac
@@ -76,6 +81,10 @@ final class Completion {
             --output) compadd text table json; return ;;
             --color) compadd auto always never; return ;;
             -R|--promotion-rule) compadd prefer neutral prefer_not must_not; return ;;
+            --role) compadd viewer operator admin; return ;;
+            --token-file) _files; return ;;
+            --user|--since|--limit|--expires) return ;;
+            --server) compadd -- ${(f)"$("${words[1]}" all-instances --output text --timeout 1 2>/dev/null)"}; return ;;
           esac
           if (( CURRENT == 2 )) && [[ $PREFIX != -* ]]; then
             _describe command commands
@@ -84,6 +93,8 @@ final class Completion {
           else
             case ${words[2]} in
               completion) compadd bash zsh ;;
+              tokens) (( CURRENT == 3 )) && compadd create list revoke ;;
+              alerts) compadd test ;;
               %4$s)
                 compadd -- ${(f)"$("${words[1]}" clusters-alias --output text --timeout 1 2>/dev/null |
                   sed $'s/,/\\\\\\n/')"} ;;

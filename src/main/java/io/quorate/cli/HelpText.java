@@ -8,6 +8,22 @@ import java.util.Optional;
 /** Generates the help from the command table. */
 final class HelpText {
 
+    /** The commands that {@code help} lists without {@code --all}, in the order in which an incident needs them. */
+    private static final List<String> EVERYDAY_COMMANDS = List.of(
+            "status",
+            "top",
+            "topology",
+            "why",
+            "timeline",
+            "readiness",
+            "takeover",
+            "recover",
+            "ack-cluster-recoveries",
+            "rejoin",
+            "begin-downtime",
+            "end-downtime",
+            "discover");
+
     private final CommandTable table;
     private final String program;
 
@@ -16,7 +32,23 @@ final class HelpText {
         this.program = program;
     }
 
-    /** @param topic a command, or empty for the overview */
+    List<String> everydayCommands() {
+        List<String> lines = new ArrayList<>();
+        lines.add("Usage: " + program + " COMMAND [VALUES] [OPTIONS]");
+        lines.add("");
+        for (String name : EVERYDAY_COMMANDS) {
+            lines.add("  " + padded(name, 22) + "  "
+                    + table.find(name).orElseThrow().summary());
+        }
+        lines.add("");
+        lines.add("Set QUORATE_API to the addresses of the nodes, and QUORATE_TOKEN if they require a token.");
+        lines.add("");
+        lines.add("  " + program + " help COMMAND    help for one command");
+        lines.add("  " + program + " help --all      all commands and options");
+        return lines;
+    }
+
+    /** @param topic a command, or empty for the list of all commands and options */
     List<String> helpFor(Optional<String> topic) {
         if (topic.isEmpty()) {
             return overview();
@@ -94,14 +126,23 @@ final class HelpText {
         lines.add(command.name() + ": " + command.summary());
         lines.add("");
         if (!isForServerProgram()) {
-            lines.add("  " + program + " " + command.name() + positionalSyntax(command));
+            List<String> subcommands = Subcommands.syntax(command.name());
+            subcommands.forEach(syntax -> lines.add("  " + program + " " + command.name() + " " + syntax));
+            if (subcommands.isEmpty()) {
+                lines.add("  " + program + " " + command.name() + positionalSyntax(command));
+            }
         }
-        lines.add("  " + program + " -c " + command.name() + options(command));
+        if (Subcommands.syntax(command.name()).isEmpty()) {
+            lines.add("  " + program + " -c " + command.name() + options(command));
+        }
         lines.add("");
         for (PathTemplate.Variable variable : command.path().variables()) {
             optionOf(variable.name())
                     .ifPresent(option -> lines.add("  " + padded(optionSyntax(option), 32) + "  " + option.description()
                             + (variable.isRequired() ? "" : " (optional)")));
+        }
+        for (Option option : additionalOptions(command)) {
+            lines.add("  " + padded(optionSyntax(option), 32) + "  " + option.description());
         }
         if (command.supportsDryRun()) {
             String flagSyntax = isForServerProgram() ? "-noop" : optionSyntax(Option.DRY_RUN);
@@ -128,10 +169,23 @@ final class HelpText {
         return lines;
     }
 
+    /** The options of a command that are not variables of its path. */
+    private List<Option> additionalOptions(Command command) {
+        if (isForServerProgram()) {
+            return List.of();
+        }
+        return switch (command.name()) {
+            case "help" -> List.of(Option.ALL);
+            case "timeline" -> List.of(Option.SERVER, Option.USER, Option.SINCE, Option.LIMIT);
+            case "tokens" -> List.of(Option.ROLE, Option.CLUSTERS, Option.EXPIRES);
+            default -> FailoverConfirmation.appliesTo(command) ? List.of(Option.YES) : List.of();
+        };
+    }
+
     private static Optional<Option> optionOf(String variableName) {
         return switch (variableName) {
             case "server", "text" -> Optional.of(Option.INSTANCE);
-            case "cluster", "cluster-name" -> Optional.of(Option.ALIAS);
+            case "cluster", "cluster-name", "cluster-filter" -> Optional.of(Option.ALIAS);
             case "position" -> Optional.of(Option.BINLOG);
             case "length" -> Optional.of(Option.DURATION);
             default -> Option.ofLongName(variableName);
@@ -148,7 +202,9 @@ final class HelpText {
     private static String positionalSyntax(Command command) {
         StringBuilder arguments = new StringBuilder();
         for (PathTemplate.Variable variable : command.path().variables()) {
-            String syntax = variable.name().toUpperCase(Locale.ROOT);
+            String syntax = variable.name().equals("cluster-filter")
+                    ? "CLUSTER"
+                    : variable.name().toUpperCase(Locale.ROOT);
             if (isPositional(variable.name())) {
                 arguments.append(variable.isRequired() ? " " + syntax : " [" + syntax + "]");
             } else if (variable.name().equals("reason")) {

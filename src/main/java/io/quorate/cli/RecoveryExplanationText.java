@@ -1,38 +1,44 @@
 package io.quorate.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.output.FindingsText;
 import io.quorate.cli.output.Paragraph;
 import io.quorate.cli.output.Style;
 import io.quorate.cli.output.Style.Tone;
+import io.quorate.cli.output.TimeText;
+import io.quorate.cli.output.Verdict;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Prints why a cluster is or is not being recovered: its current failures, then its last recovery. */
+/** Prints why a cluster is or is not being recovered: its findings, its current failures, and its last recovery. */
 final class RecoveryExplanationText {
 
     /** Only the last steps are printed, since they show how the recovery ended. */
     private static final int MAX_STEPS = 12;
 
     private final Style style;
+    private final Instant now;
 
-    RecoveryExplanationText(Style style) {
+    RecoveryExplanationText(Style style, Instant now) {
         this.style = style;
+        this.now = now;
     }
 
     List<String> lines(JsonNode explanation) {
         List<String> lines = new ArrayList<>();
         RecoveryForecastText forecasts = new RecoveryForecastText(style);
         String cluster = explanation.path("alias").asText();
+        lines.addAll(verdictLines(explanation, cluster));
+        if (!explanation.path("remarks").isEmpty()) {
+            lines.add("");
+        }
         for (JsonNode remark : explanation.path("remarks")) {
             Paragraph.lines("", remark.asText()).forEach(line -> lines.add(style.paint(line, Tone.WARNING)));
         }
-        if (explanation.path("failures").isEmpty()
-                && explanation.path("remarks").isEmpty()) {
-            lines.add(style.paint("Nothing is wrong with " + cluster + " now", Tone.GOOD));
-        }
         for (JsonNode failure : explanation.path("failures")) {
+            lines.add("");
             lines.addAll(forecasts.lines(failure));
         }
         for (JsonNode tally : explanation.path("votes")) {
@@ -52,6 +58,16 @@ final class RecoveryExplanationText {
         return lines;
     }
 
+    private List<String> verdictLines(JsonNode explanation, String cluster) {
+        Verdict verdict = Verdict.of(explanation);
+        if (!verdict.isKnown()) {
+            return Paragraph.lines("", "The health of " + cluster + " is unknown: " + Verdict.OLD_NODE);
+        }
+        return verdict.findings().isEmpty()
+                ? List.of(style.paint("Quorate finds no problem in " + cluster, Tone.GOOD))
+                : new FindingsText(style, now).lines(verdict.findings());
+    }
+
     private void addRecovery(List<String> lines, JsonNode recovery, JsonNode steps) {
         JsonNode result = recovery.path("result");
         String outcome = result.isNull()
@@ -62,13 +78,18 @@ final class RecoveryExplanationText {
                                         ? ""
                                         : ": " + result.path("successor").asText())
                         : "failed";
+        JsonNode outage = recovery.path("writeOutageMillis");
+        String outageText =
+                outage.isNumber() ? "; writes were unavailable for " + TimeText.outage(outage.asLong()) : "";
         Tone tone = outcome.equals("failed") ? Tone.BAD : Tone.BOLD;
         Paragraph.lines(
                         "",
-                        "The last recovery, of "
+                        (recovery.path("isPlanned").asBoolean()
+                                        ? "The last planned takeover, from "
+                                        : "The last recovery, of ")
                                 + recovery.path("failure").path("instance").asText() + " at "
                                 + Instant.parse(recovery.path("startedAt").asText())
-                                        .truncatedTo(ChronoUnit.MILLIS) + ", " + outcome)
+                                        .truncatedTo(ChronoUnit.MILLIS) + ", " + outcome + outageText)
                 .forEach(line -> lines.add(style.paint(line, tone)));
         result.path("errors").forEach(error -> lines.addAll(Paragraph.lines("  error  ", error.asText())));
         if (steps.size() > MAX_STEPS) {

@@ -28,16 +28,13 @@ final class RecoveryForecastText {
         String server = forecast.path("instance").asText();
         boolean isHypothetical = forecast.path("isSupposed").asBoolean();
         boolean wouldRecover = forecast.path("isRepaired").asBoolean();
-        // An unreachable server without replicas is diagnosed as "no problem", which would be misleading here.
-        String diagnosisCode = forecast.path("code").asText();
-        String diagnosis = diagnosisCode.equals("no_problem") ? "unreachable" : diagnosisCode.replace('_', ' ');
         JsonNode blockingCheck = blockingCheck(forecast);
         String negation =
                 wouldRecover ? "" : blockingCheck.path("result").asText().equals("fail") ? "NOT " : "not yet ";
         String reason = wouldRecover ? "" : ": " + blockingCheck.path("seen").asText();
         String headline = isHypothetical
                 ? "If " + server + " died now, it would " + negation + "be recovered"
-                : server + " (" + diagnosis + ") is " + negation + "recovered";
+                : server + " is " + negation + "recovered";
         Tone tone = wouldRecover ? Tone.GOOD : Tone.BAD;
         Paragraph.lines("", headline + reason).forEach(line -> lines.add(style.paint(line, tone)));
         if (blockingCheck.path("gate").asText().equals("kind")) {

@@ -10,16 +10,16 @@ import io.quorate.client.Answer;
 import io.quorate.client.ApiPath;
 import io.quorate.client.Call;
 import io.quorate.client.ClientSettings;
-import io.quorate.client.ClusterTree;
-import io.quorate.client.JsonTree;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Runs one command: sends the request, prints the response and returns the exit code. */
@@ -74,9 +74,7 @@ final class Runner {
     int run(Command command) {
         requireKnownOutput();
         return switch (command.name()) {
-            case "help" ->
-                print(new HelpText(table, commandArguments.environment().program())
-                        .helpFor(commandArguments.get(Option.TOPIC)));
+            case "help" -> print(help());
             case "completion" ->
                 print(List.of(Completion.script(
                         commandArguments.get(Option.SHELL).orElse(""),
@@ -85,8 +83,37 @@ final class Runner {
             case "which-api" ->
                 print(List.of(QuorateClient.await(client().endpoint()).toString()));
             case "top" -> runTop();
+            case "status" -> run(command, new StatusCommand(commandArguments, outputMode(), style)::run);
+            case "timeline" ->
+                run(command, () -> new TimelineCommand(commandArguments, outputMode(), style).run(client()));
+            case "whoami" -> run(command, () -> new WhoamiCommand(outputMode()).run(client()));
+            case "tokens" ->
+                run(
+                        command,
+                        () -> new TokensCommand(commandArguments, outputMode(), style, terminal.err())
+                                .run(client().tokens()));
+            case "alerts" -> run(command, () -> new AlertsCommand(commandArguments, outputMode(), style).run(client()));
             default -> commandArguments.has(Option.WATCH) ? watch(command) : runOnce(command);
         };
+    }
+
+    /** Runs a command that has its own class. */
+    private int run(Command command, Supplier<CommandResult> implementation) {
+        requireSupportedPlanOptions(command);
+        if (commandArguments.has(Option.WATCH)) {
+            return watch(command, () -> implementation.get().lines());
+        }
+        CommandResult result = implementation.get();
+        print(result.lines());
+        return result.exitCode();
+    }
+
+    /** With {@code -c}, the help lists every command, as orchestrator-client does. */
+    private List<String> help() {
+        HelpText help = new HelpText(table, commandArguments.environment().program());
+        Optional<String> topic = commandArguments.get(Option.TOPIC);
+        boolean listsAll = isLegacySyntax || commandArguments.has(Option.ALL);
+        return topic.isEmpty() && !listsAll ? help.everydayCommands() : help.helpFor(topic);
     }
 
     /**
@@ -138,6 +165,9 @@ final class Runner {
             print(lines(command, response));
             if (!isLegacySyntax && PARTIAL_FAILURE.matcher(response.message()).find()) {
                 terminal.err().println(TerminalText.escapeSingleLine(response.message()));
+            }
+            for (JsonNode warning : response.document().path("Warnings")) {
+                terminal.err().println("Warning: " + TerminalText.escapeSingleLine(warning.asText()));
             }
             if (command.format().equals("sql")) {
                 return printRemainingPages(command, client, response);
@@ -199,18 +229,22 @@ final class Runner {
         return String.join(" ", message.strip().split("\\s+")).replace("'", "");
     }
 
-    /** Repeats the command. A failure is displayed and does not end the loop. */
     private int watch(Command command) {
+        QuorateClient client = client();
+        return watch(command, () -> lines(command, execute(command, client)));
+    }
+
+    /** Repeats the command. A failure is displayed and does not end the loop. */
+    private int watch(Command command, Supplier<List<String>> output) {
         if (command.kind() != Command.Kind.READ
                 || !commandArguments.remainingArguments().isEmpty()) {
             throw new UsageError("--watch: " + command.name() + " is not a read-only command");
         }
         Duration interval = interval("2");
-        QuorateClient client = client();
         do {
             List<String> lines = new ArrayList<>();
             try {
-                lines.addAll(lines(command, execute(command, client)));
+                lines.addAll(output.get());
             } catch (QuorateException failure) {
                 lines.add(style.paint(
                         TerminalText.escapeMultiLine(String.valueOf(failure.getMessage())), Style.Tone.BAD));
@@ -241,6 +275,15 @@ final class Runner {
         return commandArguments.get(Option.OUTPUT).orElse(isLegacySyntax ? "text" : "");
     }
 
+    private OutputMode outputMode() {
+        return switch (outputFormat()) {
+            case "json" -> OutputMode.JSON;
+            case "table" -> OutputMode.TABLE;
+            case "text" -> OutputMode.TEXT;
+            default -> terminal.isInteractive() ? OutputMode.TABLE : OutputMode.TEXT;
+        };
+    }
+
     private boolean printsTree(Command command) {
         return !isLegacySyntax
                 && command.format().equals("tree")
@@ -248,13 +291,12 @@ final class Runner {
     }
 
     private List<String> lines(Command command, Answer response) {
-        String outputFormat = outputFormat();
-        if (outputFormat.equals("json")) {
-            return List.of(TerminalText.escapeMultiLine(JsonTree.indented(response.value())));
+        if (outputMode() == OutputMode.JSON) {
+            return CommandResult.jsonLines(response.value());
         }
         if (printsTree(command)) {
-            return new TopologyTree(ClusterTree.of(escaped(response, "error").value()), style, terminal.isUnicode())
-                    .lines();
+            return new TopologyTree(escaped(response, "error").value(), style, terminal.isUnicode())
+                    .linesWithFindings(Instant.now());
         }
         if (commandArguments.has(Option.DRY_RUN) && command.supportsDryRun()) {
             return PlanText.lines(
@@ -264,11 +306,7 @@ final class Runner {
                     commandArguments.environment().program());
         }
         String format = isLegacySyntax || command.format().equals("tree") ? command.legacyFormat() : command.format();
-        return switch (outputFormat) {
-            case "table" -> table(command, response, format);
-            case "text" -> text(command, response, format);
-            default -> terminal.isInteractive() ? table(command, response, format) : text(command, response, format);
-        };
+        return outputMode() == OutputMode.TABLE ? table(command, response, format) : text(command, response, format);
     }
 
     private static Answer escaped(Answer response, String... multiLineFields) {
@@ -316,7 +354,7 @@ final class Runner {
             return PolicyArguments.lines(response.value(), style);
         }
         if (format.equals("why")) {
-            return new RecoveryExplanationText(style).lines(response.value());
+            return new RecoveryExplanationText(style, Instant.now()).lines(response.value());
         }
         return PlainOutput.lines(
                 format, response, commandArguments.get(Option.PATTERN).orElse(""));
@@ -325,28 +363,58 @@ final class Runner {
     private Answer execute(Command command, QuorateClient client) {
         String path = (printsTree(command) ? new PathTemplate("v2/cluster/{cluster}") : command.path())
                 .fill(commandArguments);
+        if (command.kind() == Command.Kind.READ && !command.name().equals("policy")) {
+            requireSupportedPlanOptions(command);
+            return read(command, path, client);
+        }
         return switch (command.name()) {
             case "api" -> QuorateClient.await(client.call(rawApiCall()));
             case "raft-leader-hostname" -> leaderHostname(client);
             case "policy" ->
                 QuorateClient.await(client.call(PolicyArguments.call(
                         path, commandArguments.remainingArguments(), commandArguments.has(Option.DRY_RUN))));
-            default -> QuorateClient.await(client.call(call(command, path)));
+            default -> change(command, path, client);
         };
     }
 
-    private Call call(Command command, String path) {
-        boolean isDryRun = commandArguments.has(Option.DRY_RUN);
-        Optional<String> plan = commandArguments.get(Option.PLAN);
-        if (isDryRun && !command.supportsDryRun()) {
+    private Answer read(Command command, String path, QuorateClient client) {
+        boolean isTable = outputMode() == OutputMode.TABLE;
+        if (command.name().equals("recoveries")) {
+            RecoveryList recoveries = new RecoveryList(client, commandArguments.namedCluster());
+            return isTable ? recoveries.forTable() : recoveries.forScripts();
+        }
+        if (isTable && path.equals("clusters-info")) {
+            return ClusterList.forTable(client);
+        }
+        return QuorateClient.await(
+                command.name().equals("why") ? client.readFromAnyNode(path) : client.call(Call.read(path)));
+    }
+
+    private Answer change(Command command, String path, QuorateClient client) {
+        requireSupportedPlanOptions(command);
+        // A script that uses -c sends exactly the requests that orchestrator-client sends.
+        if (FailoverConfirmation.appliesTo(command) && (terminal.canAsk() || !isLegacySyntax)) {
+            new FailoverConfirmation(terminal, commandArguments).require(command);
+        }
+        return QuorateClient.await(client.call(call(command, path)));
+    }
+
+    private void requireSupportedPlanOptions(Command command) {
+        if (commandArguments.has(Option.DRY_RUN) && !command.supportsDryRun()) {
             throw new UsageError(command.name() + " does not support --dry-run; nothing was done");
         }
-        if (plan.isPresent() && command.kind() != Command.Kind.PLANNED) {
+        if (commandArguments.get(Option.PLAN).isPresent() && command.kind() != Command.Kind.PLANNED) {
             throw new UsageError(command.name() + " does not support --plan; nothing was done");
         }
-        String query = isDryRun
+    }
+
+    private Call call(Command command, String path) {
+        String query = commandArguments.has(Option.DRY_RUN)
                 ? "dryRun=true"
-                : plan.map(id -> "planId=" + ApiPath.query(id)).orElse("");
+                : commandArguments
+                        .get(Option.PLAN)
+                        .map(id -> "planId=" + ApiPath.query(id))
+                        .orElse("");
         String fullPath = query.isEmpty() ? path : path + (path.contains("?") ? "&" : "?") + query;
         return switch (command.kind()) {
             // A "note" is the client API's term for a request that changes only metadata.
@@ -379,16 +447,8 @@ final class Runner {
         if (status.value().path("IsRaftLeader").asBoolean() || uri.isEmpty()) {
             return hostname(status, raftLeader);
         }
-        ClientSettings settings = ConnectionOptions.of(commandArguments);
-        ClientSettings leaderSettings = new ClientSettings(
-                ClientSettings.of(uri).endpoints(),
-                settings.credentials(),
-                settings.tls(),
-                settings.connectTimeout(),
-                settings.leaderTimeout(),
-                settings.readTimeout(),
-                settings.changeTimeout(),
-                settings.patience()); // the retry timeout
+        ClientSettings leaderSettings = ConnectionOptions.of(commandArguments)
+                .forNode(ClientSettings.of(uri).endpoints().get(0));
         return hostname(
                 QuorateClient.await(QuorateClient.forOneQuestion(leaderSettings).call(Call.read("status"))),
                 raftLeader);

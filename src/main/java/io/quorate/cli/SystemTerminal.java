@@ -1,8 +1,11 @@
 package io.quorate.cli;
 
 import java.io.BufferedOutputStream;
+import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -40,9 +43,22 @@ final class SystemTerminal implements Terminal {
 
     @Override
     public boolean isFullScreenCapable() {
-        return isInteractive()
-                && Boolean.getBoolean("quorate.client.keyboard")
-                && !"dumb".equals(System.getenv("TERM"));
+        return canAsk() && !"dumb".equals(System.getenv("TERM"));
+    }
+
+    @Override
+    public boolean canAsk() {
+        return isInteractive() && Boolean.getBoolean("quorate.client.keyboard");
+    }
+
+    @Override
+    public String readLine() {
+        try {
+            String line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+            return line == null ? "" : line;
+        } catch (IOException e) {
+            throw new CommandFailedException("Cannot read from the terminal: " + e.getMessage());
+        }
     }
 
     @Override

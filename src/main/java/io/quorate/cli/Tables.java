@@ -1,18 +1,25 @@
 package io.quorate.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.output.Style;
 import io.quorate.cli.output.Style.Tone;
+import io.quorate.cli.output.TerminalText;
+import io.quorate.cli.output.TimeText;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
-/** Prints a list as a table. The fields of the first element determine the columns. */
+/** Prints a list as a table. Unless the caller names the columns, the fields of the first element determine them. */
 final class Tables {
 
     /** @param tone selects a cell's colour from its text */
-    private record Column(String header, Function<JsonNode, String> cellText, Function<String, Optional<Tone>> tone) {
+    record Column(String header, Function<JsonNode, String> cellText, Function<String, Optional<Tone>> tone) {
 
         static Column of(String header, Function<JsonNode, String> cellText) {
             return new Column(header, cellText, text -> Optional.empty());
@@ -20,6 +27,20 @@ final class Tables {
 
         static Column of(String header, String field) {
             return of(header, json -> json.path(field).asText());
+        }
+
+        /** Shows a dash where the field is null. */
+        static Column optional(String header, String field) {
+            return of(header, json -> json.path(field).asText("-"));
+        }
+
+        /** Shows a field that holds an ISO 8601 time, or a dash where the field is null. */
+        static Column time(String header, String field) {
+            return of(
+                    header,
+                    json -> json.hasNonNull(field)
+                            ? TimeText.utc(Instant.parse(json.path(field).asText()))
+                            : "-");
         }
 
         Column withTone(Tone tone) {
@@ -51,6 +72,7 @@ final class Tables {
     private static final List<Column> CLUSTERS = List.of(
             Column.of("ALIAS", "ClusterAlias"),
             Column.of("CLUSTER", "ClusterName"),
+            Column.of("HEALTH", json -> json.path("health").asText("unknown")),
             Column.of("SERVERS", "CountInstances"),
             Column.of("RECOVERS", Tables::automaticRecoveryScope));
 
@@ -65,9 +87,13 @@ final class Tables {
     private static final List<Column> RECOVERIES = List.of(
             Column.of("STARTED", "RecoveryStartTimestamp"),
             Column.of(
-                    "FAILED", json -> PlainOutput.key(json.path("AnalysisEntry").path("AnalyzedInstanceKey"))),
-            // Prefer the operator's command to the analysis code, because the primary may have been healthy.
-            Column.of("REASON", json -> firstNonEmpty(json.path("AnalysisEntry"), "CommandHint", "Analysis")),
+                    "WRITES DOWN",
+                    json -> json.path("writeOutageMillis").isNumber()
+                            ? TimeText.outage(json.path("writeOutageMillis").asLong())
+                            : "-"),
+            Column.of(
+                    "SERVER", json -> PlainOutput.key(json.path("AnalysisEntry").path("AnalyzedInstanceKey"))),
+            Column.of("REASON", Tables::recoveryReason),
             Column.of(
                     "SUCCESSOR",
                     json -> json.path("SuccessorKey").path("Hostname").asText().isEmpty()
@@ -108,6 +134,25 @@ final class Tables {
             return Optional.empty();
         }
         return columns(list.path(0)).map(columns -> table(list, columns, style));
+    }
+
+    /** Prints the items as a table, as tab-separated lines without a heading, or as JSON. */
+    static List<String> list(List<JsonNode> items, List<Column> columns, OutputMode mode, Style style) {
+        ObjectNode document = JsonNodeFactory.instance.objectNode();
+        document.putArray("items").addAll(items);
+        JsonNode escapedItems = TerminalText.escapeJson(document.path("items"), Set.of());
+        return switch (mode) {
+            case JSON -> CommandResult.jsonLines(document);
+            case TABLE ->
+                items.isEmpty() ? List.of(style.paint("none", Tone.FAINT)) : table(escapedItems, columns, style);
+            case TEXT ->
+                escapedItems
+                        .valueStream()
+                        .map(item -> columns.stream()
+                                .map(column -> column.cellText().apply(item))
+                                .collect(Collectors.joining("\t")))
+                        .toList();
+        };
     }
 
     private static Optional<List<Column>> columns(JsonNode element) {
@@ -203,6 +248,13 @@ final class Tables {
         return recoversPrimary
                 ? (recoversIntermediates ? "primary, intermediate" : "primary")
                 : recoversIntermediates ? "intermediate" : "nothing";
+    }
+
+    /** Prefers the operator's command to the analysis code, because the primary may have been healthy. */
+    private static String recoveryReason(JsonNode recovery) {
+        return recovery.path("isPlanned").asBoolean()
+                ? "planned takeover"
+                : firstNonEmpty(recovery.path("AnalysisEntry"), "CommandHint", "Analysis");
     }
 
     private static String recoveryState(JsonNode recovery) {

@@ -18,6 +18,16 @@ interface Terminal {
         return false;
     }
 
+    /** Whether a person can answer a question, which needs a terminal for both input and output. */
+    default boolean canAsk() {
+        return false;
+    }
+
+    /** Reads one line that the user types. Returns an empty string at the end of the input. */
+    default String readLine() {
+        return "";
+    }
+
     /** Whether the terminal can display characters beyond ASCII. */
     boolean isUnicode();
 

@@ -25,9 +25,16 @@ public final class WarmUp {
         """;
 
     private static final String CLUSTER_TREE_JSON = """
-        {"name":"db1:3306","alias":"shop","health":"healthy","diagnoses":[],"members":[\
+        {"name":"db1:3306","alias":"shop","severity":"ok","findings":[],"members":[\
         {"key":"db1:3306","isReachable":true,"isReadOnly":false},\
         {"key":"db2:3306","source":"db1:3306","isReachable":true,"lagSeconds":0,"problems":[],"isReplicating":true}]}\
+        """;
+
+    private static final String FINDINGS_JSON = """
+        {"now":"2026-03-01T10:00:25.5Z","severity":"info","service":[],"clusters":[{"alias":"shop","findings":[\
+        {"severity":"info","cluster":"shop","message":"m","since":"2026-03-01T10:00:00Z",\
+        "action":{"description":"d","command":"c","failover":{"from":"db1:3306","to":"db2:3306"}}},\
+        {"severity":"warning","isSilenced":true,"message":"m"}]}]}\
         """;
 
     private static final String OK_RESPONSE_JSON =
@@ -51,6 +58,7 @@ public final class WarmUp {
                     + runClient(/* isInteractive= */ true, "topology", "shop", "-U", address + " " + address)
                     + runClient(/* isInteractive= */ false, "-c", "end-downtime", "-i", "db1", "-U", address)
                     + runClient(/* isInteractive= */ true, "health", "--output", "json", "-U", address)
+                    + runClient(/* isInteractive= */ true, "status", "-U", address + " " + address)
                     + runClient(/* isInteractive= */ true, "help");
             Runtime.getRuntime().halt(failures == 0 ? 0 : 1);
         }
@@ -71,9 +79,7 @@ public final class WarmUp {
                 while (line != null && !line.isEmpty()) {
                     line = in.readLine();
                 }
-                String body = requestLine.contains("all-instances")
-                        ? SERVERS_JSON
-                        : requestLine.contains("v2/cluster") ? CLUSTER_TREE_JSON : OK_RESPONSE_JSON;
+                String body = responseBody(requestLine);
                 String headers =
                         "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: " + body.length();
                 socket.getOutputStream().write((headers + "\r\n\r\n" + body).getBytes(StandardCharsets.UTF_8));
@@ -81,6 +87,16 @@ public final class WarmUp {
                 return;
             }
         }
+    }
+
+    private static String responseBody(String requestLine) {
+        if (requestLine.contains("all-instances")) {
+            return SERVERS_JSON;
+        }
+        if (requestLine.contains("v2/findings")) {
+            return FINDINGS_JSON;
+        }
+        return requestLine.contains("v2/cluster") ? CLUSTER_TREE_JSON : OK_RESPONSE_JSON;
     }
 
     private record SilentTerminal(boolean isInteractive, PrintStream out) implements Terminal {

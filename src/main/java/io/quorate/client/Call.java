@@ -52,7 +52,7 @@ public record Call(String method, String path, Repeat repeat, Optional<String> i
         return new Call(method, path, repeat, Optional.of(requestId), body);
     }
 
-    private static Optional<String> newId() {
+    static Optional<String> newId() {
         return Optional.of(UUID.randomUUID().toString());
     }
 }

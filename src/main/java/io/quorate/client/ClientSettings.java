@@ -76,6 +76,26 @@ public record ClientSettings(
                 endpoints, allCredentials, tls, connectTimeout, leaderTimeout, readTimeout, changeTimeout, patience);
     }
 
+    /**
+     * Returns the settings for talking to one node. If its address is not among {@link #endpoints}, for example because
+     * another node advertised it, the result has no API token or access token.
+     */
+    public ClientSettings forNode(URI endpoint) {
+        List<Credentials> nodeCredentials = credentials.stream()
+                .filter(header ->
+                        endpoints.contains(endpoint) || header.tokenSecret().isEmpty())
+                .toList();
+        return new ClientSettings(
+                List.of(endpoint),
+                nodeCredentials,
+                tls,
+                connectTimeout,
+                leaderTimeout,
+                readTimeout,
+                changeTimeout,
+                patience);
+    }
+
     public ClientSettings withTls(SSLContext context) {
         return new ClientSettings(
                 endpoints,

@@ -2,6 +2,8 @@ package io.quorate.client;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * An authentication header that is sent with every request. Its value is never printed.
@@ -10,6 +12,9 @@ import java.util.Base64;
  * @param value the header's secret value
  */
 public record Credentials(String header, String value) {
+
+    private static final String BEARER_PREFIX = "Bearer ";
+    private static final String ACCESS_TOKEN_PREFIX = "access-token=";
 
     public Credentials {
         if (header.isBlank() || hasControlCharacter(header) || hasControlCharacter(value)) {
@@ -22,7 +27,7 @@ public record Credentials(String header, String value) {
         return text.chars().anyMatch(c -> c < ' ' || c == 0x7f);
     }
 
-    /** User and password; for {@code AuthenticationMethod} {@code basic} and {@code multi}. */
+    /** User and password; for named users, and for {@code AuthenticationMethod} {@code basic} and {@code multi}. */
     public static Credentials basic(String user, String password) {
         byte[] userAndPassword = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
         return new Credentials("Authorization", "Basic " + Base64.getEncoder().encodeToString(userAndPassword));
@@ -30,7 +35,25 @@ public record Credentials(String header, String value) {
 
     /** An access token, {@code public:secret}; for {@code AuthenticationMethod} {@code token}. */
     public static Credentials token(String token) {
-        return new Credentials("Cookie", "access-token=" + token);
+        return new Credentials("Cookie", ACCESS_TOKEN_PREFIX + token);
+    }
+
+    /** The secret of an API token; for {@code AuthenticationMethod} {@code users}. */
+    public static Credentials apiToken(String secret) {
+        if (secret.isEmpty() || secret.chars().anyMatch(c -> c <= ' ' || c >= 0x7f)) {
+            throw new IllegalArgumentException(
+                    "the API token is empty, or contains a space or a character that is not printable ASCII");
+        }
+        return new Credentials("Authorization", BEARER_PREFIX + secret);
+    }
+
+    /** The API token or access token in this header, if any. */
+    Optional<String> tokenSecret() {
+        return Stream.of(BEARER_PREFIX, ACCESS_TOKEN_PREFIX)
+                .filter(value::startsWith)
+                .map(prefix -> value.substring(prefix.length()))
+                .filter(secret -> !secret.isEmpty())
+                .findFirst();
     }
 
     /** Any header; for {@code AuthenticationMethod} {@code proxy}, or for a proxy in front of the nodes. */

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.IntPredicate;
 
 /**
  * Chooses the endpoint for requests. With several endpoints, sends {@code leader-check} to all in parallel. If none is
@@ -15,6 +16,9 @@ import java.util.concurrent.CompletionException;
  * {@link #invalidate}. A single endpoint is used without a check.
  */
 final class LeaderFinder {
+
+    /** The status with which a follower answers {@code leader-check}. */
+    private static final int NOT_LEADER_STATUS = 404;
 
     private final Exchange exchange;
     private final ClientSettings settings;
@@ -37,6 +41,13 @@ final class LeaderFinder {
         return currentSearch.copy();
     }
 
+    /** Like {@link #find}, but without a leader it chooses the first endpoint that responds as a follower. */
+    CompletableFuture<URI> findLeaderOrFollower() {
+        return find().exceptionallyCompose(noLeader -> firstEndpoint(
+                        "/leader-check", status -> status == 200 || status == NOT_LEADER_STATUS, new ArrayList<>())
+                .exceptionallyCompose(noFollower -> CompletableFuture.failedFuture(noLeader)));
+    }
+
     /** Discards the cached endpoint after a failure, so that the next call searches again. */
     synchronized void invalidate() {
         cachedSearch = Optional.empty();
@@ -44,14 +55,15 @@ final class LeaderFinder {
 
     private CompletableFuture<URI> search() {
         List<String> failures = Collections.synchronizedList(new ArrayList<>());
-        return firstEndpointReturningOk("/leader-check", new ArrayList<>())
-                .exceptionallyCompose(failure -> firstEndpointReturningOk("/routed-leader-check", failures))
+        return firstEndpoint("/leader-check", status -> status == 200, new ArrayList<>())
+                .exceptionallyCompose(
+                        failure -> firstEndpoint("/routed-leader-check", status -> status == 200, failures))
                 .exceptionallyCompose(
                         failure -> CompletableFuture.failedFuture(new QuorateException.NoLeader("no leader among "
                                 + Endpoints.describe(settings.endpoints()) + ": " + String.join("; ", failures))));
     }
 
-    private CompletableFuture<URI> firstEndpointReturningOk(String path, List<String> failures) {
+    private CompletableFuture<URI> firstEndpoint(String path, IntPredicate isAccepted, List<String> failures) {
         CompletableFuture<URI> firstSuccess = new CompletableFuture<>();
         List<CompletableFuture<Void>> requests = new ArrayList<>();
         for (URI endpoint : settings.endpoints()) {
@@ -59,7 +71,7 @@ final class LeaderFinder {
             requests.add(get(endpoint, path).handle((reply, failure) -> {
                 if (failure != null) {
                     failures.add(address + " " + describeFailure(failure));
-                } else if (reply.status() == 200) {
+                } else if (isAccepted.test(reply.status())) {
                     firstSuccess.complete(endpoint);
                 } else {
                     failures.add(address + " " + describeReply(reply));
@@ -70,7 +82,7 @@ final class LeaderFinder {
         CompletableFuture<URI> afterAllReplies = CompletableFuture.allOf(requests.toArray(new CompletableFuture<?>[0]))
                 .thenCompose(ignored -> firstSuccess.isDone()
                         ? firstSuccess
-                        : CompletableFuture.failedFuture(new IOException("no endpoint returned 200")));
+                        : CompletableFuture.failedFuture(new IOException("no endpoint returned an accepted status")));
         return firstSuccess.applyToEither(afterAllReplies, endpoint -> endpoint);
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import io.quorate.client.QuorateException.NoLeader;
 import io.quorate.client.QuorateException.NotAllowed;
 import io.quorate.client.QuorateException.OutcomeUnknown;
@@ -37,10 +38,12 @@ sealed interface Outcome {
 
     /** Classifies a response of any status. */
     static Outcome of(Call call, URI endpoint, Exchange.Reply reply) {
-        if (reply.status() == 401 || reply.status() == 403) {
-            return new Failed(
-                    new NotAllowed(displayAddress(endpoint) + " requires valid credentials (" + reply.status() + ")"),
-                    false);
+        Optional<NotAllowed> accessRefusal = AccessRefusal.of(displayAddress(endpoint), reply);
+        if (accessRefusal.isPresent()) {
+            return new Failed(accessRefusal.get(), false);
+        }
+        if (reply.status() == 204) {
+            return new Done(new Answer(NullNode.getInstance()));
         }
         JsonNode document;
         try {
@@ -68,7 +71,8 @@ sealed interface Outcome {
             return new Failed(new OutcomeUnknown(message, call.id().orElse("")), false);
         }
         return message.equals("Unauthorized")
-                ? new Failed(new NotAllowed("Unauthorized: these credentials do not allow changes"), false)
+                ? new Failed(
+                        new NotAllowed("Unauthorized: these credentials do not allow changes", reply.status()), false)
                 : new Failed(new Refused(message, document), false);
     }
 

@@ -3,10 +3,12 @@ package io.quorate.client;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * A client for one or more Quorate nodes. With several endpoints, it finds the leader, keeps using it, and searches
@@ -50,6 +52,21 @@ public final class QuorateClient {
         return new QuorateClient(settings, new SocketExchange(settings));
     }
 
+    /** What is wrong with the clusters and with Quorate itself. */
+    public Findings findings() {
+        return new Findings(this);
+    }
+
+    /** The audit entries, detections and recoveries of all clusters. */
+    public Timeline timeline() {
+        return new Timeline(this);
+    }
+
+    /** API tokens. */
+    public Tokens tokens() {
+        return new Tokens(this);
+    }
+
     public Clusters clusters() {
         return new Clusters(this);
     }
@@ -89,16 +106,26 @@ public final class QuorateClient {
 
     /** Sends any API request. The typed methods are built on this one. */
     public CompletableFuture<Answer> call(Call call) {
-        return attempt(call, System.nanoTime() + settings.patience().toNanos(), FIRST_PAUSE_MILLIS)
+        return call(call, leaderFinder::find);
+    }
+
+    /** Reads a path from the leader or, if there is no leader, from any node that answers. */
+    public CompletableFuture<Answer> readFromAnyNode(String path) {
+        return call(Call.read(path), leaderFinder::findLeaderOrFollower);
+    }
+
+    private CompletableFuture<Answer> call(Call call, Supplier<CompletableFuture<URI>> findEndpoint) {
+        Supplier<CompletableFuture<Outcome>> sendOnce =
+                () -> findEndpoint.get().thenCompose(endpoint -> send(call, endpoint));
+        return attempt(sendOnce, System.nanoTime() + settings.patience().toNanos(), FIRST_PAUSE_MILLIS)
                 .exceptionallyCompose(thrown -> CompletableFuture.failedFuture(unwrap(thrown)));
     }
 
-    private CompletableFuture<Answer> attempt(Call call, long deadline, long pauseMillis) {
-        return leaderFinder
-                .find()
-                .thenCompose(endpoint -> send(call, endpoint))
+    private CompletableFuture<Answer> attempt(
+            Supplier<CompletableFuture<Outcome>> sendOnce, long deadline, long pauseMillis) {
+        return sendOnce.get()
                 .exceptionally(thrown -> new Outcome.Failed(asQuorateException(thrown), true))
-                .thenCompose(outcome -> completeOrRetry(outcome, call, deadline, pauseMillis));
+                .thenCompose(outcome -> completeOrRetry(outcome, sendOnce, deadline, pauseMillis));
     }
 
     private static QuorateException asQuorateException(Throwable thrown) {
@@ -121,11 +148,27 @@ public final class QuorateClient {
                 call.repeat() == Call.Repeat.READ ? settings.readTimeout() : settings.changeTimeout());
         return exchange.send(request)
                 .handle((reply, thrown) -> thrown == null
-                        ? Outcome.of(call, endpoint, reply)
+                        ? Outcome.of(call, endpoint, withoutTokens(reply))
                         : Outcome.of(call, endpoint, unwrap(thrown)));
     }
 
-    private CompletableFuture<Answer> completeOrRetry(Outcome outcome, Call call, long deadline, long pauseMillis) {
+    /** Removes tokens from an error response, because a proxy's error page may quote the request's headers. */
+    private Exchange.Reply withoutTokens(Exchange.Reply reply) {
+        if (reply.status() < 300) {
+            return reply;
+        }
+        String body = reply.body();
+        for (Credentials header : settings.credentials()) {
+            Optional<String> secret = header.tokenSecret();
+            if (secret.isPresent()) {
+                body = body.replace(secret.get(), "(hidden)");
+            }
+        }
+        return new Exchange.Reply(reply.status(), reply.requestId(), body);
+    }
+
+    private CompletableFuture<Answer> completeOrRetry(
+            Outcome outcome, Supplier<CompletableFuture<Outcome>> sendOnce, long deadline, long pauseMillis) {
         if (outcome instanceof Outcome.Done done) {
             return CompletableFuture.completedFuture(done.answer());
         }
@@ -140,7 +183,7 @@ public final class QuorateClient {
         Executor delayedExecutor = CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS);
         long nextPause = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
         return CompletableFuture.runAsync(() -> {}, delayedExecutor)
-                .thenCompose(done -> attempt(call, deadline, nextPause));
+                .thenCompose(done -> attempt(sendOnce, deadline, nextPause));
     }
 
     private static Throwable unwrap(Throwable thrown) {

@@ -66,12 +66,23 @@ public abstract sealed class QuorateException extends RuntimeException {
         }
     }
 
-    /** The credentials are missing or wrong, or do not permit the request. */
+    /** The credentials are missing or wrong, or do not permit the request, or too many attempts have failed. */
     public static final class NotAllowed extends QuorateException {
         private static final long serialVersionUID = 1;
 
-        NotAllowed(String message) {
+        private final int status;
+
+        NotAllowed(String message, int status) {
             super(message);
+            this.status = status;
+        }
+
+        /**
+         * The HTTP status code: 401 for missing or wrong credentials, 403 for a missing role, and 429 after too many
+         * attempts. API v1 refuses a change by a read-only account with 500.
+         */
+        public int status() {
+            return status;
         }
     }
 

@@ -27,6 +27,11 @@ public record Why(
         failures = List.copyOf(failures);
     }
 
+    /** The findings of the cluster and of Quorate itself, worst first. Also empty if the node is too old to report findings. */
+    public List<Finding> findings() {
+        return Fields.list(document.path("findings"), Finding::of);
+    }
+
     static Why of(JsonNode json) {
         return new Why(
                 json.path("cluster").asText(),

@@ -41,6 +41,9 @@ class BashCompletionTest {
                 "'quorate-client relocate db1:3306 127.0.0.1:3302' > 3302",
                 "'quorate-client -U http://node:3000 unta' > untag untag-all",
                 "'quorate-client -c which-cluster -a sh' > shop",
+                "'quorate-client tokens ' > create list revoke",
+                "'quorate-client status sh' > shop",
+                "'quorate-client timeline shop --server db2' > db2:3306",
                 "'quorate-client problems --output ' > text table json",
             })
     void offersMatchingCompletions(String typedLine, String expectedCompletions)

@@ -287,11 +287,11 @@ class CommandLineTest {
     }
 
     @Test
-    void drawsTheTopologyTree() {
+    void drawsTheTopologyTreeOfAnOlderNodeWithItsDiagnoses() {
         node.answer("v2/cluster/shop", CLUSTER_JSON);
         assertThat(run("topology", "shop")).isZero();
         assertThat(terminal.stdout()).isEqualTo("""
-            shop (db1:3306)  degraded
+            shop (db1:3306)  health unknown
             db1:3306        ok  8.0.31  writable
             ├─ db2:3306     ok  8.0.31  read-only  lag 0 s  errant GTIDs  dc1  prefer
             │  └─ db3:3306  unreachable  version unknown  mode unknown  lag unknown  downtime (me: disk)
@@ -308,7 +308,7 @@ class CommandLineTest {
     @Test
     void treeShowsTheSourceOfEachCoPrimary() {
         node.answer("v2/cluster/shop", """
-            {"name":"db1:3306","alias":"shop","health":"healthy","diagnoses":[],"members":[
+            {"name":"db1:3306","alias":"shop","severity":"ok","findings":[],"members":[
              {"key":"db1:3306","source":"db2:3306","isCoPrimary":true,"isReachable":true,"isReadOnly":false,
               "version":"8.0.31","flavor":"MySQL","lagSeconds":0,"isReplicating":true},
              {"key":"db2:3306","source":"db1:3306","isCoPrimary":true,"isReachable":true,"isReadOnly":true,
@@ -325,7 +325,7 @@ class CommandLineTest {
     @Test
     void treeShowsGroupReplicationMemberState() {
         node.answer("v2/cluster/shop", """
-            {"name":"db1:3306","alias":"shop","health":"healthy","diagnoses":[],"members":[
+            {"name":"db1:3306","alias":"shop","severity":"ok","findings":[],"members":[
              {"key":"db1:3306","isReachable":true,"isReadOnly":false,"version":"8.0.31","groupState":"ONLINE"},
              {"key":"db2:3306","source":"db1:3306","isReachable":true,"isReadOnly":true,"version":"8.0.31",
               "groupState":"ONLINE"},
@@ -354,9 +354,9 @@ class CommandLineTest {
         terminal = RecordedTerminal.interactive(0);
         run("clusters", "--color", "never");
         assertThat(terminal.stdout()).isEqualTo("""
-            ALIAS      CLUSTER    SERVERS  RECOVERS
-            shop       db1:3306   3        nothing
-            pay1:3306  pay1:3306  2        nothing\
+            ALIAS      CLUSTER    HEALTH   SERVERS  RECOVERS
+            shop       db1:3306   unknown  3        nothing
+            pay1:3306  pay1:3306  unknown  2        nothing\
             """);
     }
 
@@ -382,8 +382,8 @@ class CommandLineTest {
     @Test
     void watchRepeatsOnlyReadCommands() {
         terminal = RecordedTerminal.interactive(2);
-        assertThat(run("clusters", "--watch=0.1")).isZero();
-        assertThat(node.paths()).containsExactly("clusters-info", "clusters-info", "clusters-info");
+        assertThat(run("all-instances", "--watch=0.1")).isZero();
+        assertThat(node.paths()).containsExactly("all-instances", "all-instances", "all-instances");
         assertThat(run("stop-replica", "db2", "--watch")).isEqualTo(2);
         assertThat(node.paths()).hasSize(3);
     }
@@ -396,11 +396,24 @@ class CommandLineTest {
             assertThat(terminal.stdout()).startsWith(command.name() + ": " + command.summary());
         }
         terminal = RecordedTerminal.nonInteractive();
-        assertThat(run("--help")).isZero();
+        assertThat(run("--help", "--all")).isZero();
         assertThat(terminal.stdout())
                 .contains("Usage:")
                 .contains("relocate-replicas")
                 .contains("--dry-run");
+    }
+
+    @Test
+    void helpListsOnlyEverydayCommandsUnlessAllAreRequested() {
+        assertThat(run("help")).isZero();
+        assertThat(terminal.stdout().lines()).hasSizeLessThan(24);
+        assertThat(terminal.stdout()).contains("  status ", "help --all").doesNotContain("relocate-replicas");
+        for (List<String> arguments : List.of(List.of("help", "--all"), List.of("-c", "help"))) {
+            terminal = RecordedTerminal.nonInteractive();
+            assertThat(terminal.run(Map.of(), arguments)).isZero();
+            assertThat(CommandTable.read().all())
+                    .allSatisfy(command -> assertThat(terminal.stdout()).contains("\n  " + command.name() + " "));
+        }
     }
 
     @Test

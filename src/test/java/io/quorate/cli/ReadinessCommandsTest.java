@@ -110,9 +110,10 @@ class ReadinessCommandsTest {
                         RecoveryHistory.EMPTY),
                 "why",
                 "orders");
-        assertThat(terminal.stdout()).startsWith("""
-                db1:3306 (dead primary) is NOT recovered: no filter for automatic recovery
-                covers the cluster db1:3306, alias 'orders' (RecoverMasterClusterFilters)
+        assertThat(terminal.stdout()).contains("""
+
+                db1:3306 is NOT recovered: no filter for automatic recovery covers the cluster
+                db1:3306, alias 'orders' (RecoverMasterClusterFilters)
                   ok  kind""");
         assertThat(terminal.stdout()).contains("""
 
@@ -168,6 +169,6 @@ class ReadinessCommandsTest {
                 "why",
                 "orders");
         assertThat(terminal.stdout())
-                .startsWith("no server accepts writes: …\n\nIf db1:3306 died now, it would be recovered");
+                .contains("\nno server accepts writes: …\n\nIf db1:3306 died now, it would be recovered");
     }
 }

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** A terminal that records its output. */
 final class RecordedTerminal implements Terminal {
@@ -16,6 +17,7 @@ final class RecordedTerminal implements Terminal {
     private final PrintStream err = new PrintStream(errBytes, true, StandardCharsets.UTF_8);
     private final boolean isInteractive;
     private int remainingPauses;
+    private Optional<String> typedLine = Optional.empty();
 
     private RecordedTerminal(boolean isInteractive, int remainingPauses) {
         this.isInteractive = isInteractive;
@@ -29,6 +31,13 @@ final class RecordedTerminal implements Terminal {
     /** Creates an interactive terminal whose {@link #pause} returns true the given number of times. */
     static RecordedTerminal interactive(int remainingPauses) {
         return new RecordedTerminal(true, remainingPauses);
+    }
+
+    /** Creates an interactive terminal with a keyboard, on which the user answers every question with this line. */
+    static RecordedTerminal answering(String line) {
+        RecordedTerminal terminal = interactive(0);
+        terminal.typedLine = Optional.of(line);
+        return terminal;
     }
 
     int run(Map<String, String> variables, List<String> arguments) {
@@ -53,6 +62,16 @@ final class RecordedTerminal implements Terminal {
     @Override
     public boolean isInteractive() {
         return isInteractive;
+    }
+
+    @Override
+    public boolean canAsk() {
+        return typedLine.isPresent();
+    }
+
+    @Override
+    public String readLine() {
+        return typedLine.orElseThrow();
     }
 
     @Override

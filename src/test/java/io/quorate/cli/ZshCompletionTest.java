@@ -63,6 +63,7 @@ class ZshCompletionTest {
         "quorate-client topology sh, quorate-client topology shop",
         "quorate-client topology pa, 'quorate-client topology pay\\$\\(echo\\ a,b\\)'",
         "quorate-client which-replicas db2, quorate-client which-replicas db2:3306",
+        "quorate-client tokens rev, quorate-client tokens revoke",
         "quorate-client --outp, quorate-client --output",
         "quorate-client clusters --output ta, quorate-client clusters --output table",
         "quorate-client register-candidate -R prefer_, quorate-client register-candidate -R prefer_not",

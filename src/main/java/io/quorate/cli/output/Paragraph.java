@@ -6,7 +6,7 @@ import java.util.List;
 /** Wraps text, by default at 80 columns. */
 public final class Paragraph {
 
-    private static final int WIDTH = 80;
+    static final int WIDTH = 80;
 
     private Paragraph() {}
 

@@ -1,8 +1,10 @@
 package io.quorate.cli.output;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.output.Style.Tone;
 import io.quorate.client.ClusterTree;
 import io.quorate.client.ClusterTree.Member;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -11,7 +13,7 @@ import java.util.Set;
 
 /**
  * Draws a cluster as a tree. Each server appears below its source, with its lag, version, GTID problems, downtime and
- * the first line of any error. The diagnoses follow the tree.
+ * the first line of any error.
  */
 public final class TopologyTree {
 
@@ -21,21 +23,48 @@ public final class TopologyTree {
     private record Row(String label, Member member, String errorIndent) {}
 
     private final ClusterTree cluster;
+    private final Verdict verdict;
+    private final JsonNode leftBehind;
     private final Style style;
     private final boolean isUnicode;
 
-    public TopologyTree(ClusterTree cluster, Style style, boolean isUnicode) {
-        this.cluster = cluster;
+    /** @param document a cluster as in {@code /api/v2/fleet}, escaped for the terminal */
+    public TopologyTree(JsonNode document, Style style, boolean isUnicode) {
+        this.cluster = ClusterTree.of(document);
+        this.verdict = Verdict.of(document);
+        this.leftBehind = document.path("leftBehind");
         this.style = style;
         this.isUnicode = isUnicode;
     }
 
-    public List<String> lines() {
-        List<String> lines = new ArrayList<>();
+    /** The heading and the tree, followed by the findings. An older node's diagnoses take the place of the findings. */
+    public List<String> linesWithFindings(Instant now) {
+        List<String> lines = new ArrayList<>(List.of(heading()));
+        lines.addAll(treeLines());
+        if (!verdict.isKnown()) {
+            lines.addAll(diagnosisLines());
+        } else if (!verdict.findings().isEmpty()) {
+            lines.add("");
+            lines.addAll(new FindingsText(style, now).lines(verdict.findings()));
+        }
+        return lines;
+    }
+
+    public String heading() {
+        if (leftBehind.isObject()) {
+            String role = leftBehind.path("wasPrimary").asBoolean() ? "Former primary" : "Lost replica";
+            return style.paint(role, Tone.WARNING) + "  the cluster's primary is "
+                    + leftBehind.path("primary").asText();
+        }
         String nameSuffix =
                 cluster.alias().isEmpty() || cluster.alias().equals(cluster.name()) ? "" : " (" + cluster.name() + ")";
-        lines.add(style.paint(nameSuffix.isEmpty() ? cluster.name() : cluster.alias(), Tone.BOLD) + nameSuffix + "  "
-                + style.paint(cluster.health(), healthTone()));
+        return style.paint(nameSuffix.isEmpty() ? cluster.name() : cluster.alias(), Tone.BOLD) + nameSuffix + "  "
+                + style.paint(
+                        verdict.isKnown() ? verdict.health() : "health unknown", Verdict.tone(verdict.severity()));
+    }
+
+    public List<String> treeLines() {
+        List<String> lines = new ArrayList<>();
         List<Row> rows = rows();
         int width = 0;
         for (Row row : rows) {
@@ -47,6 +76,11 @@ public final class TopologyTree {
                 lines.add(row.errorIndent() + style.paint(errorLine, Tone.BAD));
             }
         }
+        return lines;
+    }
+
+    private List<String> diagnosisLines() {
+        List<String> lines = new ArrayList<>();
         for (ClusterTree.Finding finding : cluster.findings()) {
             lines.add("");
             lines.add(style.paint(finding.code(), findingTone(finding)) + "  " + finding.server() + "  "
@@ -60,14 +94,6 @@ public final class TopologyTree {
             }
         }
         return lines;
-    }
-
-    private Tone healthTone() {
-        return switch (cluster.health()) {
-            case "healthy" -> Tone.GOOD;
-            case "degraded" -> Tone.WARNING;
-            default -> Tone.BAD;
-        };
     }
 
     private static Tone findingTone(ClusterTree.Finding finding) {
@@ -164,12 +190,20 @@ public final class TopologyTree {
             return style.paint("group " + member.groupState().get().toLowerCase(Locale.ROOT), Tone.BAD);
         }
         if (member.source().isEmpty() || usesGroupReplicationOnly(member)) {
-            return style.paint("ok", Tone.GOOD);
+            return stateOfRunningServer(member);
         }
         return member.isReplicating()
                 .map(replicating ->
-                        replicating ? style.paint("ok", Tone.GOOD) : style.paint("not replicating", Tone.BAD))
+                        replicating ? stateOfRunningServer(member) : style.paint("not replicating", Tone.BAD))
                 .orElse(style.paint("replication unknown", Tone.WARNING));
+    }
+
+    /** A server that a finding names is not "ok", even though it runs and replicates. */
+    private String stateOfRunningServer(Member member) {
+        return verdict.worstProblemOf(member.key())
+                .map(finding -> style.paint(
+                        finding.severity().name().toLowerCase(Locale.ROOT), Verdict.tone(finding.severity())))
+                .orElse(style.paint("ok", Tone.GOOD));
     }
 
     /** A Group Replication member without an asynchronous channel has no replication threads or lag to show. */

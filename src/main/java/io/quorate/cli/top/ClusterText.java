@@ -1,18 +1,20 @@
 package io.quorate.cli.top;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.output.FindingsText;
 import io.quorate.cli.output.Paragraph;
 import io.quorate.cli.output.Style;
 import io.quorate.cli.output.Style.Tone;
+import io.quorate.cli.output.TimeText;
 import io.quorate.cli.output.TopologyTree;
-import io.quorate.client.ClusterTree;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Renders the detail view of one cluster: its running recovery, topology, readiness and the timeline of its latest
+ * Renders the detail view of one cluster: its running recovery, findings, topology, readiness and the timeline of its latest
  * recovery.
  */
 final class ClusterText {
@@ -31,13 +33,21 @@ final class ClusterText {
         this.isUnicode = isUnicode;
     }
 
-    List<String> lines(ClusterRow cluster, int width) {
+    List<String> lines(ClusterRow cluster, Instant now, int width) {
         List<String> lines = new ArrayList<>();
         if (cluster.isRecovering()) {
             lines.addAll(recoveryLines(cluster.recovery().orElseThrow(), MAX_LIVE_STEPS, width));
             lines.add("");
         }
-        lines.addAll(new TopologyTree(cluster.tree(), style, isUnicode).lines());
+        TopologyTree tree = new TopologyTree(cluster.document(), style, isUnicode);
+        lines.add(tree.heading());
+        if (!cluster.verdict().findings().isEmpty()) {
+            lines.add("");
+            lines.addAll(
+                    new FindingsText(style, now, width).lines(cluster.verdict().findings()));
+            lines.add("");
+        }
+        lines.addAll(tree.treeLines());
         cluster.leftBehindClusters().forEach(leftBehindCluster -> lines.addAll(leftBehindLines(leftBehindCluster)));
         lines.add("");
         lines.addAll(readinessLines(cluster, width));
@@ -49,14 +59,8 @@ final class ClusterText {
     }
 
     private List<String> leftBehindLines(JsonNode cluster) {
-        JsonNode status = cluster.path("leftBehind");
-        String heading =
-                style.paint(status.path("wasPrimary").asBoolean() ? "Former primary" : "Lost replica", Tone.WARNING)
-                        + (status.path("isFenced").asBoolean() ? "  fenced" : "");
-        return Stream.concat(
-                        Stream.of("", heading),
-                        new TopologyTree(ClusterTree.of(cluster), style, isUnicode)
-                                .lines().stream().skip(1))
+        TopologyTree tree = new TopologyTree(cluster, style, isUnicode);
+        return Stream.concat(Stream.of("", tree.heading()), tree.treeLines().stream())
                 .toList();
     }
 
@@ -75,10 +79,12 @@ final class ClusterText {
 
     private List<String> recoveryLines(JsonNode recovery, int maxSteps, int width) {
         List<String> lines = new ArrayList<>();
-        lines.add(
-                style.paint("Recovery " + recovery.path("id").asText(), Tone.BOLD) + "  " + outcomeText(recovery) + "  "
-                        + recovery.path("analysis").asText() + " on "
-                        + recovery.path("failed").asText());
+        boolean isPlanned = recovery.path("isPlanned").asBoolean();
+        String title = (isPlanned ? "Planned takeover " : "Recovery ")
+                + recovery.path("id").asText();
+        String cause = isPlanned ? "from " : recovery.path("analysis").asText() + " on ";
+        lines.add(style.paint(title, Tone.BOLD) + "  " + outcomeText(recovery) + "  " + cause
+                + recovery.path("failed").asText());
         lines.add("  started: " + recovery.path("startedAt").asText());
         lines.addAll(paragraph("  successor: ", recovery.path("successor"), width));
         recovery.path("lostReplicas").forEach(replica -> lines.addAll(paragraph("  lost replica: ", replica, width)));
@@ -96,11 +102,15 @@ final class ClusterText {
         if (!recovery.hasNonNull("endedAt")) {
             return style.paint("running", Tone.INFO);
         }
+        JsonNode outage = recovery.path("writeOutageMillis");
+        boolean needsAcknowledgement = !recovery.path("isAcknowledged").asBoolean()
+                && !(recovery.path("isPlanned").asBoolean()
+                        && recovery.path("isSuccessful").asBoolean());
         return (recovery.path("isSuccessful").asBoolean()
                         ? style.paint("succeeded", Tone.GOOD)
                         : style.paint("failed", Tone.BAD))
-                + " after " + recovery.path("millis").asLong() + " ms"
-                + (recovery.path("isAcknowledged").asBoolean() ? "" : ", unacknowledged");
+                + (outage.isNumber() ? ", writes unavailable for " + TimeText.outage(outage.asLong()) : "")
+                + (needsAcknowledgement ? ", unacknowledged" : "");
     }
 
     private static List<String> paragraph(String label, JsonNode text, int width) {

@@ -3,14 +3,19 @@ package io.quorate.cli.top;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.output.Style;
 import io.quorate.cli.output.Style.Tone;
+import io.quorate.cli.output.Verdict;
 import io.quorate.client.ClusterTree;
+import io.quorate.client.Finding;
+import io.quorate.client.Severity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Renders the header, the cluster table and the node table of {@code top}. */
 final class FleetText {
+
+    /** Limits the height of the header, which stays on the screen in every view. */
+    private static final int MAX_SERVICE_PROBLEMS = 2;
 
     private final Style style;
 
@@ -23,11 +28,13 @@ final class FleetText {
         String leader = node.hasNonNull("leader")
                 ? "leader " + node.path("leader").asText()
                 : style.paint("NO LEADER", Tone.BAD);
-        String recoveries =
-                snapshot.recoveriesEnabled() ? "recoveries enabled" : style.paint("RECOVERIES DISABLED", Tone.BAD);
+        // Without a leader no recovery starts, so "recoveries enabled" would mislead.
+        String enabledText = node.hasNonNull("leader") ? "recoveries enabled" : "";
+        String recoveries = snapshot.recoveriesEnabled() ? enabledText : style.paint("RECOVERIES DISABLED", Tone.BAD);
         List<ClusterRow> rows = snapshot.clusters();
         List<String> lines = new ArrayList<>();
-        lines.add(String.join("  ", style.paint("Quorate", Tone.BOLD), snapshot.address(), leader, recoveries));
+        lines.add(String.join("  ", style.paint("Quorate", Tone.BOLD), snapshot.address(), leader, recoveries)
+                .stripTrailing());
         lines.add(String.join(
                 "  ",
                 "clusters " + rows.size(),
@@ -37,12 +44,30 @@ final class FleetText {
                                 .map(server -> server.key())
                                 .distinct()
                                 .count(),
-                countLabel("failing", rows, row -> row.tree().health().equals("failing"), Tone.BAD),
-                countLabel("degraded", rows, row -> row.tree().health().equals("degraded"), Tone.WARNING),
+                countLabel("failing", rows, row -> row.verdict().severity() == Severity.CRITICAL, Tone.BAD),
+                countLabel("degraded", rows, row -> row.verdict().severity() == Severity.WARNING, Tone.WARNING),
                 countLabel("not ready", rows, row -> row.readinessState().equals("not_ready"), Tone.WARNING),
                 countLabel("recovering", rows, ClusterRow::isRecovering, Tone.INFO)));
-        if (node.hasNonNull("trouble")) {
-            lines.add(style.paint("Node unhealthy: " + node.path("trouble").asText(), Tone.BAD));
+        lines.addAll(serviceProblems(snapshot));
+        return lines;
+    }
+
+    private List<String> serviceProblems(Snapshot snapshot) {
+        List<String> lines = new ArrayList<>();
+        if (!snapshot.verdict().isKnown()) {
+            lines.add(style.paint("Health unknown: " + Verdict.OLD_NODE, Tone.WARNING));
+            if (snapshot.node().hasNonNull("trouble")) {
+                lines.add(style.paint(
+                        "Node unhealthy: " + snapshot.node().path("trouble").asText(), Tone.BAD));
+            }
+        }
+        List<Finding> problems = snapshot.verdict().problems();
+        problems.stream()
+                .limit(MAX_SERVICE_PROBLEMS)
+                .forEach(problem -> lines.add(
+                        style.paint(problem.severity() + ": " + problem.message(), Verdict.tone(problem.severity()))));
+        if (problems.size() > MAX_SERVICE_PROBLEMS) {
+            lines.add("and " + (problems.size() - MAX_SERVICE_PROBLEMS) + " more; run: quorate-client status");
         }
         return lines;
     }
@@ -65,7 +90,7 @@ final class FleetText {
                 tree.members().stream().filter(ClusterTree.Member::isReachable).toList();
         return List.of(
                 tree.alias(),
-                styledState(tree.health()),
+                styledState(row.verdict().health()),
                 styledState(row.isRecovering() ? "recovering" : row.readinessState()),
                 tree.primary().orElse("-"),
                 row.servers().stream().filter(ClusterTree.Member::isReachable).count() + "/"
@@ -81,23 +106,12 @@ final class FleetText {
     }
 
     private static String firstProblem(ClusterRow row) {
-        Stream<String> diagnoses = row.tree().findings().stream()
-                .filter(finding -> !finding.severity().equals("info"))
-                .map(ClusterTree.Finding::code);
-        Stream<String> serverProblems = row.tree().members().stream()
-                .filter(member -> member.downtime().isEmpty())
-                .flatMap(member ->
-                        member.problems().stream().map(problem -> problem.replace('_', ' ') + ": " + member.key()));
-        return Stream.concat(diagnoses, serverProblems)
-                .findFirst()
-                .orElse(
-                        row.readinessState().equals("not_ready")
-                                ? row.readiness().path("sentence").asText()
-                                : row.leftBehindClusters().stream()
-                                        .findFirst()
-                                        .map(leftBehindCluster -> "not rejoined: "
-                                                + leftBehindCluster.path("name").asText())
-                                        .orElse(""));
+        List<Finding> problems = row.verdict().problems();
+        if (problems.isEmpty()) {
+            return "";
+        }
+        return (problems.size() == 1 ? "" : "(1 of " + problems.size() + ") ")
+                + problems.get(0).message();
     }
 
     String styledState(String state) {

@@ -19,7 +19,7 @@ final class FrameLayout {
               Up, Down, k, j     select or scroll
               PgUp, PgDn, g, G   page up, page down, go to the top, go to the end
               Left, Right        scroll long lines, which end in >
-              Enter              open the cluster: topology, readiness, recovery
+              Enter              open the cluster: findings, topology, readiness, recovery
               /                  search this view
               Esc                clear the search, or go back
               c, n               clusters, nodes
@@ -77,7 +77,7 @@ final class FrameLayout {
             case CLUSTER ->
                 filterBySearch(navigation
                         .findSelected(snapshot.clusters())
-                        .map(row -> clusterText.lines(row, width))
+                        .map(row -> clusterText.lines(row, snapshot.receivedAt(), width))
                         .orElse(List.of("This cluster is no longer known.", "Press Esc for the list.")));
             case NODES -> filterBySearch(fleetText.nodeTable(snapshot));
             case HELP -> filterBySearch(HELP);

@@ -3,6 +3,7 @@ package io.quorate.cli.top;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.quorate.cli.output.TerminalText;
+import io.quorate.cli.output.Verdict;
 import io.quorate.client.ClusterTree;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,12 +18,14 @@ import java.util.stream.Collectors;
  * The data from one poll of a node. All text is already escaped for the terminal.
  *
  * @param receivedAt when the response was received, by the client's clock
+ * @param verdict the worst severity of all, and the findings about Quorate itself
  * @param raft the Raft status, or the list of nodes if Raft is not enabled
  * @param clusters ordered worst first
  */
 record Snapshot(
         Instant receivedAt,
         String address,
+        Verdict verdict,
         JsonNode node,
         boolean recoveriesEnabled,
         JsonNode raft,
@@ -39,8 +42,9 @@ record Snapshot(
         for (JsonNode cluster : byOriginalCluster.getOrDefault("", List.of())) {
             ClusterTree tree = ClusterTree.of(cluster);
             rows.add(new ClusterRow(
-                    cluster.path("id").asText(""),
+                    cluster,
                     tree,
+                    Verdict.of(cluster),
                     summaries.getOrDefault(tree.name(), MissingNode.getInstance()),
                     latestRecovery(tree, fleet.path("recoveries")),
                     byOriginalCluster.getOrDefault(tree.name(), List.of())));
@@ -49,6 +53,7 @@ record Snapshot(
         return new Snapshot(
                 receivedAt,
                 TerminalText.escapeSingleLine(address),
+                Verdict.of(fleet),
                 fleet.path("node"),
                 fleet.path("recoveriesEnabled").asBoolean(),
                 escapeForTerminal(raft),

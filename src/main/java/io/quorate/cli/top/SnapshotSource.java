@@ -32,7 +32,7 @@ final class SnapshotSource {
 
     /**
      * The last Raft status. It supplies the addresses of the other members, which are tried if the given addresses
-     * fail.
+     * fail. Tokens are not sent to those addresses.
      */
     private JsonNode lastRaftStatus = MissingNode.getInstance();
 
@@ -79,7 +79,7 @@ final class SnapshotSource {
 
     private URI leaderOrCurrentEndpoint() {
         try {
-            return QuorateClient.await(newClient(settings.endpoints()).endpoint());
+            return QuorateClient.await(newClient(settings).endpoint());
         } catch (QuorateException.NoLeader e) {
             return currentEndpoint;
         }
@@ -100,7 +100,7 @@ final class SnapshotSource {
     }
 
     private Snapshot readFrom(URI endpoint) {
-        QuorateClient client = newClient(List.of(endpoint));
+        QuorateClient client = newClient(settings.forNode(endpoint));
         JsonNode fleet = QuorateClient.await(client.call(Call.read("v2/fleet"))).value();
         Instant receivedAt = clock.instant();
         return Snapshot.of(
@@ -132,15 +132,8 @@ final class SnapshotSource {
     }
 
     /** Creates a client that does not retry, because the next poll repeats the request anyway. */
-    private QuorateClient newClient(List<URI> endpoints) {
-        return QuorateClient.forOneQuestion(new ClientSettings(
-                endpoints,
-                settings.credentials(),
-                settings.tls(),
-                settings.connectTimeout(),
-                settings.leaderTimeout(),
-                READ_TIMEOUT,
-                settings.changeTimeout(),
-                Duration.ZERO));
+    private static QuorateClient newClient(ClientSettings settings) {
+        return QuorateClient.forOneQuestion(
+                settings.withReadTimeout(READ_TIMEOUT).withPatience(Duration.ZERO));
     }
 }

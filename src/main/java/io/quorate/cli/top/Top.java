@@ -60,7 +60,8 @@ public final class Top {
         lines.add("");
         Optional<ClusterRow> selectedCluster = navigation.findSelected(firstSnapshot.clusters());
         if (selectedCluster.isPresent()) {
-            lines.addAll(new ClusterText(plainStyle, isUnicode).lines(selectedCluster.get(), PLAIN_WIDTH));
+            lines.addAll(new ClusterText(plainStyle, isUnicode)
+                    .lines(selectedCluster.get(), firstSnapshot.receivedAt(), PLAIN_WIDTH));
         } else {
             lines.addAll(
                     firstSnapshot.clusters().isEmpty()

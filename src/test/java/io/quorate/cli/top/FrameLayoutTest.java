@@ -10,6 +10,7 @@ import io.quorate.client.JsonTree;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -21,9 +22,11 @@ class FrameLayoutTest {
     private final FrameLayout layout = new FrameLayout(new Style(false), /* isUnicode= */ true, navigation);
 
     private static String cluster(String id, String alias, String primary, String health) {
+        String severity = Map.of("healthy", "ok", "degraded", "warning", "failing", "critical")
+                .get(health);
         return """
-                {"id": "%s", "alias": "%s", "name": "%s", "primary": "%3$s", "health": "%s",
-                 "members": [{"key": "%3$s", "isReachable": true}]}""".formatted(id, alias, primary, health);
+                {"id": "%s", "alias": "%s", "name": "%s", "primary": "%3$s", "severity": "%s",
+                 "members": [{"key": "%3$s", "isReachable": true}]}""".formatted(id, alias, primary, severity);
     }
 
     private static String cluster(String alias, String health) {
@@ -35,7 +38,7 @@ class FrameLayoutTest {
                 Instant.EPOCH,
                 "node1:3000",
                 JsonTree.parse("""
-                        {"clusters": [%s], "recoveries": [{"alias": "recovering", "endedAt": null}]}""".formatted(String.join(",", clusters))),
+                        {"severity": "ok", "clusters": [%s], "recoveries": [{"alias": "recovering", "endedAt": null}]}""".formatted(String.join(",", clusters))),
                 JsonTree.parse("""
                         {"clusters": [{"cluster": "a-db:3306", "state": "ready"}, {"cluster": "b-db:3306", "state": "not_ready"}]}"""),
                 MissingNode.getInstance());
@@ -98,7 +101,7 @@ class FrameLayoutTest {
                 {"name": "old:3306", "members": [{"key": "old:3306"}], "leftBehind": {"primary": "a-db:3306"}}""");
 
         assertThat(aliases(frameAfterKeys(fleet))).containsExactly("a");
-        assertThat(frameAfterKeys(fleet).body().get(1)).contains("/2", "old:3306");
+        assertThat(frameAfterKeys(fleet).body().get(1)).contains("/2");
         assertThat(frameAfterKeys(fleet, KeyType.Enter).body()).anyMatch(line -> line.startsWith("old:3306"));
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cli.output.Style;
 import io.quorate.client.ClientSettings;
+import io.quorate.client.Credentials;
 import io.quorate.client.QuorateException;
 import io.quorate.client.ScriptedNode;
 import io.quorate.client.ScriptedNode.Reply;
@@ -70,6 +71,26 @@ class SnapshotSourceTest {
 
         stubNode(secondNode, "raft-1", true);
         assertThat(secondNode.address()).endsWith(source.read().address());
+    }
+
+    @Test
+    void sendsNoTokenToAnAddressThatANodeAdvertised() {
+        stubNode(firstNode, "raft-1", true);
+        stubNode(secondNode, "raft-1", true);
+        SnapshotSource source = new SnapshotSource(
+                ClientSettings.of(firstNode.address())
+                        .with(Credentials.apiToken("secret"))
+                        .with(Credentials.token("public:secret")),
+                InstantSource.fixed(Instant.EPOCH));
+        source.read();
+        firstNode.answer("v2/fleet", Reply.droppedConnection());
+        source.read();
+
+        assertThat(firstNode.requests())
+                .allMatch(request -> request.header("Authorization").isPresent());
+        assertThat(secondNode.requests())
+                .isNotEmpty()
+                .noneMatch(request -> request.headers().toString().contains("secret"));
     }
 
     @Test
