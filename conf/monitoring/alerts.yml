@@ -15,6 +15,26 @@ groups:
         annotations:
           summary: '{{ $labels.code }} in {{ $labels.cluster }} has not been recovered.'
 
+      - alert: QuorateFailoverBlocked
+        expr: max by (job, cluster) (quorate_cluster_findings{code="failover_blocked"} and on (job, instance) quorate_node_leader == 1) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: 'The primary of {{ $labels.cluster }} is down, and no failover can start. Run: quorate-client status {{ $labels.cluster }}'
+
+      - alert: QuorateFormerPrimaryWritable
+        expr: max by (job, cluster) (quorate_cluster_findings{code="fenced_server_writable"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'A former primary of {{ $labels.cluster }} accepts writes.'
+
+      - alert: QuorateErrantTransactions
+        expr: max by (job, cluster) (quorate_cluster_findings{code="errant_transactions", severity="warning"} and on (job, instance) quorate_node_leader == 1) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A server of {{ $labels.cluster }} has transactions that exist only there. Run: quorate-client status {{ $labels.cluster }}'
+
       - alert: QuorateRecoveryUnacknowledged
         expr: max by (job, cluster) (quorate_cluster_unacknowledged_recoveries) > 0
         labels: {severity: warning}
@@ -35,7 +55,7 @@ groups:
           summary: 'A recovery of {{ $labels.cluster }} is still running.'
 
       - alert: QuorateClusterNotReady
-        expr: max by (job, cluster) (quorate_cluster_ready and on (job, instance) quorate_node_leader == 1) == 0
+        expr: max by (job, cluster) (quorate_cluster_ready and on (job, instance) quorate_node_leader == 1) == 0 unless on (job, cluster) quorate_cluster_findings{code="failover_off"}
         for: 15m
         labels: {severity: warning}
         annotations:

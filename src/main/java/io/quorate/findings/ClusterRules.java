@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Applies all rules to one cluster. */
 final class ClusterRules {
@@ -21,6 +22,7 @@ final class ClusterRules {
         Optional<RecoveryRecord> primaryChange = facts.runningPrimaryChange();
         if (primaryChange.isPresent()) {
             findings.add(PrimaryFailureRules.whileRunning(facts, primaryChange.get()));
+            findings.addAll(unaffectedBy(facts, primaryChange.get()));
         } else {
             for (Member server : facts.topology().members()) {
                 if (!facts.isLeftBehind(server.key())) {
@@ -39,6 +41,19 @@ final class ClusterRules {
                     Actions.SHOW_NODES));
         }
         return findings;
+    }
+
+    /** The findings that a running failover or takeover does not cause. Dropping them would resolve their alerts. */
+    private static List<DraftFinding> unaffectedBy(ClusterFacts facts, RecoveryRecord recovery) {
+        Stream<DraftFinding> ofMembers = facts.topology().members().stream()
+                .filter(server -> !server.key().equals(recovery.failure().key()) && !facts.isLeftBehind(server.key()))
+                .flatMap(server -> ServerRules.lastingFindings(facts, server).stream());
+        Stream<DraftFinding> ofLeftBehind = facts.leftBehind().stream()
+                .filter(server -> server.status()
+                        .filter(status -> !status.recoveryUid().equals(recovery.uid()))
+                        .isPresent())
+                .flatMap(server -> LeftBehindRules.evaluate(facts, server).stream());
+        return Stream.concat(ofMembers, ofLeftBehind).toList();
     }
 
     private static Optional<DraftFinding> staleData(ClusterFacts facts) {

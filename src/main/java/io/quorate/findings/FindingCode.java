@@ -43,7 +43,7 @@ enum FindingCode {
     FAILOVER_NOT_READY(WARNING, "Automatic failover is on, but would not work if the primary failed now."),
     FAILOVER_OFF(INFO, "A filter, a policy or a downtime turns automatic failover off for the cluster."),
     FAILOVER_UNAVAILABLE(INFO, "The cluster cannot fail over, because the service has the finding `no_quorum`."),
-    RECOVERY_RUNNING(INFO, "A planned takeover, or a recovery other than a failover, is running."),
+    RECOVERY_RUNNING(INFO, "A takeover or another recovery is running. A warning if a takeover exceeds two minutes."),
     STRUCTURE_WARNING(INFO, "The topology has a structure warning, such as mixed binary log formats."),
 
     NO_QUORUM(CRITICAL, "The node has no leader or no healthy majority, so no failover is possible."),

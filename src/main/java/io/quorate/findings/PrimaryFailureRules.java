@@ -8,11 +8,13 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingAction.Failover;
 import io.quorate.model.findings.FindingAction.Kind;
+import io.quorate.model.findings.FindingSeverity;
 import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
 import io.quorate.recovery.plan.gate.RecoveryGate;
 import io.quorate.recovery.plan.readiness.ReadinessForecast;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
@@ -28,6 +30,9 @@ final class PrimaryFailureRules {
 
     /** A recovery starts even if these checks fail, because it repeats them with fresh probes. */
     private static final Set<Gate> GATES_CHECKED_BY_RECOVERY = EnumSet.of(Gate.SUCCESSOR, Gate.PRIVILEGES, Gate.HOOKS);
+
+    /** A takeover that runs for longer is a warning, because the primary is probably read-only in the meantime. */
+    private static final Duration USUAL_DURATION = Duration.ofMinutes(2);
 
     private PrimaryFailureRules() {}
 
@@ -47,6 +52,10 @@ final class PrimaryFailureRules {
                             FindingCode.RECOVERY_RUNNING,
                             (isTakeover ? "A planned takeover" : "A failover") + " is replacing the primary " + failed,
                             Actions.followRecovery(recovery))
+                    .withSeverity(
+                            facts.now().isAfter(recovery.startedAt().plus(USUAL_DURATION))
+                                    ? FindingSeverity.WARNING
+                                    : FindingSeverity.INFO)
                     .withSubject(facts.cluster().name())
                     .withSince(start);
         }

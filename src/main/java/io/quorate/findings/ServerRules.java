@@ -15,6 +15,7 @@ import io.quorate.model.ThreadState;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingSeverity;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.readmodel.ErrantServers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,6 +45,17 @@ final class ServerRules {
 
     static List<DraftFinding> evaluate(ClusterFacts facts, Member server) {
         return new ServerRules(facts, server).evaluate();
+    }
+
+    /** Only the findings that do not come and go while a recovery changes the topology. */
+    static List<DraftFinding> lastingFindings(ClusterFacts facts, Member server) {
+        ServerRules rules = new ServerRules(facts, server);
+        Optional<DraftFinding> unreachable = server.observation()
+                .failure()
+                .map(failure -> rules.unreachableReplica().withSince(facts.unreachableSince(server)));
+        return Stream.concat(
+                        unreachable.stream(), errantTransactions(facts, server).map(rules::asInfoIfExcluded).stream())
+                .toList();
     }
 
     private List<DraftFinding> evaluate() {
@@ -255,12 +267,17 @@ final class ServerRules {
                     (ErrantServers.isCountExact(errant) ? "" : "At least ")
                             + Plurals.of(count, "transaction exists", "transactions exist") + " only on "
                             + server.key(),
-                    Actions.command(
-                            Kind.EXPORT_TRANSACTIONS,
-                            "Export the transactions and review them before you repair or rebuild the server.",
-                            "export-transactions",
-                            server.key()));
+                    exportAction(server.key(), errant));
         });
+    }
+
+    /** Quorate cannot export MariaDB's transactions. */
+    private static FindingAction exportAction(InstanceKey server, GtidSet errant) {
+        String purpose = " and review them before you repair or rebuild the server.";
+        return errant.fold(
+                mysql -> Actions.command(
+                        Kind.EXPORT_TRANSACTIONS, "Export the transactions" + purpose, "export-transactions", server),
+                mariaDb -> Actions.showServer("Read the transactions with mariadb-binlog" + purpose));
     }
 
     private List<DraftFinding> structureWarnings() {

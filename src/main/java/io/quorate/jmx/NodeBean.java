@@ -11,10 +11,6 @@ import org.jspecify.annotations.Nullable;
 /** Exposes this node's status from the read model, and its operations, over JMX. */
 record NodeBean(ReadModel model, FindingQueries findings, JmxOperations operations) implements NodeMXBean {
 
-    NodeBean(ReadModel model, JmxOperations operations) {
-        this(model, FindingQueries.NONE, operations);
-    }
-
     @Override
     public String getHostname() {
         return model.node().hostname();

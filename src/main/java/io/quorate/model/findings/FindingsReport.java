@@ -2,7 +2,9 @@ package io.quorate.model.findings;
 
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -24,10 +26,15 @@ public record FindingsReport(Instant at, boolean isComplete, List<Finding> servi
         }
     }
 
-    /** The service's findings, followed by those of each cluster. */
+    /**
+     * The service's findings, followed by those of each cluster. Each ID occurs once, even while a server that moves is
+     * briefly in two topologies.
+     */
     public List<Finding> all() {
-        return Stream.concat(service.stream(), clusters.stream().flatMap(cluster -> cluster.findings().stream()))
-                .toList();
+        Map<String, Finding> findingsById = new LinkedHashMap<>();
+        Stream.concat(service.stream(), clusters.stream().flatMap(cluster -> cluster.findings().stream()))
+                .forEach(finding -> findingsById.putIfAbsent(finding.id(), finding));
+        return List.copyOf(findingsById.values());
     }
 
     /** The worst severity of the service and the clusters. */

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.findings;
+
+import org.jspecify.annotations.NullMarked;
