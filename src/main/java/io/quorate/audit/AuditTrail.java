@@ -4,9 +4,11 @@ import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.statemachine.AuditChange;
 import io.quorate.statemachine.AuditChange.Entry;
+import io.quorate.statemachine.Formats;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -70,7 +72,13 @@ public final class AuditTrail implements Audit {
 
     @Override
     public void record(String type, Optional<InstanceKey> key, String requester, String message) {
-        Entry entry = new Entry(clock.instant(), type, key, requester, message);
+        record(type, key, requester, message, Map.of());
+    }
+
+    @Override
+    public void record(
+            String type, Optional<InstanceKey> key, String requester, String message, Map<String, String> arguments) {
+        Entry entry = new Entry(clock.instant(), type, key, requester, message, arguments);
         if (isReplicated && logQueue.add(entry)) {
             proposeNextBatch();
         }
@@ -84,7 +92,10 @@ public final class AuditTrail implements Audit {
         if (batch.isEmpty()) {
             return;
         }
-        log.propose(new AuditChange.RecordAudits(batch)).whenComplete((outcome, failure) -> {
+        List<Entry> entries = log.supports(Formats.V4)
+                ? batch
+                : batch.stream().map(Entry::withoutArguments).toList();
+        log.propose(new AuditChange.RecordAudits(entries)).whenComplete((outcome, failure) -> {
             if (failure != null) {
                 LOG.warn("{} audit records were not stored: {}", batch.size(), messageOf(failure));
             }

@@ -48,9 +48,10 @@ final class AuditSummary {
 
     String text() {
         return operation(request)
-                .map(this::describeOperation)
-                .or(() -> request.action().map(this::describeAction))
-                .orElseGet(this::describeOtherRecord);
+                        .map(this::describeOperation)
+                        .or(() -> request.action().map(this::describeAction))
+                        .orElseGet(this::describeOtherRecord)
+                + request.tokenNote();
     }
 
     /** The description of the requested operation, such as "relocate db2:3306 below db3:3306". */

@@ -17,15 +17,18 @@ import java.util.regex.Pattern;
  *
  * @param action empty if the record's type is not an {@link AuditAction}
  * @param arguments the request's arguments under their API v2 names, as far as they were recorded
- * @param message the record's message, without the prefix that marks a failure
+ * @param message the record's message, without the prefix that marks a failure, and without the token note
+ * @param tokenNote the end of the message, which names the API token that the caller used; empty if there is none
  */
 record AuditedRequest(
         AuditRecord record,
         Optional<AuditAction> action,
         Map<String, String> arguments,
         boolean isFailure,
-        String message) {
+        String message,
+        String tokenNote) {
 
+    private static final Pattern TOKEN_NOTE = Pattern.compile(" \\(API token [^()]*\\)$");
     private static final String FAILURE_PREFIX = "failed: ";
     private static final JsonFactory JSON = new JsonFactory();
 
@@ -57,7 +60,9 @@ record AuditedRequest(
 
     static AuditedRequest of(AuditRecord record) {
         boolean isFailure = record.message().startsWith(FAILURE_PREFIX);
-        String message = record.message().substring(isFailure ? FAILURE_PREFIX.length() : 0);
+        String text = record.message().substring(isFailure ? FAILURE_PREFIX.length() : 0);
+        Matcher tokenNote = TOKEN_NOTE.matcher(text);
+        String message = tokenNote.find() ? text.substring(0, tokenNote.start()) : text;
         Map<String, String> arguments = new HashMap<>();
         if (!isFailure && isV2(record)) {
             readV2Arguments(message, arguments);
@@ -65,7 +70,13 @@ record AuditedRequest(
             readV1Arguments(message, arguments);
         }
         arguments.putAll(record.arguments());
-        return new AuditedRequest(record, AuditAction.ofAuditType(record.type()), arguments, isFailure, message);
+        return new AuditedRequest(
+                record,
+                AuditAction.ofAuditType(record.type()),
+                arguments,
+                isFailure,
+                message,
+                text.substring(message.length()));
     }
 
     static boolean isV2(AuditRecord record) {

@@ -5,6 +5,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
+import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.readmodel.SuccessorChain;
 import io.quorate.statemachine.RecoveryHistory;
 import java.time.Instant;
@@ -69,9 +70,7 @@ final class ClusterLocator {
 
     /** A former primary or a lost replica forms a topology of its own, but still counts as part of its cluster. */
     ClusterView owner(ClusterView topology) {
-        return topology.leftBehindStatus()
-                .flatMap(status -> view.clusterOf(status.primary()))
-                .orElse(topology);
+        return LeftBehindServers.owningCluster(view, topology).orElse(topology);
     }
 
     /** A former primary that was forgotten counts as part of its successor's cluster. */

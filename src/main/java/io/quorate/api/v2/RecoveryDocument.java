@@ -186,11 +186,6 @@ public record RecoveryDocument(
         }
     }
 
-    /** For a caller that has no steps; {@code writeOutageMillis} is then null. */
-    public static RecoveryDocument of(RecoveryRecord recovery) {
-        return of(recovery, List.of());
-    }
-
     /** @param steps the recovery's steps, oldest first */
     public static RecoveryDocument of(RecoveryRecord recovery, List<RecoveryStep> steps) {
         return new RecoveryDocument(
