@@ -12,6 +12,7 @@ import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Reply;
 import io.quorate.http.v2.RequestFields;
+import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.Downtimes;
 import io.quorate.service.FleetLookup;
@@ -79,7 +80,11 @@ record InstanceDowntimeResource(FleetLookup fleet, Downtimes downtimes) {
     }
 
     private Optional<DowntimeDocument> downtime(InstanceKey key) {
-        return downtimes.downtime(fleet.state(), key).map(DowntimeDocument::of);
+        return downtimes.downtime(fleet.state(), key).map(this::document);
+    }
+
+    private DowntimeDocument document(Downtime downtime) {
+        return DowntimeDocument.of(downtime, downtimes.warnings(downtime.key()));
     }
 
     private Optional<MaintenanceDocument> maintenance(InstanceKey key) {
@@ -90,7 +95,7 @@ record InstanceDowntimeResource(FleetLookup fleet, Downtimes downtimes) {
         Downtimes.Period period = RequestFields.period(call, fleet);
         return call.resolveInstanceIfUnchanged(fleet, this::downtime)
                 .thenCompose(key -> downtimes.begin(call, key, period))
-                .thenApply(result -> Reply.of(DowntimeDocument.of(result)));
+                .thenApply(result -> Reply.of(document(result)));
     }
 
     private CompletionStage<Reply> endDowntime(Call call) {
