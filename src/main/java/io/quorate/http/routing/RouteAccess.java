@@ -91,7 +91,12 @@ public enum RouteAccess {
     }
 
     public static RouteAccess of(EndpointTable.Endpoint endpoint) {
-        return BY_ROUTE_NAME.getOrDefault(nameOf(endpoint), endpoint.requiresWriteAccess() ? ADMIN : ANY_ROLE);
+        RouteAccess access = BY_ROUTE_NAME.getOrDefault(nameOf(endpoint), ADMIN);
+        // In API v1, a read and a change can have the same name.
+        if (endpoint.requiresWriteAccess()) {
+            return access == PUBLIC ? ADMIN : access;
+        }
+        return access.needsCredentials() ? ANY_ROLE : access;
     }
 
     /** In API v1 the first path element. In API v2 the method and the path without parameters. */
