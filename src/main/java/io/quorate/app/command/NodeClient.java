@@ -39,9 +39,9 @@ final class NodeClient {
     @Option(
             names = "--user",
             paramLabel = "NAME:PASSWORD",
-            description =
-                    "Credentials for basic authentication. Default: QUORATE_AUTH_USER and QUORATE_AUTH_PASSWORD, or "
-                            + "ORCHESTRATOR_AUTH_USER and ORCHESTRATOR_AUTH_PASSWORD.")
+            description = "Credentials for basic authentication. Default: the API token in QUORATE_TOKEN, or "
+                    + "QUORATE_AUTH_USER and QUORATE_AUTH_PASSWORD, or "
+                    + "ORCHESTRATOR_AUTH_USER and ORCHESTRATOR_AUTH_PASSWORD.")
     private Optional<String> user = Optional.empty();
 
     @Option(
@@ -178,8 +178,17 @@ final class NodeClient {
     Optional<Credentials> credentials() {
         return user.map(NodeClient::parseBasicCredentials)
                 .or(() -> Endpoints.credentials(configuredUrl()))
+                .or(NodeClient::apiTokenFromEnvironment)
                 .or(() -> credentialsFromEnvironment("QUORATE"))
                 .or(() -> credentialsFromEnvironment("ORCHESTRATOR"));
+    }
+
+    /** A value with a colon is an access token of the method {@code token}, which these commands do not use. */
+    private static Optional<Credentials> apiTokenFromEnvironment() {
+        return Optional.ofNullable(System.getenv("QUORATE_TOKEN"))
+                .map(String::strip)
+                .filter(token -> !token.isEmpty() && !token.contains(":"))
+                .map(Credentials::apiToken);
     }
 
     private static Credentials parseBasicCredentials(String userAndPassword) {
