@@ -6,6 +6,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.users.Role;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
+import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.ClusterChange;
 import io.quorate.statemachine.FleetChange;
@@ -177,8 +178,7 @@ public record Authorizer(FleetLookup fleet) {
 
     /** A former primary or lost replica still belongs to the cluster that it was part of. */
     private String owningAlias(ClusterView cluster) {
-        return cluster.leftBehindStatus()
-                .flatMap(status -> fleet.view().clusterOf(status.primary()))
+        return LeftBehindServers.owningCluster(fleet.view(), cluster)
                 .orElse(cluster)
                 .alias();
     }

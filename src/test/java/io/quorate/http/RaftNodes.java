@@ -49,12 +49,18 @@ final class RaftNodes implements AutoCloseable {
     }
 
     private final OperationsFactory operationsFactory;
+    private final Authentication authentication;
 
     RaftNodes(Path folder, int count) {
         this(folder, count, (system, log, address) -> OperationCommands.NONE);
     }
 
     RaftNodes(Path folder, int count, OperationsFactory operationsFactory) {
+        this(folder, count, operationsFactory, Authentication.NONE);
+    }
+
+    RaftNodes(Path folder, int count, OperationsFactory operationsFactory, Authentication authentication) {
+        this.authentication = authentication;
         this.operationsFactory = operationsFactory;
         List<String> addresses = IntStream.range(0, count)
                 .mapToObj(i -> "127.0.0.1:" + FreePort.allocate())
@@ -139,7 +145,11 @@ final class RaftNodes implements AutoCloseable {
                 Optional.of(new LocalMember(log, address, address, 10_008, Optional.empty())),
                 Audit.NONE);
         Ports ports = basePorts.withFindings(new LiveFindings(basePorts, () -> FindingSettings.DEFAULTS));
-        return HttpServer.start(system, HttpSettingsFixtures.onLoopback(httpPort), ports, Telemetry.NONE);
+        return HttpServer.start(
+                system,
+                HttpSettingsFixtures.withAuthentication(HttpSettingsFixtures.onLoopback(httpPort), authentication),
+                ports,
+                Telemetry.NONE);
     }
 
     /** Terminates the node's actor system and removes the node from {@link #members()}. */

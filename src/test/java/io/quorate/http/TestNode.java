@@ -99,7 +99,8 @@ public final class TestNode implements AutoCloseable {
             InstantSource.fixed(NOW)));
     public final FakeOperations operations = new FakeOperations();
     public final Ports ports;
-    private final RootHandler rootHandler;
+    private volatile RootHandler rootHandler;
+    private volatile Instant now = NOW;
     private final Instant startedAt;
     private volatile Optional<String> healthProblem = Optional.empty();
 
@@ -160,7 +161,7 @@ public final class TestNode implements AutoCloseable {
                 recovery,
                 operations,
                 new FakeHostResolver(),
-                InstantSource.fixed(NOW),
+                () -> now,
                 localMember,
                 isAudited ? audit() : Audit.NONE);
         ports = basePorts.withFindings(new LiveFindings(basePorts, () -> FindingSettings.DEFAULTS));
@@ -168,6 +169,17 @@ public final class TestNode implements AutoCloseable {
         publishUnanalyzed(readModel, SampleServers.paymentsTopology());
         rootHandler = new RootHandler(system, settings, ports, Telemetry.NONE);
         rootHandler.events().start();
+    }
+
+    /** Applies the settings as a configuration reload does. */
+    public TestNode reload(HttpSettings settings) {
+        rootHandler = rootHandler.withSettings(settings);
+        return this;
+    }
+
+    /** Advances the clock of the {@link #ports}. The read model's clock stays at {@link #NOW}. */
+    public void advanceClock(Duration duration) {
+        now = now.plus(duration);
     }
 
     /** Registers a server that answered a probe, as the supervisors do. */
@@ -276,6 +288,7 @@ public final class TestNode implements AutoCloseable {
     static final class FakeRecovery implements RecoveryCommands {
         private final ReadinessQueries readinessQueries;
         boolean skippedHooks;
+        final List<InstanceKey> recoveredServers = new CopyOnWriteArrayList<>();
 
         /** The dry-run flag of each requested takeover, in order. */
         final List<Boolean> takeoverDryRunFlags = new CopyOnWriteArrayList<>();
@@ -314,6 +327,7 @@ public final class TestNode implements AutoCloseable {
         public CompletionStage<ManualRecoveryResult> recover(
                 InstanceKey failedServer, Optional<InstanceKey> candidate, boolean skipHooks) {
             skippedHooks = skipHooks;
+            recoveredServers.add(failedServer);
             if (failedServer.host().equals("pay1")) {
                 return CompletableFuture.completedFuture(
                         new ManualRecoveryResult(Optional.empty(), "Recovery not attempted: pay1:3306 is healthy"));

@@ -108,7 +108,7 @@ public final class RootHandler {
     }
 
     /** Returns a handler with the new settings that keeps this handler's shared resources. */
-    RootHandler withSettings(HttpSettings newSettings) {
+    public RootHandler withSettings(HttpSettings newSettings) {
         sharedResources.events().updateSettings(newSettings);
         sharedResources.users().updateSettings(newSettings);
         return new RootHandler(system, newSettings, ports, sharedResources, metrics.telemetry());

@@ -11,7 +11,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 
 /** Starts, verifies and ends {@link UserSession sessions}. Thread-safe. */
 public final class UserSessions {
@@ -23,7 +22,7 @@ public final class UserSessions {
     private final Executor delayedExecutor;
 
     /** The sign-outs on this node. They apply here at once, even if the replicated log is unavailable. */
-    private final AtomicReference<UserState> localSignOuts = new AtomicReference<>(UserState.EMPTY);
+    private volatile UserState localSignOuts = UserState.EMPTY;
 
     private final AtomicBoolean isRetryScheduled = new AtomicBoolean();
 
@@ -43,7 +42,7 @@ public final class UserSessions {
     public Optional<UserSession> find(String cookieValue, UserDirectory directory) {
         return UserSession.fromCookieValue(cookieValue, directory)
                 .filter(session -> clock.instant().isBefore(session.expiresAt()))
-                .filter(session -> !isEnded(session, localSignOuts.get()) && !isEnded(session, replicatedState()));
+                .filter(session -> !isEnded(session, localSignOuts) && !isEnded(session, replicatedState()));
     }
 
     /**
@@ -51,11 +50,16 @@ public final class UserSessions {
      * is unavailable, the sign-out is proposed again until it is stored.
      */
     public CompletionStage<Void> end(UserSession session) {
-        localSignOuts.updateAndGet(signOuts -> signOuts.withoutExpired(clock.instant())
-                .withEndedSession(session.user().id(), session.id(), session.expiresAt()));
+        endLocally(session);
         return propose(new UserChange.EndSession(session.user().id(), session.id(), session.expiresAt()))
                 .toCompletableFuture()
                 .completeOnTimeout(null, SIGN_OUT_WAIT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private synchronized void endLocally(UserSession session) {
+        localSignOuts = localSignOuts
+                .withoutExpired(clock.instant())
+                .withEndedSession(session.user().id(), session.id(), session.expiresAt());
     }
 
     private CompletionStage<Void> propose(UserChange.EndSession signOut) {
@@ -71,7 +75,7 @@ public final class UserSessions {
         isRetryScheduled.set(false);
         UserState replicated = replicatedState();
         localSignOuts
-                .updateAndGet(signOuts -> signOuts.withoutExpired(clock.instant()))
+                .withoutExpired(clock.instant())
                 .signOuts()
                 .forEach((userId, ofUser) -> ofUser.expiryBySessionId().forEach((sessionId, expiresAt) -> {
                     if (!replicated.isSessionEnded(userId, sessionId, expiresAt)) {

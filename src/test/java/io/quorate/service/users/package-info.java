@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.service.users;
+
+import org.jspecify.annotations.NullMarked;
