@@ -27,7 +27,8 @@ record AlertsCommand(CommandArguments arguments, OutputMode mode, Style style) {
                 .valueStream()
                 .toList();
         if (results.isEmpty()) {
-            throw new CommandFailedException("No alert was sent, because the node's configuration has no receivers");
+            throw new CommandFailedException(
+                    "No alert was sent, because no receiver is configured; set AlertReceivers");
         }
         return new CommandResult(
                 Tables.list(results, COLUMNS, mode, style),

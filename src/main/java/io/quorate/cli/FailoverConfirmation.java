@@ -1,7 +1,6 @@
 package io.quorate.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.cli.output.FindingsText;
 import io.quorate.cli.output.TerminalText;
 import io.quorate.client.Call;
 import io.quorate.client.PendingFailover;
@@ -53,7 +52,7 @@ final class FailoverConfirmation {
         List<String> notices;
         try {
             notices = failoversStartedBy(command.name()).stream()
-                    .map(pending -> pending.cluster() + ": " + FindingsText.failoverSentence(pending.failover()))
+                    .map(FailoverConfirmation::notice)
                     .toList();
         } catch (QuorateException e) {
             // An older node cannot tell, and wrong credentials make the command itself fail.
@@ -66,6 +65,11 @@ final class FailoverConfirmation {
         if (asks && !notices.isEmpty() && !userAgrees()) {
             throw new CommandFailedException("Cancelled; nothing was changed");
         }
+    }
+
+    private static String notice(PendingFailover pending) {
+        return pending.cluster() + ": This fails " + pending.failover().from() + " over"
+                + pending.failover().to().map(successor -> " to " + successor).orElse("") + " now.";
     }
 
     private boolean userAgrees() {

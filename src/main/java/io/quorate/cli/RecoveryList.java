@@ -26,7 +26,7 @@ record RecoveryList(QuorateClient client, Optional<String> cluster) {
         return new Answer(cluster.isEmpty() ? read("audit-recovery") : entriesOf(readV2Recoveries()));
     }
 
-    /** Returns the entries with the fields {@code writeOutageMillis} and {@code isPlanned} of API v2 added. */
+    /** Returns the entries with the fields {@code writeOutageMillis} and {@code label} of API v2 added. */
     Answer forTable() {
         JsonNode recoveries = readV2Recoveries();
         JsonNode entries = cluster.isEmpty() ? read("audit-recovery") : entriesOf(recoveries);
@@ -34,7 +34,7 @@ record RecoveryList(QuorateClient client, Optional<String> cluster) {
             for (JsonNode recovery : recoveries) {
                 if (recovery.path("uid").equals(entry.path("UID")) && entry instanceof ObjectNode fields) {
                     fields.set("writeOutageMillis", recovery.get("writeOutageMillis"));
-                    fields.set("isPlanned", recovery.get("isPlanned"));
+                    fields.set("label", recovery.get("label"));
                 }
             }
         }

@@ -39,7 +39,7 @@ record StatusCommand(CommandArguments arguments, OutputMode mode, Style style) {
             report = QuorateClient.await(
                     arguments.namedCluster().map(findings::report).orElseGet(findings::report));
         } catch (QuorateException e) {
-            return unknown(OldNodes.isUnknownPath(e) ? Verdict.OLD_NODE : ClientMain.errorMessage(e));
+            return unknown(ClientMain.errorMessage(e));
         }
         if (report.severity() == Severity.UNKNOWN) {
             return unknown("the node's response has no severity that this client knows");

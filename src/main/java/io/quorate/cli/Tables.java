@@ -250,11 +250,12 @@ final class Tables {
                 : recoversIntermediates ? "intermediate" : "nothing";
     }
 
-    /** Prefers the operator's command to the analysis code, because the primary may have been healthy. */
+    /**
+     * An older node sends no label. The operator's command is then preferred to the analysis code, because the primary
+     * may have been healthy.
+     */
     private static String recoveryReason(JsonNode recovery) {
-        return recovery.path("isPlanned").asBoolean()
-                ? "planned takeover"
-                : firstNonEmpty(recovery.path("AnalysisEntry"), "CommandHint", "Analysis");
+        return recovery.path("label").asText(firstNonEmpty(recovery.path("AnalysisEntry"), "CommandHint", "Analysis"));
     }
 
     private static String recoveryState(JsonNode recovery) {

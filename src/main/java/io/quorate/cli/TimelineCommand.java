@@ -70,8 +70,7 @@ record TimelineCommand(CommandArguments arguments, OutputMode mode, Style style)
 
     private static String eventText(JsonNode entry) {
         JsonNode outage = entry.path("writeOutageMillis");
-        return (entry.path("isFailure").asBoolean() ? "FAILED: " : "")
-                + entry.path("summary").asText()
+        return entry.path("summary").asText()
                 + (outage.isNumber() ? " (writes unavailable for " + TimeText.outage(outage.asLong()) + ")" : "");
     }
 }

@@ -33,7 +33,7 @@ public final class WarmUp {
     private static final String FINDINGS_JSON = """
         {"now":"2026-03-01T10:00:25.5Z","severity":"info","service":[],"clusters":[{"alias":"shop","findings":[\
         {"severity":"info","cluster":"shop","message":"m","since":"2026-03-01T10:00:00Z",\
-        "action":{"description":"d","command":"c","failover":{"from":"db1:3306","to":"db2:3306"}}},\
+        "action":{"description":"d","command":"c"}},\
         {"severity":"warning","isSilenced":true,"message":"m"}]}]}\
         """;
 

@@ -75,11 +75,11 @@ class HistoryCommandsTest {
                 .answer("audit-recovery/uid/u7", entries)
                 .answer(
                         "v2/clusters/shop/recoveries?limit=20",
-                        "{\"items\":[{\"uid\":\"u7\",\"isPlanned\":true,\"writeOutageMillis\":4250}]}");
+                        "{\"items\":[{\"uid\":\"u7\",\"label\":\"Planned takeover\",\"writeOutageMillis\":4250}]}");
 
         assertThat(client.run("recoveries shop")).isEqualTo(client.run("recoveries"));
         assertThat(client.run("recoveries shop --output table").stdout())
-                .containsPattern("4\\.3 s +db1:3306 +planned takeover")
+                .containsPattern("4\\.3 s +db1:3306 +Planned takeover")
                 .doesNotContain("DeadMaster");
     }
 }

@@ -19,7 +19,7 @@ class VerdictCommandsTest {
     private static final String BLOCKED = """
             {"severity":"critical","cluster":"pay","server":"pay1:3306","message":"The failover is blocked.",
              "since":"2026-03-01T10:00:00Z","action":{"description":"Acknowledge the earlier recovery.",
-             "command":"quorate-client ack-recovery 7 --reason reviewed","failover":{"from":"pay1:3306","to":"pay2:3306"}}}""";
+             "command":"quorate-client ack-recovery 7 --reason reviewed"}}""";
     private static final String FENCE = """
             {"severity":"warning","cluster":"shop","server":"old:3306","message":"The fence is not confirmed.",
              "since":"2026-03-01T07:00:00Z","action":{"description":"Shut it down.","command":null,"failover":null}}""";
@@ -48,7 +48,6 @@ class VerdictCommandsTest {
                 CRITICAL  pay  for 25 s, since 2026-03-01 10:00:00 UTC
                   The failover is blocked.
                   To do: Acknowledge the earlier recovery.
-                  This fails pay1:3306 over to pay2:3306 now.
                     quorate-client ack-recovery 7 --reason reviewed
 
                 WARNING  shop  for 3 h 0 min, since 2026-03-01 07:00:00 UTC

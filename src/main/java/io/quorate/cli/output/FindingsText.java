@@ -1,7 +1,6 @@
 package io.quorate.cli.output;
 
 import io.quorate.cli.output.Style.Tone;
-import io.quorate.client.Failover;
 import io.quorate.client.Finding;
 import io.quorate.client.Severity;
 import java.time.Duration;
@@ -55,19 +54,12 @@ public final class FindingsText {
                         .orElse("");
     }
 
+    /** If the action starts a failover, its description says so. */
     private void addAction(List<String> lines, Finding.Action action) {
         if (!action.description().isEmpty()) {
             lines.addAll(Paragraph.lines("  To do: ", action.description(), width));
         }
-        action.failover()
-                .ifPresent(failover -> lines.add("  " + style.paint(failoverSentence(failover), Tone.WARNING)));
         // The command is never wrapped, so that it can be copied.
         action.command().ifPresent(command -> lines.add("    " + style.paint(command, Tone.INFO)));
-    }
-
-    /** Announces that an action starts the failover. */
-    public static String failoverSentence(Failover failover) {
-        return "This fails " + failover.from() + " over"
-                + failover.to().map(successor -> " to " + successor).orElse("") + " now.";
     }
 }

@@ -79,12 +79,9 @@ final class ClusterText {
 
     private List<String> recoveryLines(JsonNode recovery, int maxSteps, int width) {
         List<String> lines = new ArrayList<>();
-        boolean isPlanned = recovery.path("isPlanned").asBoolean();
-        String title = (isPlanned ? "Planned takeover " : "Recovery ")
-                + recovery.path("id").asText();
-        String cause = isPlanned ? "from " : recovery.path("analysis").asText() + " on ";
-        lines.add(style.paint(title, Tone.BOLD) + "  " + outcomeText(recovery) + "  " + cause
-                + recovery.path("failed").asText());
+        String label = recovery.path("label").asText(recovery.path("analysis").asText());
+        lines.add(style.paint("Recovery " + recovery.path("id").asText(), Tone.BOLD) + "  " + outcomeText(recovery)
+                + "  " + label + ": " + recovery.path("failed").asText());
         lines.add("  started: " + recovery.path("startedAt").asText());
         lines.addAll(paragraph("  successor: ", recovery.path("successor"), width));
         recovery.path("lostReplicas").forEach(replica -> lines.addAll(paragraph("  lost replica: ", replica, width)));
@@ -103,9 +100,8 @@ final class ClusterText {
             return style.paint("running", Tone.INFO);
         }
         JsonNode outage = recovery.path("writeOutageMillis");
-        boolean needsAcknowledgement = !recovery.path("isAcknowledged").asBoolean()
-                && !(recovery.path("isPlanned").asBoolean()
-                        && recovery.path("isSuccessful").asBoolean());
+        boolean needsAcknowledgement = recovery.path("needsAcknowledgement")
+                .asBoolean(!recovery.path("isAcknowledged").asBoolean());
         return (recovery.path("isSuccessful").asBoolean()
                         ? style.paint("succeeded", Tone.GOOD)
                         : style.paint("failed", Tone.BAD))
