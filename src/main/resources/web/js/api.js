@@ -25,6 +25,11 @@ export function withQuery(base, query) {
     return given.length === 0 ? base : `${base}?${given.join("&")}`;
 }
 
+/** @param {string} next the link to the next page of a list */
+export function cursorOf(next) {
+    return new URL(next, location.href).searchParams.get("cursor") ?? next;
+}
+
 /** @type {(request: Request, requestId?: string) => Promise<Resource>} */
 export async function send({ method, path, body }, requestId) {
     // The browser would resolve such a name, and the request would reach the parent resource.

@@ -5,6 +5,7 @@ import { findServer } from "./clusters.js";
 import { takeover } from "./commands/cluster.js";
 import { move, takeSource } from "./commands/operations.js";
 import { shortName } from "./format.js";
+import { mayOperate } from "./permissions.js";
 
 const THRESHOLD_PX = 6;
 
@@ -15,7 +16,7 @@ export function enableDragging(store, dialogs) {
         const origin = /** @type {Element} */ (down.target);
         const found = findServer(state, origin.closest("[data-key]")?.getAttribute("data-key") ?? "");
         const isMouse = down.button === 0 && down.pointerType !== "touch";
-        if (found && isMouse && state.session.mayWrite && found.server.key !== found.cluster.primary) {
+        if (found && isMouse && mayOperate(state, found.cluster) && found.server.key !== found.cluster.primary) {
             track(down, found.cluster, found.server, dialogs);
         }
     });

@@ -1,5 +1,6 @@
 /** What each message of the server does to the page's state. Pure but for the numbers of log entries. */
 import { clusterChanges } from "./changes.js";
+import { TONES } from "./health.js";
 
 const LOG_LENGTH = 200;
 
@@ -83,7 +84,7 @@ const APPLY = {
             kind: "failing",
             at: detection.at,
             cluster: detection.cluster,
-            text: `${detection.analysis} on ${detection.server}: ${detection.sentence}`,
+            text: `failure of ${detection.server} detected: ${detection.sentence}`,
             isSerious: true,
         });
     },
@@ -117,6 +118,14 @@ const APPLY = {
         state.leadership = { leader, isLeader: leader !== null && leader === state.node?.name };
     },
 
+    serviceFindings(state, findings, entries) {
+        const known = new Set(state.serviceFindings.map((finding) => finding.id));
+        for (const { severity, message } of findings.filter((finding) => !known.has(finding.id))) {
+            entries.push({ kind: TONES[severity], cluster: "", text: message, isSerious: severity === "critical" });
+        }
+        state.serviceFindings = findings;
+    },
+
     log(state, entry, entries) {
         entries.push(entry);
     },
@@ -141,6 +150,7 @@ function applySnapshot(state, fleet, entries) {
         loaded: true,
         clusters,
         node: fleet.node,
+        serviceFindings: fleet.serviceFindings,
         leadership: fleet.leadership,
         recoveriesEnabled: fleet.recoveriesEnabled,
     });
@@ -161,7 +171,7 @@ function recoveryChanges(before, after) {
     const cluster = after.clusterAlias || after.cluster;
     const entries = [];
     if (before === null) {
-        const text = `recovery of ${after.failed} started: ${after.analysis}`;
+        const text = `${after.isPlanned ? "planned takeover from" : "recovery of"} ${after.failed} started`;
         entries.push({ kind: "recovering", at: after.startedAt, cluster, text, isSerious: true });
     }
     if ((before === null || before.endedAt === null) && after.endedAt !== null) {
@@ -179,7 +189,8 @@ function recoveryChanges(before, after) {
 /** How a recovery ended, without a full stop. */
 export function endSentence(recovery) {
     if (!recovery.successful) {
-        return `recovery of ${recovery.failed} failed${recovery.errors[0] ? `: ${recovery.errors[0]}` : ""}`;
+        const subject = recovery.isPlanned ? "planned takeover from" : "recovery of";
+        return `${subject} ${recovery.failed} failed${recovery.errors[0] ? `: ${recovery.errors[0]}` : ""}`;
     }
     return recovery.successor
         ? `${recovery.successor} replaced ${recovery.failed}`

@@ -90,6 +90,12 @@ export function sentence(text) {
     return text.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase());
 }
 
+/** An analysis code as the node's labels spell it: "dead_primary" becomes "Dead primary". */
+export function codeLabel(code) {
+    const words = code.replace("semi_sync", "semi-sync").replace("co_primary", "co-primary").replaceAll("_", " ");
+    return words.charAt(0).toUpperCase() + words.slice(1);
+}
+
 export const byName = new Intl.Collator("en", { numeric: true }).compare;
 
 /** Converts the UTC instants in a message to the browser's time zone. */

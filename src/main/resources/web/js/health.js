@@ -1,10 +1,5 @@
-/**
- * How a cluster and a server fare, in one word and one sentence. Pure functions of the page's values.
- *
- * The server's own judgement (diagnoses, problems) is shown where there is one; what follows here only puts it into
- * order and words.
- */
-import { count, seconds, shortName } from "./format.js";
+/** Turns the node's findings into the words and colours of the pages. The web UI diagnoses nothing itself. */
+import { count } from "./format.js";
 
 /** Worst first: the order of the list of clusters. */
 export const HEALTHS = ["failing", "recovering", "warning", "unknown", "ok"];
@@ -17,33 +12,37 @@ export const HEALTH_WORDS = {
     ok: "OK",
 };
 
-const PROBLEM_WORDS = {
-    last_check_invalid: "is unreachable",
-    not_recently_checked: "has not been probed recently",
-    not_replicating: "is not replicating",
-    replication_lag: "lags",
-    errant_gtid: "has errant transactions",
-    group_replication_member_not_online: "is not online in its group",
-};
+/** The colour and icon of each severity. */
+export const TONES = { critical: "failing", warning: "warning", info: "info", ok: "ok" };
 
-/** A server's state, independent of its neighbours: "failing", "warning", "unknown" or "ok". */
+function healthOf(severity) {
+    return severity === "info" ? "ok" : (TONES[severity] ?? "unknown");
+}
+
+export function hasQuorum(state) {
+    return !state.serviceFindings.some((finding) => finding.code === "no_quorum");
+}
+
+export function isDisconnected(state) {
+    return state.loaded && state.connection.kind === "retrying";
+}
+
+/** Why no page may call anything healthy now; empty while the node is connected, has started and has a quorum. */
+export function uncertainty(state) {
+    if (isDisconnected(state)) {
+        return "The web UI is not connected to the node.";
+    }
+    return state.serviceFindings.find(({ code }) => code === "no_quorum" || code === "node_starting")?.message ?? "";
+}
+
+/** A server's state: "failing", "warning", "unknown" or "ok". Silenced findings count too. */
 export function serverHealth(server) {
-    if (server.reachable === false) {
-        return "failing";
+    if (!server.reachable) {
+        return server.reachable === null ? "unknown" : "failing";
     }
-    if (server.reachable === null) {
-        return "unknown";
-    }
-    const link = server.replication;
-    if (
-        server.leftBehind ||
-        server.problems.length > 0 ||
-        server.hasErrantGtids ||
-        (link !== null && !link.isReplicating)
-    ) {
-        return "warning";
-    }
-    return "ok";
+    const healths = server.findings.map((finding) => healthOf(finding.severity));
+    // During a failover, the node reports the stopped replicas as problems but not as findings.
+    return HEALTHS.find((word) => healths.includes(word)) ?? (server.problems.length > 0 ? "warning" : "ok");
 }
 
 /** Whether its trouble is known to people and not to be counted. */
@@ -52,83 +51,50 @@ export function isExcused(server) {
 }
 
 /**
- * A cluster's health: { word, reason, action, evidence }. The action is what is done about it, or why nothing is.
+ * A cluster's health: { word, reason, findings }. The findings are those that decide the word; the reason is one line
+ * for lists.
  *
  * @param running the recovery now running on it, or null
+ * @param doubt the result of uncertainty()
  */
-export function clusterHealth(cluster, running) {
-    if (running) {
+export function clusterHealth(cluster, running, doubt = "") {
+    if (running && !doubt) {
         const last = running.steps.at(-1)?.message ?? running.sentence;
-        return { word: "recovering", reason: last || `Recovery of ${running.failed}`, action: "", evidence: [] };
+        return { word: "recovering", reason: last || `Recovery of ${running.failed}`, findings: [] };
     }
-    const diagnosis = worstDiagnosis(cluster);
-    return {
-        ...describe(cluster, diagnosis),
-        action: diagnosis?.action ?? "",
-        evidence: diagnosis?.evidence ?? [],
-    };
+    const word = healthOf(cluster.severity);
+    if (word !== "ok") {
+        const findings = cluster.findings.filter((f) => !f.isSilenced && f.severity === cluster.severity);
+        return { word, reason: findings[0]?.message ?? "The node has not assessed this cluster.", findings };
+    }
+    if (doubt) {
+        return { word: "unknown", reason: doubt, findings: [] };
+    }
+    const silenced = cluster.findings.filter((finding) => finding.isSilenced);
+    const notes = cluster.findings.length;
+    const reason = notes > 0 ? `No problems; ${count(notes, "note", "notes")}` : "No problems";
+    return { word, reason: silenced.length > 0 ? `In downtime: ${silenced[0].message}` : reason, findings: silenced };
 }
 
-/** The diagnosis that decides: a downtimed one does not, and a notice about the structure is only told. */
-function worstDiagnosis(cluster) {
-    const counted = cluster.diagnoses.filter((d) => !d.isSkippable);
-    return counted.find((d) => d.severity === "critical") ?? counted.find((d) => d.severity === "warning") ?? null;
+/** The fleet's state in a few words, for the browser tab. */
+export function fleetSummary(state, items) {
+    if (isDisconnected(state)) {
+        return "Disconnected";
+    }
+    if (!hasQuorum(state)) {
+        return "No quorum";
+    }
+    const worst = items[0]?.health.word ?? "ok";
+    const service = healthOf(serviceSeverity(state));
+    if (HEALTHS.indexOf(service) < HEALTHS.indexOf(worst)) {
+        return HEALTH_WORDS[service];
+    }
+    const number = items.filter((item) => item.health.word === worst).length;
+    return worst === "ok" ? "OK" : `${HEALTH_WORDS[worst]} (${number})`;
 }
 
-/** The node's verdict with a reason. A cluster is not shown as OK if its primary is unreachable or a server is left behind. */
-function describe(cluster, diagnosis) {
-    const word = cluster.health ?? "unknown";
-    const primary = cluster.servers.find((s) => s.key === cluster.primary);
-    if (diagnosis !== null) {
-        return { word, reason: diagnosis.sentence || diagnosis.code };
-    }
-    if (cluster.servers.every((s) => s.reachable === null)) {
-        return { word: "unknown", reason: "No server has been probed yet" };
-    }
-    if (!primary) {
-        return { word, reason: "No primary is known" };
-    }
-    const notOk = word === "ok" ? "warning" : word;
-    if (primary.reachable === false) {
-        const excuse = primary.downtime ? " and in downtime" : "";
-        return { word: notOk, reason: `The primary ${shortName(primary.key)} is unreachable${excuse}` };
-    }
-    const [first, ...others] = cluster.servers.filter((s) => s.leftBehind || (!s.downtime && serverHealth(s) !== "ok"));
-    if (first) {
-        const trouble = first.leftBehind ? "has not rejoined after the recovery" : serverTrouble(first);
-        const more =
-            others.length > 0 ? `; ${count(others.length, "other server has", "other servers have")} problems` : "";
-        return { word: notOk, reason: `${shortName(first.key)} ${trouble}${more}` };
-    }
-    const replicas = cluster.servers.filter((s) => s.replication !== null);
-    const running = replicas.filter((s) => s.reachable && s.replication.isReplicating).length;
-    const excused = cluster.servers.filter(isExcused).length;
-    const summary =
-        replicas.length > 0
-            ? `${running} of ${count(replicas.length, "replica", "replicas")} replicating`
-            : "The primary is reachable";
-    return { word, reason: excused > 0 ? `${summary}; ${excused} in downtime or maintenance` : summary };
-}
-
-/** What is wrong with a server, as the end of a sentence that begins with its name. */
-export function serverTrouble(server) {
-    const link = server.replication;
-    if (server.reachable === false) {
-        return "is unreachable";
-    }
-    if (server.reachable === null) {
-        return "has not been probed yet";
-    }
-    if (link !== null && !link.isReplicating) {
-        return "is not replicating";
-    }
-    if (server.problems.includes("replication_lag") && link?.lagSeconds !== null && link !== null) {
-        return `lags ${seconds(link.lagSeconds)}`;
-    }
-    if (server.hasErrantGtids) {
-        return PROBLEM_WORDS.errant_gtid;
-    }
-    return server.problems.map((p) => PROBLEM_WORDS[p] ?? p).join(", ");
+export function serviceSeverity(state) {
+    return Object.keys(TONES).find((severity) => state.serviceFindings.some((f) => f.severity === severity)) ?? "ok";
 }
 
 /** The greatest lag a replica told, apart from a delay somebody asked for; null when none told any. */

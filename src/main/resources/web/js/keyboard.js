@@ -4,6 +4,8 @@
 import { findServer } from "./clusters.js";
 import { takeover } from "./commands/cluster.js";
 import { move } from "./commands/operations.js";
+import { mayOperate } from "./permissions.js";
+import { mustSignIn } from "./session.js";
 
 export const SHORTCUTS = [
     ["/", "Search"],
@@ -26,7 +28,8 @@ export function enableShortcuts(store, dialogs) {
     addEventListener("keydown", (event) => {
         const target = /** @type {Element} */ (event.target);
         const state = store.get();
-        if (state.dialog || target.closest("input, select") || event.ctrlKey || event.metaKey || event.altKey) {
+        const hasModifier = event.ctrlKey || event.metaKey || event.altKey;
+        if (mustSignIn(state.session) || state.dialog || target.closest("input, select") || hasModifier) {
             return;
         }
         /** @type {Record<string, () => unknown>} */
@@ -37,7 +40,7 @@ export function enableShortcuts(store, dialogs) {
         const found = findServer(state, target.closest("[data-key]")?.getAttribute("data-key") ?? "");
         if (previous === "g" && event.key in PAGES) {
             keys[event.key] = () => (location.hash = `#/${PAGES[event.key]}`);
-        } else if (found && state.session.mayWrite) {
+        } else if (found && mayOperate(state, found.cluster)) {
             const { cluster, server } = found;
             keys.m = () => dialogs.open(move(cluster, server));
             keys.p = () => dialogs.open(takeover(cluster), { target: server.key });

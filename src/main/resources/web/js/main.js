@@ -5,6 +5,7 @@ import { h, renderer } from "./dom.js";
 import { enableDragging } from "./drag.js";
 import { applyMessages } from "./fleet.js";
 import { setHiddenHostText } from "./format.js";
+import { fleetSummary } from "./health.js";
 import { enableShortcuts } from "./keyboard.js";
 import { Resources } from "./resources.js";
 import { parseRoute } from "./route.js";
@@ -12,6 +13,7 @@ import { SessionTracker } from "./session.js";
 import { createStore, initialState } from "./store.js";
 import { Stream } from "./stream.js";
 import { storedTheme } from "./theme.js";
+import { judgedClusters } from "./views/clusters.js";
 import { dialogContent } from "./views/dialog.js";
 import { page } from "./views/page.js";
 
@@ -82,7 +84,8 @@ function draw() {
     renderPage(page(state, shown, actions));
     drawDialog(state);
     resources.refresh();
-    document.title = [document.querySelector("h1")?.textContent, "Quorate"].filter(Boolean).join(" · ");
+    const summary = state.loaded && state.clusters.size > 0 && fleetSummary(state, judgedClusters(state));
+    document.title = [summary, document.querySelector("h1")?.textContent, "Quorate"].filter(Boolean).join(" · ");
     if (announcer.textContent !== state.announcement) {
         announcer.textContent = state.announcement;
     }

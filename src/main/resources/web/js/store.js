@@ -30,6 +30,7 @@ export function initialState() {
         node: null,
         leadership: null,
         recoveriesEnabled: true,
+        serviceFindings: [],
         clusters: new Map(),
         recoveries: new Map(),
         log: [],

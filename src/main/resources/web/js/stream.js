@@ -1,10 +1,20 @@
 /**
  * The live connection: opens the event stream, reads the whole fleet once it is open, and then passes events on in
  * batches. A lost stream is opened again after a pause that grows from half a second to thirty; a silent one counts as
- * lost. While the page is hidden for long the stream is closed, to spare the server.
+ * lost. While the page is hidden for long the stream is closed, to spare the server, and the fleet is
+ * polled instead, so that the tab's title stays current.
  */
 import { send } from "./api.js";
-import { readCluster, readDetection, readFleet, readHeartbeat, readLeader, readRecovery, readStep } from "./wire.js";
+import {
+    readCluster,
+    readDetection,
+    readFindings,
+    readFleet,
+    readHeartbeat,
+    readLeader,
+    readRecovery,
+    readStep,
+} from "./wire.js";
 
 const FIRST_PAUSE_MS = 500;
 const LONGEST_PAUSE_MS = 30_000;
@@ -21,6 +31,7 @@ const READERS = {
     "recovery-started": (json) => ({ type: "recovery", value: readRecovery(json) }),
     "recovery-step": (json) => ({ type: "step", value: readStep(json) }),
     "recovery-ended": (json) => ({ type: "recovery", value: readRecovery(json) }),
+    findings: (json) => ({ type: "serviceFindings", value: readFindings(json) }),
     leadership: (json) => ({ type: "leader", value: readLeader(json) }),
 };
 
@@ -46,6 +57,7 @@ export class Stream {
         this.hasExactTime = false;
         this.timers = {};
         this.isRunning = false;
+        this.isPaused = false;
         this.#watch();
     }
 
@@ -64,7 +76,7 @@ export class Stream {
         document.addEventListener("visibilitychange", () => this.#visibilityChanged());
         addEventListener("online", () => this.retryNow());
         setInterval(() => this.#watchSilence(), 1000);
-        setInterval(() => this.isFull && this.reload(), RELOAD_MS);
+        setInterval(() => (this.isPaused ? this.#poll() : this.isFull && this.reload()), RELOAD_MS);
     }
 
     /** Ends the pause before the next attempt. */
@@ -103,6 +115,16 @@ export class Stream {
         this.attempt = 0;
         this.#scheduleFlush();
         this.onConnection({ kind: "live", attempt: 0, retryAt: 0, lastEventAt: this.lastEventAt, sentence: "" });
+    }
+
+    async #poll() {
+        const { data, problem } = await send({ method: "GET", path: "fleet" });
+        if (this.isPaused && problem) {
+            this.onConnection({ kind: "retrying", sentence: "the node did not return the clusters" });
+        } else if (this.isPaused) {
+            this.onMessages([{ type: "snapshot", value: readFleet(data) }]);
+            this.onConnection({ kind: "paused" });
+        }
     }
 
     #open() {
@@ -168,6 +190,7 @@ export class Stream {
     }
 
     #close() {
+        this.isPaused = false;
         this.source?.close();
         this.source = null;
         this.batch = new Map();
@@ -188,7 +211,8 @@ export class Stream {
         if (document.hidden) {
             this.timers.hidden = setTimeout(() => {
                 this.#close();
-                this.onConnection({ kind: "paused", sentence: "paused while the page is hidden" });
+                this.isPaused = this.isRunning;
+                this.#poll();
             }, HIDDEN_MS);
         } else if (!this.source && this.isRunning) {
             this.attempt = 0;

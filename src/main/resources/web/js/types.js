@@ -17,6 +17,7 @@
  * @property {string | null} groupState
  * @property {string} promotionRule
  * @property {string[]} problems
+ * @property {Finding[]} findings worst first
  * @property {Note | null} downtime
  * @property {Note | null} maintenance
  * @property {Replication | null} replication
@@ -26,11 +27,24 @@
  * @typedef {{isReplicating: boolean, isDetached: boolean, lagSeconds: number | null, delaySeconds: number,
  *     error: string | null}} Replication
  *
+ * @typedef {object} Finding
+ * @property {string} id
+ * @property {string} code
+ * @property {"info" | "warning" | "critical"} severity
+ * @property {string | null} server
+ * @property {string} message
+ * @property {number | null} since
+ * @property {boolean} isSilenced
+ * @property {{kind: string, description: string, command: string | null, failover: object | null}} action
+ *
  * @typedef {object} Cluster
  * @property {string} name
  * @property {string} alias
  * @property {string | null} id
  * @property {string | null} primary
+ * @property {string | null} severity
+ * @property {Finding[]} findings worst first
+ * @property {string[]} evidence of the current diagnoses
  * @property {Server[]} servers
  * @property {string} searchText
  * @property {{primary: string, wasPrimary: boolean, isFenced: boolean, state: string} | null} leftBehind
@@ -52,6 +66,9 @@
  * @typedef {object} State
  * @property {boolean} loaded
  * @property {boolean} recoveriesEnabled
+ * @property {Finding[]} serviceFindings
+ * @property {number} now
+ * @property {number} clockOffset how far the node's clock is ahead, in milliseconds
  * @property {Route} route
  * @property {Map<string, Cluster>} clusters
  * @property {Map<string, Recovery>} recoveries
@@ -96,6 +113,12 @@
  * @property {Field[]} [fields]
  * @property {(values: Values) => Request} request
  * @property {(request: Request) => Promise<Resource>} [preview] fetches the plan to review
+ * @property {(request: Request) => Promise<Resource>} [run] replaces sending the request
+ * @property {(request: Request) => Promise<Problem | undefined>} [check] refuses the request before it is sent
+ * @property {{obstacle: string, server?: string}} [unblocks] the pending failovers that it starts
+ * @property {string} [warning]
+ * @property {boolean} [isNotIdempotent] a retry with the same request ID would run it again
+ * @property {boolean} [showsResult] the dialog stays open after success
  * @property {boolean} [isDestructive] the user must type the subject
  * @property {Cluster} [recovers] the cluster whose recovery timeline shows the progress
  * @property {(response: Json) => string} [next] the link to open after success
@@ -104,6 +127,8 @@
  * @typedef {{instance: string, reason: string}} Left
  * @typedef {{planId?: string, operation: string, steps: Step[], tree: string[], left: Left[], risks: string[]}} Plan
  *
+ * @typedef {{sentences: string[], isAccepted?: boolean}} FailoverCheck One sentence for each failover that would start.
+ *
  * @typedef {object} CommandDialog
  * @property {"command"} kind
  * @property {string} id also the request ID
@@ -111,6 +136,7 @@
  * @property {"form" | "planning" | "review" | "running" | "done" | "refused" | "failed" | "unknown"} phase
  * @property {Values} values
  * @property {string} confirmation
+ * @property {FailoverCheck} [failovers]
  * @property {Plan} [plan]
  * @property {Json} [result]
  * @property {Problem} [problem]

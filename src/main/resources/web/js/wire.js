@@ -5,8 +5,6 @@
 
 import { inOwnTime } from "./format.js";
 
-const HEALTHS = { failing: "failing", degraded: "warning", healthy: "ok" };
-
 export function readFleet(json) {
     const node = json.node ?? {};
     return {
@@ -14,6 +12,7 @@ export function readFleet(json) {
         node: { name: node.hostname ?? "", version: node.version ?? "", trouble: node.trouble ?? null },
         leadership: { isLeader: node.isLeader ?? null, leader: node.leader || null },
         recoveriesEnabled: json.recoveriesEnabled ?? true,
+        serviceFindings: readFindings(json),
         clusters: (json.clusters ?? []).map(readCluster),
         recoveries: (json.recoveries ?? []).map(readRecovery),
     };
@@ -24,7 +23,8 @@ export function readLeader(json) {
 }
 
 export function readCluster(json) {
-    const servers = (json.members ?? []).map(readServer);
+    const findings = readFindings(json);
+    const servers = (json.members ?? []).map((member) => readServer(member, findings));
     return {
         name: json.name,
         alias: json.alias ?? "",
@@ -32,9 +32,10 @@ export function readCluster(json) {
         leftBehind: json.leftBehind ?? null,
         domain: json.domain ?? "",
         primary: json.primary ?? null,
-        health: HEALTHS[json.health] ?? null,
+        severity: json.severity ?? null,
+        findings,
         recoversByItself: json.recoversPrimary ?? null,
-        diagnoses: [...(json.diagnoses ?? []).flatMap(readDiagnosis), ...readDispute(json)],
+        evidence: [...new Set((json.diagnoses ?? []).flatMap((diagnosis) => diagnosis.evidence))].map(inOwnTime),
         servers,
         searchText: searchText(json, servers),
     };
@@ -47,46 +48,15 @@ function searchText(json, servers) {
     return [...new Set(texts.filter(Boolean))].join("\n").toLowerCase();
 }
 
-/** Two clusters claim one alias: a matter for people. */
-function readDispute(json) {
-    return json.aliasDispute
-        ? [
-              {
-                  server: json.primary ?? "",
-                  isSkippable: false,
-                  code: "",
-                  severity: "warning",
-                  sentence: json.aliasDispute,
-                  action: "",
-                  evidence: [],
-              },
-          ]
-        : [];
-}
-
-/** The diagnosis itself, if there is one, and each warning about the structure as a notice of its own. */
-function readDiagnosis(json) {
-    const common = { server: json.server ?? "", isSkippable: json.isDowntimed ?? false };
-    const notices = (json.warnings ?? []).map((sentence) => ({
-        ...common,
-        code: "",
-        severity: "info",
-        sentence,
-        action: "",
-        evidence: [],
+export function readFindings(json) {
+    return (json.findings ?? []).map((finding) => ({
+        ...finding,
+        message: inOwnTime(finding.message),
+        since: time(finding.since),
     }));
-    const own = {
-        ...common,
-        code: json.code ?? "",
-        severity: json.severity ?? "warning",
-        sentence: json.description ?? "",
-        action: [json.action, json.refusal && `not recovered: ${inOwnTime(json.refusal)}`].filter(Boolean).join("; "),
-        evidence: (json.evidence ?? []).map(inOwnTime),
-    };
-    return own.code === "NoProblem" ? notices : [own, ...notices];
 }
 
-function readServer(json) {
+function readServer(json, findings) {
     const wasNeverRead = !json.isReachable && !json.version && !json.failure;
     return {
         key: json.key,
@@ -108,6 +78,7 @@ function readServer(json) {
         downtime: json.downtime ? readNote(json.downtime) : null,
         maintenance: json.maintenance ? readNote(json.maintenance) : null,
         problems: json.problems ?? [],
+        findings: findings.filter((finding) => finding.server === json.key),
     };
 }
 
@@ -138,7 +109,10 @@ export function readRecovery(json) {
         cluster: json.cluster ?? "",
         clusterAlias: json.alias ?? "",
         failed: json.failed ?? "",
-        analysis: json.analysis ?? "",
+        label: json.label ?? "",
+        needsAcknowledgement: json.needsAcknowledgement ?? false,
+        isPlanned: json.isPlanned ?? false,
+        writeOutageMs: json.writeOutageMillis ?? null,
         sentence: json.description ?? "",
         evidence: (json.evidence ?? []).map(inOwnTime),
         node: json.node ?? "",
@@ -171,7 +145,6 @@ export function readStep(json) {
 
 export function readDetection(json) {
     return {
-        analysis: json.analysis ?? "",
         server: json.failed ?? "",
         cluster: json.alias || json.cluster || "",
         sentence: json.description ?? "",

@@ -93,8 +93,10 @@ export function setPolicy(cluster, { name, value, expected, description }) {
     return {
         id: "set-policy",
         label: "Change policy",
+        role: "admin",
         subject: cluster.alias || cluster.name,
         description,
+        warning: mayFailOver(cluster),
         fields: [
             { name, label: name, value, isOptional: true, hint: `Value: ${expected}. Leave empty to inherit it.` },
         ],
@@ -106,6 +108,47 @@ export function setPolicy(cluster, { name, value, expected, description }) {
     };
 }
 
+/** @type {(cluster: Cluster) => Command} */
+export function acknowledgeCluster(cluster) {
+    return {
+        id: "acknowledge",
+        label: "Acknowledge",
+        subject: cluster.alias || cluster.name,
+        clusterHint: cluster.name,
+        description: "Acknowledges the cluster's earlier recoveries, so that they no longer block the next one.",
+        fields: [{ name: "comment", label: "Comment" }],
+        unblocks: { obstacle: "recovery" },
+        request: ({ comment }) => ({
+            method: "POST",
+            path: "acknowledgements",
+            body: { cluster: cluster.name, comment },
+        }),
+    };
+}
+
+/** @type {(cluster: Cluster) => Command} */
+export function endClusterDowntime(cluster) {
+    return {
+        id: "end-downtime",
+        label: "End downtime",
+        subject: cluster.alias || cluster.name,
+        clusterHint: cluster.name,
+        description: "Ends the cluster's downtime. Downtimes of single servers continue.",
+        unblocks: { obstacle: "downtime" },
+        request: () => ({ method: "DELETE", path: path`clusters/${cluster.name}/downtime` }),
+    };
+}
+
+/**
+ * For changes whose effect on a waiting failover the node cannot predict.
+ * @param {Cluster} cluster
+ */
+function mayFailOver({ servers, primary }) {
+    return servers.some(({ key, reachable }) => key === primary && reachable === false)
+        ? `The primary ${primary} is unreachable. This change may start its failover.`
+        : undefined;
+}
+
 /** @type {(cluster: Cluster) => CommandGroup[]} */
 export function clusterCommands(cluster) {
     const subject = cluster.alias || cluster.name;
@@ -115,8 +158,11 @@ export function clusterCommands(cluster) {
         {
             id: "set-alias",
             label: "Set alias",
+            role: "admin",
+            isFleetWide: true,
             subject,
             description: "Recovery filters and published keys use the alias. Leave it empty to remove a manual alias.",
+            warning: mayFailOver(cluster),
             fields: [
                 { name: "alias", label: "Alias", isOptional: true, value: subject === cluster.name ? "" : subject },
             ],
@@ -134,13 +180,7 @@ export function clusterCommands(cluster) {
             fields: PERIOD_FIELDS,
             request: (values) => ({ method: "PUT", path: `${base}/downtime`, body: periodBody(values) }),
         },
-        {
-            id: "end-downtime",
-            label: "End downtime",
-            subject,
-            description: "Ends the cluster's downtime. Downtimes of single servers continue.",
-            request: () => ({ method: "DELETE", path: `${base}/downtime` }),
-        },
+        endClusterDowntime(cluster),
         {
             id: "forget",
             label: "Forget cluster",

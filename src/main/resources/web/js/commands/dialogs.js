@@ -1,5 +1,6 @@
 /** @import { Cluster, Command, CommandDialog, Dialog, Server, Store, Values } from "../types.js" */
 import { outcomeOf, send } from "../api.js";
+import { checkFailovers } from "./failovers.js";
 
 /** Takes a command from its form, through the review of its plan, to its result. One dialog is open at a time. */
 export class Dialogs {
@@ -29,6 +30,7 @@ export class Dialogs {
         if (command.preview && (given || fields.length === 0)) {
             this.submit();
         }
+        this.#updateFailovers();
     }
 
     /**
@@ -57,6 +59,11 @@ export class Dialogs {
         this.#change({ confirmation });
     }
 
+    /** @param {boolean} isAccepted */
+    acceptFailovers(isAccepted) {
+        this.#change({ failovers: { sentences: this.#current()?.failovers?.sentences ?? [], isAccepted } });
+    }
+
     /** Returns to the form, with a new request ID. */
     back() {
         this.#change({ id: newId(), phase: "form", plan: undefined, problem: undefined, confirmation: "" });
@@ -71,7 +78,37 @@ export class Dialogs {
                 this.#change({ phase: problem ? "refused" : "review", plan: data, problem });
             }
         } else if (dialog && ["form", "review", "unknown"].includes(dialog.phase) && isConfirmed(dialog)) {
+            await (dialog.phase === "form" ? this.#checkAndRun(dialog) : this.#run(dialog));
+        }
+    }
+
+    /**
+     * Checks again at the last moment, because a primary can fail while the form is open.
+     * @param {CommandDialog} dialog
+     */
+    async #checkAndRun(dialog) {
+        await this.#updateFailovers();
+        const problem = await dialog.command.check?.(requestOf(dialog));
+        const current = this.#current();
+        if (current?.id !== dialog.id || current.phase !== "form") {
+            return;
+        }
+        if (problem) {
+            this.#change({ phase: "refused", problem });
+        } else if (isConfirmed(current)) {
             await this.#run(dialog);
+        }
+    }
+
+    /** The user must confirm again if other failovers would start than those shown. */
+    async #updateFailovers() {
+        const dialog = this.#current();
+        if (dialog?.command.unblocks) {
+            const failovers = await checkFailovers(this.#store.get(), dialog.command);
+            const current = this.#current();
+            if (current?.id === dialog.id && String(current.failovers?.sentences) !== String(failovers.sentences)) {
+                this.#change({ failovers });
+            }
         }
     }
 
@@ -81,14 +118,14 @@ export class Dialogs {
         const isRetry = dialog.phase === "unknown";
         const earlierRecoveries = isRetry ? dialog.earlierRecoveries : [...this.#store.get().recoveries.keys()];
         this.#change({ phase: "running", problem: undefined, earlierRecoveries });
-        const { data, problem } = await send(requestOf(dialog), id);
+        const { data, problem } = await (command.run?.(requestOf(dialog)) ?? send(requestOf(dialog), id));
         this.#onChanged();
         const isPartial = data?.isDone === false || data?.errors?.length > 0;
         const outcome = problem ? outcomeOf(problem) : isPartial ? "failed" : "done";
         // A refused retry says nothing about the first attempt.
         const phase = isRetry && outcome === "refused" ? "unknown" : outcome;
         const isOpen = this.#current()?.id === id;
-        if (isOpen && (phase !== "done" || command.preview)) {
+        if (isOpen && (phase !== "done" || command.preview || command.showsResult)) {
             this.#change({ phase, result: data, problem });
             return;
         }
@@ -129,8 +166,11 @@ export const OUTCOMES = {
 };
 
 /** @param {CommandDialog} dialog */
-export function isConfirmed({ command, confirmation }) {
-    return !command.isDestructive || confirmation.trim() === command.subject;
+export function isConfirmed({ command, confirmation, failovers }) {
+    return (
+        (!command.isDestructive || confirmation.trim() === command.subject) &&
+        (!failovers?.sentences.length || !!failovers.isAccepted)
+    );
 }
 
 /**

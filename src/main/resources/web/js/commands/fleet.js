@@ -7,6 +7,7 @@ export const DISCOVER = {
     id: "discover",
     label: "Discover",
     subject: "MySQL server",
+    isFleetWide: true,
     description: "Quorate connects as MySQLTopologyUser and follows replication to the rest of the cluster.",
     fields: [{ name: "instance", label: "Server", hint: "host or host:port" }],
     request: ({ instance }) => ({ method: "POST", path: "instances", body: { instance } }),
@@ -19,19 +20,23 @@ export function switchRecoveries(isEnabled) {
         id: "switch-recoveries",
         label: `${isEnabled ? "Enable" : "Disable"} automatic recovery`,
         subject: "all clusters",
+        isFleetWide: true,
+        unblocks: isEnabled ? { obstacle: "recoveries_disabled" } : undefined,
         description: isEnabled
-            ? "Clusters with a confirmed failure may fail over immediately."
+            ? "Clusters fail over again as their policies allow."
             : "Failures are still detected, but no cluster fails over until you enable recovery again.",
         request: () => ({ method: "PUT", path: "recoveries/settings", body: { isEnabled } }),
     };
 }
 
-/** @type {(uid: string, failed: string) => Command} */
-export function acknowledge(uid, failed) {
+/** @type {(uid: string, failed: string, clusterHint: string) => Command} */
+export function acknowledge(uid, failed, clusterHint) {
     return {
         id: "acknowledge",
         label: "Acknowledge",
         subject: `recovery of ${failed}`,
+        clusterHint,
+        unblocks: { obstacle: "recovery" },
         description: "An acknowledged recovery no longer blocks the next automatic recovery of its cluster.",
         fields: [{ name: "comment", label: "Comment" }],
         request: (body) => ({ method: "PUT", path: path`recoveries/${uid}/acknowledgement`, body }),
@@ -44,6 +49,8 @@ export function transferLeadership(node) {
         id: "transfer",
         label: "Make leader",
         subject: node,
+        role: "admin",
+        isFleetWide: true,
         description: "Transfers Raft leadership to this node. Operations running on the current leader stop.",
         request: () => ({ method: "POST", path: path`raft/transfer/${node}` }),
     };

@@ -1,28 +1,54 @@
 /** Commands that change what Quorate stores about a server, and not the server itself. */
 /** @import { Command, Server } from "../types.js" */
-import { path } from "../api.js";
+import { path, send } from "../api.js";
 import { PERIOD_FIELDS, periodBody } from "./fields.js";
 
 /** @type {(server: Server, kind: "downtime" | "maintenance", description: string) => Command} */
-function period(server, kind, description) {
-    const resource = path`instances/${server.key}/${kind}`;
+function beginPeriod({ key }, kind, description) {
+    return {
+        id: `begin-${kind}`,
+        label: `Begin ${kind}`,
+        subject: key,
+        description,
+        fields: PERIOD_FIELDS,
+        check: () => requireMonitored(key),
+        request: (values) => ({ method: "PUT", path: path`instances/${key}/${kind}`, body: periodBody(values) }),
+    };
+}
+
+/**
+ * The API accepts a downtime for any name, although it protects nothing if Quorate does not monitor that server.
+ * @param {string} key
+ */
+async function requireMonitored(key) {
+    const { problem } = await send({ method: "GET", path: path`instances/${key}` });
+    return problem?.status === 404
+        ? { ...problem, detail: `Quorate does not monitor ${key}.`, remedy: "Discover the server first." }
+        : problem;
+}
+
+/** @type {(server: Server, kind: "downtime" | "maintenance") => Command} */
+function endPeriod(server, kind) {
     const active = server[kind];
-    return active
-        ? {
-              id: `end-${kind}`,
-              label: `End ${kind}`,
-              subject: server.key,
-              description: `Ends this server's own ${kind}. ${active.owner} gave the reason: ${active.reason}`,
-              request: () => ({ method: "DELETE", path: resource }),
-          }
-        : {
-              id: `begin-${kind}`,
-              label: `Begin ${kind}`,
-              subject: server.key,
-              description,
-              fields: PERIOD_FIELDS,
-              request: (values) => ({ method: "PUT", path: resource, body: periodBody(values) }),
-          };
+    const reason = active ? ` ${active.owner} gave the reason: ${active.reason}` : "";
+    return {
+        id: `end-${kind}`,
+        label: `End ${kind}`,
+        subject: server.key,
+        description: `Ends this server's own ${kind}.${reason}`,
+        request: () => ({ method: "DELETE", path: path`instances/${server.key}/${kind}` }),
+    };
+}
+
+/** @type {(server: Server) => Command} */
+export function endDowntime(server) {
+    return { ...endPeriod(server, "downtime"), unblocks: { obstacle: "downtime", server: server.key } };
+}
+
+/** @type {(server: Server) => Command} */
+function endMaintenance(server) {
+    const warning = server.reachable ? undefined : `${server.key} is unreachable. This may start its failover.`;
+    return { ...endPeriod(server, "maintenance"), warning };
 }
 
 /** @type {(key: string) => Command} */
@@ -80,8 +106,12 @@ export function metadataCommands(server) {
         request: () => ({ method: "DELETE", path: `${base}/fence` }),
     };
     return [
-        period(server, "downtime", "Suspends automatic recovery of this server and hides its problems."),
-        period(server, "maintenance", "Locks the server against topology operations and failure analysis."),
+        server.downtime
+            ? endDowntime(server)
+            : beginPeriod(server, "downtime", "Suspends automatic recovery of this server and silences its findings."),
+        server.maintenance
+            ? endMaintenance(server)
+            : beginPeriod(server, "maintenance", "Locks the server against topology operations and failure analysis."),
         promotionRule(server),
         setTag(subject),
         {

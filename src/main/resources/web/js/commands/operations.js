@@ -2,6 +2,7 @@
 /** @import { Cluster, Command, Json, Server, Values } from "../types.js" */
 import { dryRun } from "../api.js";
 import { forceFailover, recover, takeover } from "./cluster.js";
+import { exportTransactions } from "./export.js";
 import { targetField } from "./fields.js";
 
 /** @type {(server: Server, name: string, label: string, more?: Partial<Command>, fixed?: Values) => Command} */
@@ -40,10 +41,30 @@ function others(cluster, server) {
  * @type {(cluster: Cluster, server: Server) => Command}
  */
 export function move(cluster, server) {
-    const field = targetField("New source", others(cluster, server));
     return server.leftBehind
-        ? operation(server, "rejoin", "Rejoin", { fields: [{ ...field, value: cluster.primary ?? "" }] })
-        : operation(server, "relocate", "Relocate", { fields: [field] });
+        ? rejoin(cluster, server)
+        : operation(server, "relocate", "Relocate", { fields: [targetField("New source", others(cluster, server))] });
+}
+
+/** @type {(cluster: Cluster, server: Server) => Command} */
+export function rejoin(cluster, server) {
+    const field = { ...targetField("New source", others(cluster, server)), value: cluster.primary ?? "" };
+    return operation(server, "rejoin", "Rejoin", { fields: [field] });
+}
+
+/** @param {Server} server */
+export function startReplication(server) {
+    return operation(server, "start-replica", "Start replication");
+}
+
+/** @param {Server} server */
+export function setReadOnly(server) {
+    const more = {
+        id: "set-read-only",
+        description: "The server rejects writes from applications.",
+        isDestructive: !server.leftBehind && (!server.replication || server.isCoPrimary),
+    };
+    return operation(server, "switch-read-only", "Set read-only", more, { readOnly: "true" });
 }
 
 /** @param {Server} server */
@@ -56,10 +77,10 @@ export function topologyCommands(cluster, server) {
     const commands = [];
     const fields = [targetField("New source", others(cluster, server))];
     if (server.leftBehind) {
-        const rejoin = move(cluster, server);
+        const plain = rejoin(cluster, server);
         const clone = destructive("Deletes all data on this server and copies it from a donor.");
-        const more = { ...clone, id: "rejoin-clone", fields: rejoin.fields };
-        commands.push(rejoin, operation(server, "rejoin", "Rejoin by clone", more, { isCloned: "true" }));
+        const more = { ...clone, id: "rejoin-clone", fields: plain.fields };
+        commands.push(plain, operation(server, "rejoin", "Rejoin by clone", more, { isCloned: "true" }));
     } else if (server.key === cluster.primary) {
         commands.push(takeover(cluster), forceFailover(cluster));
     } else {
@@ -90,7 +111,7 @@ export function replicationCommands(server) {
     }
     const delay = { name: "delay", label: "Delay in seconds", value: String(server.replication.delaySeconds) };
     return [
-        operation(server, "start-replica", "Start replication"),
+        startReplication(server),
         operation(server, "stop-replica", "Stop replication"),
         operation(server, "start-replica", "Restart replication", { id: "restart-replica" }, { isRestart: "true" }),
         operation(server, "delay-replication", "Set delay", { fields: [delay] }),
@@ -104,17 +125,12 @@ export function replicationCommands(server) {
 
 /** @param {Server} server */
 export function settingCommands(server) {
-    const readOnly = {
-        id: "set-read-only",
-        description: "The server rejects writes from applications.",
-        isDestructive: !server.leftBehind && (!server.replication || server.isCoPrimary),
-    };
     const writable = {
         id: "set-writable",
         ...destructive("If another server of the cluster accepts writes, their data can diverge."),
     };
     const commands = [
-        operation(server, "switch-read-only", "Set read-only", readOnly, { readOnly: "true" }),
+        setReadOnly(server),
         operation(server, "switch-read-only", "Set writable", writable, { readOnly: "false" }),
     ];
     if (server.replication) {
@@ -130,6 +146,7 @@ export function settingCommands(server) {
         };
         const reset = destructive("Removes the errant GTIDs and deletes this server's binary logs. Its rows stay.");
         commands.push(
+            exportTransactions(server.key),
             operation(server, "inject-errant", "Errant GTIDs: inject empty", inject),
             operation(server, "forget-errant", "Errant GTIDs: reset", reset),
         );

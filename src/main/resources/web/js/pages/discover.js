@@ -5,19 +5,9 @@ import { findCluster } from "../clusters.js";
 import { DISCOVER } from "../commands/fleet.js";
 import { h } from "../dom.js";
 import { count } from "../format.js";
-import { serverHealth, serverTrouble } from "../health.js";
 import { clusterHref } from "../route.js";
-import {
-    article,
-    bullets,
-    callout,
-    commandButton,
-    loaded,
-    section,
-    serverLink,
-    status,
-    table,
-} from "../views/widgets.js";
+import { serverStatus } from "../views/findings.js";
+import { article, bullets, callout, commandButton, loaded, section, serverLink, table } from "../views/widgets.js";
 
 /** @type {(state: State, actions: Actions) => View} */
 export function discoverPage(state, actions) {
@@ -32,7 +22,7 @@ export function discoverPage(state, actions) {
             h(
                 "p",
                 null,
-                commandButton(state, actions, DISCOVER, "Discover a server") || "Discovery needs write access.",
+                commandButton(state, actions, DISCOVER, "Discover a server") || "You may not discover servers.",
             ),
         ),
         state.route.name && result(state, actions),
@@ -53,10 +43,7 @@ function result(state, actions) {
                 ["Server", (server) => serverLink(server.key)],
                 ["Source", (server) => serverLink(server.above)],
                 ["Version", (server) => server.version],
-                [
-                    "Status",
-                    (server) => [status(serverHealth(server), serverTrouble(server) || "OK"), " ", server.failure],
-                ],
+                ["Status", (server) => [serverStatus(state, server.key), " ", server.failure]],
             ],
             cluster.servers,
         ),

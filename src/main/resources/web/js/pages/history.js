@@ -1,19 +1,19 @@
 /** Recoveries, failure detections and the audit log. */
 /** @import { Actions, Json, State, View } from "../types.js" */
 /** @import { Column } from "../views/widgets.js" */
-import { path, withQuery } from "../api.js";
+import { cursorOf, path, withQuery } from "../api.js";
 import { acknowledge } from "../commands/fleet.js";
 import { h } from "../dom.js";
-import { inOwnTime, span } from "../format.js";
+import { codeLabel, inOwnTime, span } from "../format.js";
 import { recoveryHref } from "../route.js";
 import { recoveryCards } from "../views/recovery.js";
+import { timeline } from "../views/timeline.js";
 import {
     article,
     bullets,
     callout,
     clusterLink,
     commandButton,
-    cursorOf,
     facts,
     filters,
     loaded,
@@ -30,8 +30,13 @@ import { readRecovery } from "../wire.js";
 const FAILURE = [
     ["Cluster", ({ failure }) => clusterLink(failure)],
     ["Server", ({ failure }) => serverLink(failure.instance)],
-    ["Cause", ({ failure }) => h("code", { title: failure.description }, failure.command ?? failure.code)],
+    ["Cause", cause],
 ];
+
+/** @param {Json} row a recovery or a detection */
+function cause({ failure, label }) {
+    return h("span", { title: failure.description }, label ?? codeLabel(failure.code ?? "unknown"));
+}
 
 /** @type {(state: State, actions: Actions) => View} */
 export function recoveriesPage(state, actions) {
@@ -52,17 +57,19 @@ export function recoveriesPage(state, actions) {
 /** @type {(state: State, actions: Actions, resource: string) => View} */
 export function recoveryTable(state, actions, resource) {
     /** @param {Json} row */
-    const acknowledgement = ({ uid, failure, result, acknowledgement: by }) =>
-        by
+    const acknowledgement = ({ uid, failure, needsAcknowledgement, acknowledgement: by }) => {
+        const command = acknowledge(uid, failure.instance, failure.clusterAlias || failure.cluster);
+        return by
             ? `${by.owner}: ${by.comment}`
-            : (result && commandButton(state, actions, acknowledge(uid, failure.instance))) || "no";
+            : needsAcknowledgement && (commandButton(state, actions, command) || "no");
+    };
     return pagedTable(state, actions, resource, "recoveries", [
         ["Number", (row) => row.id],
         ["Started", (row) => h("a", { href: recoveryHref(row.uid) }, time(row.startedAt))],
         ["Result", resultOf],
         ...FAILURE,
         ["Promoted", (row) => serverLink(row.result?.successor)],
-        ["Duration", (row) => row.endedAt && span(Date.parse(row.endedAt) - Date.parse(row.startedAt))],
+        ["Writes unavailable", (row) => Number.isFinite(row.writeOutageMillis) && span(row.writeOutageMillis)],
         ["Acknowledged", acknowledgement],
     ]);
 }
@@ -107,6 +114,7 @@ function details(state, actions, uid) {
         facts([
             ["Number", row.id],
             ["Result", resultOf(row)],
+            ["Cause", cause(row)],
             ["Cluster", clusterLink(row.failure)],
             ["Changed servers", serverLinks(row.result?.participants ?? [])],
             [
@@ -131,7 +139,7 @@ export function detectionsPage(state, actions) {
         ["Detected", (row) => h("a", { href: `#/detections/${row.id}` }, time(row.at))],
         ...FAILURE,
         ["Description", (row) => row.failure.description],
-        ["Recovery", (row) => (row.recoveryUid ? h("a", { href: recoveryHref(row.recoveryUid) }, "Timeline") : "none")],
+        ["Recovery", (row) => (row.recoveryUid ? h("a", { href: recoveryHref(row.recoveryUid) }, "Steps") : "none")],
     ];
     if (id) {
         columns.push(["Node", (row) => row.node]);
@@ -153,19 +161,5 @@ export function detectionsPage(state, actions) {
 
 /** @type {(state: State, actions: Actions) => View} */
 export function auditPage(state, actions) {
-    return article(
-        "Audit",
-        filters(state, [
-            ["instance", "Server"],
-            ["type", "Type"],
-        ]),
-        pagedTable(state, actions, "audit", "audit entries", [
-            ["Time", (row) => time(row.at)],
-            ["Type", (row) => h("code", null, row.type)],
-            ["Server", (row) => serverLink(row.instance)],
-            ["User", (row) => row.by],
-            ["Message", (row) => row.message],
-        ]),
-        h("p", { class: "hint" }, "Entries are stored while AuditToBackendDB is enabled."),
-    );
+    return article("Audit", null, timeline(state, undefined, actions));
 }

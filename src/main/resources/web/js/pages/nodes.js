@@ -3,16 +3,21 @@
 import { transferLeadership } from "../commands/fleet.js";
 import { h } from "../dom.js";
 import { count, span } from "../format.js";
+import { uncertainty } from "../health.js";
+import { findingList } from "../views/findings.js";
 import { tallyView } from "../views/votes.js";
 import { article, callout, commandButton, facts, loaded, section, status } from "../views/widgets.js";
 
 /** @type {(state: State, actions: Actions) => View} */
 export function nodesPage(state, actions) {
     const raft = state.session.hasRaft ? actions.load("raft").data : undefined;
+    // The more severe findings are in the notices of every page.
+    const notes = state.serviceFindings.filter((finding) => finding.severity === "info");
     const idle = h("p", { class: "hint" }, "No vote is open. The leader starts one when it cannot reach a source.");
     return article(
         "Nodes",
         null,
+        findingList(state, notes, undefined, actions),
         loaded(actions.load("nodes"), (report) => [
             report.warnings.map((/** @type {string} */ text) => callout("warning", text)),
             facts([
@@ -35,7 +40,8 @@ function dataCenters(state, actions, { self, nodes }, members) {
     /** @param {Json} node */
     const card = (node) => {
         const member = members.find(({ id }) => id === node.id);
-        const transfer = member?.voter && !node.leads && commandButton(state, actions, transferLeadership(node.id));
+        const canLead = member?.voter && !node.leads && isReachable(node) && !uncertainty(state);
+        const transfer = canLead && commandButton(state, actions, transferLeadership(node.id));
         const role = node.leads ? "Leader" : node.voter ? "Follower" : "Learner";
         return facts([
             ["Node", [h("strong", null, node.id), node.id === self && " (this node)"]],
@@ -56,9 +62,14 @@ function dataCenters(state, actions, { self, nodes }, members) {
 }
 
 /** @param {Json} node */
-function condition({ active, reachable, impaired }) {
-    if (!active || reachable === false) {
+function isReachable({ active, reachable }) {
+    return active && reachable !== false;
+}
+
+/** @param {Json} node */
+function condition(node) {
+    if (!isReachable(node)) {
         return status("failing", "Unreachable");
     }
-    return impaired ? status("warning", "Impaired") : status("ok", "Active");
+    return node.impaired ? status("warning", "Impaired") : status("ok", "Active");
 }

@@ -17,7 +17,7 @@ export function poolTable(state, actions, resource) {
     const member = (key) => {
         const found = findServer(state, key);
         const health = found ? serverHealth(found.server) : "unknown";
-        return status(health, [serverLink(key), health !== "ok" && HEALTH_WORDS[health]]);
+        return status(health, [serverLink(key), health !== "ok" && Reflect.get(HEALTH_WORDS, health)]);
     };
     return pagedTable(state, actions, resource, "pools", [
         ["Pool", (pool) => pool.name],

@@ -5,8 +5,10 @@ import { findServer } from "../clusters.js";
 import { removeTag, setTag } from "../commands/metadata.js";
 import { h } from "../dom.js";
 import { age, seconds } from "../format.js";
+import { mayOperate } from "../permissions.js";
+import { findingList, serverStatus } from "../views/findings.js";
+import { lagSection } from "../views/lag.js";
 import { serverName } from "../views/parts.js";
-import { leftBehindNotice } from "../views/topology.js";
 import {
     article,
     button,
@@ -36,7 +38,7 @@ export function serversPage(state, actions) {
         ]),
         pagedTable(state, actions, "instances", "servers", [
             ["Server", (row) => serverLink(row.key)],
-            ["Status", condition],
+            ["Status", (row) => serverStatus(state, row.key)],
             ["Cluster", clusterLink],
             ["Source", (row) => serverLink(row.source)],
             ["Lag", (row) => row.lagSeconds !== null && seconds(row.lagSeconds)],
@@ -46,14 +48,6 @@ export function serversPage(state, actions) {
     );
 }
 
-/** @param {Json} instance */
-function condition({ reach, problems }) {
-    if (!reach.isReachable) {
-        return reach.isReachable === null ? status("unknown", "Not probed yet") : status("failing", "Unreachable");
-    }
-    return problems.length > 0 ? status("warning", problems.join(", ").replaceAll("_", " ")) : status("ok", "OK");
-}
-
 /** @type {(state: State, actions: Actions) => View} */
 export function serverPage(state, actions) {
     const resource = actions.load(path`instances/${state.route.name}`);
@@ -61,22 +55,24 @@ export function serverPage(state, actions) {
     const found = findServer(state, key);
     const menu = () => found && actions.dialogs.menu(found.cluster, found.server);
     const home = found && { cluster: found.cluster.name, clusterAlias: found.cluster.alias };
+    const findings = found && findingList(state, found.server.findings, found.cluster, actions);
     return article(
         serverName(key),
         [
             h("a", { href: path`#/recoveries?instance=${key}` }, "Recoveries"),
-            h("a", { href: path`#/audit?instance=${key}` }, "Audit"),
-            found && state.session.mayWrite && button("Actions", menu, { "data-menu": true }),
+            h("a", { href: path`#/audit?server=${key}` }, "Timeline"),
+            found && mayOperate(state, found.cluster) && button("Actions", menu, { "data-menu": true }),
         ],
-        found && leftBehindNotice(state, found.cluster, found.server, actions),
+        findings && h("div", { class: "panel server-findings" }, findings),
         loaded(resource, (instance) => [
             instance.reach.failure &&
                 callout("failing", `The values below are from the last successful probe. ${instance.reach.failure}`),
             h(
                 "div",
                 { class: "columns" },
-                section("Status", overview({ ...instance, ...home })),
+                section("Status", overview({ ...instance, ...home }, findings ? null : serverStatus(state, key))),
                 instance.server?.channels.map(channel),
+                found && lagSection(found.cluster, actions, key),
                 instance.server && settings(instance.server),
                 section("Tags", tags(state, instance, actions)),
             ),
@@ -84,13 +80,13 @@ export function serverPage(state, actions) {
     );
 }
 
-/** @param {Json} instance */
-function overview(instance) {
+/** @type {(instance: Json, condition: View) => View} */
+function overview(instance, condition) {
     const { notes, place, reach } = instance;
     /** @param {Json} period */
     const note = (period) => period && [`${period.reason} (${period.owner}), until `, time(period.until) ?? "ended"];
     return facts([
-        ["Status", condition(instance)],
+        ["Status", condition],
         ["Address", instance.key],
         ["Alias", instance.alias],
         ["Cluster", clusterLink(instance)],

@@ -3,7 +3,7 @@ import { listedClusters } from "../clusters.js";
 import { h, lazy } from "../dom.js";
 import { runningRecovery } from "../fleet.js";
 import { clusterTitle, count, seconds } from "../format.js";
-import { clusterHealth, HEALTH_WORDS, HEALTHS, maxLag } from "../health.js";
+import { clusterHealth, HEALTH_WORDS, HEALTHS, maxLag, uncertainty } from "../health.js";
 import { clusterHref } from "../route.js";
 import { icon, serverName } from "./parts.js";
 import { readinessByCluster, readinessStatus } from "./readiness.js";
@@ -12,19 +12,20 @@ const ORDER = new Intl.Collator("en", { numeric: true });
 const judged = new WeakMap();
 
 /** A cluster with its health; the same object as long as neither changed. */
-function judge(state, cluster, busy) {
+function judge(state, cluster, busy, doubt) {
     const running = busy ? runningRecovery(state, cluster) : null;
     const known = judged.get(cluster);
-    if (known && known.running === running && known.session === state.session) {
+    if (known && known.running === running && known.session === state.session && known.doubt === doubt) {
         return known;
     }
     const title = clusterTitle(cluster);
     const item = {
         cluster,
         running,
+        doubt,
         session: state.session,
         title,
-        health: clusterHealth(cluster, running),
+        health: clusterHealth(cluster, running, doubt),
         lag: maxLag(cluster),
     };
     judged.set(cluster, item);
@@ -34,14 +35,15 @@ function judge(state, cluster, busy) {
 /** All clusters with their health, worst first. */
 export function judgedClusters(state) {
     const busy = [...state.recoveries.values()].some((r) => r.endedAt === null);
-    const items = listedClusters(state).map((cluster) => judge(state, cluster, busy));
+    const doubt = uncertainty(state);
+    const items = listedClusters(state).map((cluster) => judge(state, cluster, busy, doubt));
     return items.sort(
         (a, b) => HEALTHS.indexOf(a.health.word) - HEALTHS.indexOf(b.health.word) || ORDER.compare(a.title, b.title),
     );
 }
 
 export function clusterList(state, items, shown, actions) {
-    const readiness = readinessByCluster(actions);
+    const readiness = uncertainty(state) ? new Map() : readinessByCluster(actions);
     const wanted = state.search.trim().toLowerCase().split(/\s+/).filter(Boolean);
     const found = items.filter((item) => wanted.every((word) => item.cluster.searchText.includes(word)));
     const visible = state.healths.size === 0 ? found : found.filter((i) => state.healths.has(i.health.word));

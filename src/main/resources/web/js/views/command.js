@@ -29,6 +29,7 @@ export function commandForm(state, dialog, actions) {
             "div",
             // The focus never moves to the submit button, so a repeated Enter cannot skip the review.
             { class: "dialog-body", key: phase, tabindex: "0", takesFocus: true },
+            phase === "form" && failoverWarning(dialog),
             ["form", "review"].includes(phase) && command.description && h("p", null, command.description),
             fields.map((field, i) => control(field, values[field.name], i === 0, actions)),
             phase === "planning" && callout("recovering", "Checking the servers and preparing the plan…"),
@@ -38,6 +39,14 @@ export function commandForm(state, dialog, actions) {
         ),
         h("div", { class: "dialog-foot" }, footer(dialog, actions)),
     );
+}
+
+/** @param {CommandDialog} dialog */
+function failoverWarning({ command, failovers }) {
+    const sentences = [...(failovers?.sentences ?? []), ...(command.warning ? [command.warning] : [])];
+    const lines = sentences.map((text) => h("p", null, h("strong", null, text)));
+    const props = { key: "failovers", class: "failover-warning", role: "alert" };
+    return lines.length > 0 && h("div", props, callout("failing", lines));
 }
 
 /** @type {(field: Field, value: string, takesFocus: boolean, actions: Actions) => View} */
@@ -69,19 +78,33 @@ function footer(dialog, { dialogs }) {
         h("span", null, "Type ", h("code", null, command.subject), " to confirm"),
         h("input", { name: "confirmation", autocomplete: "off", value: dialog.confirmation, oninput }),
     );
+    const startsFailover = phase === "form" && !!dialog.failovers?.sentences.length;
+    const consent = h(
+        "label",
+        // A new key clears the box when the failovers change.
+        { class: "failover-consent", key: String(dialog.failovers?.sentences) },
+        h("input", {
+            type: "checkbox",
+            name: "failover",
+            onchange: (/** @type {InputEvent} */ event) => dialogs.acceptFailovers(event.target.checked),
+            checked: dialog.failovers?.isAccepted,
+        }),
+        "Yes, fail over",
+    );
     const final = {
-        class: command.isDestructive ? "small strong danger" : "small strong",
+        class: command.isDestructive || startsFailover ? "small strong danger" : "small strong",
         disabled: !isConfirmed(dialog),
         // The second click of a double click on "Show plan" must not run the plan.
         onclick: (/** @type {MouseEvent} */ event) => event.detail < 2,
     };
     return [
         isFinal && command.isDestructive && confirmation,
+        startsFailover && consent,
         button(isPending ? "Cancel" : "Close", () => dialogs.close(), { "data-close": true }),
         canGoBack && button("Back", () => dialogs.back()),
         phase === "form" && command.preview && submit("Show plan"),
         isFinal && submit(command.preview ? "Run plan" : command.label, final),
-        phase === "unknown" && submit("Retry with the same request ID"),
+        phase === "unknown" && !command.isNotIdempotent && submit("Retry with the same request ID"),
     ];
 }
 
@@ -102,9 +125,23 @@ function outcome({ phase, problem, result }) {
         problem && h("p", { "data-problem": problem.code }, problem.detail),
         problem?.remedy && h("p", null, sentence(problem.remedy)),
         result?.promoted && h("p", null, `Promoted: ${result.promoted}`),
+        result?.summary && h("p", null, result.summary),
+        result?.token && secret(result.token),
         bullets([...(result?.errors ?? []), ...servers.map(({ instance, reason }) => `${instance}: ${reason}`)]),
     );
     return h("div", { role: "alert" }, message);
+}
+
+/** @param {string} token */
+function secret(token) {
+    const onfocus = (/** @type {InputEvent} */ event) => event.target.select();
+    return h(
+        "label",
+        { class: "field" },
+        "Copy the token now. It is not shown again.",
+        h("input", { class: "secret", readonly: true, value: token, onfocus, takesFocus: true }),
+        h("span", { class: "hint" }, "quorate-client reads it from QUORATE_TOKEN or --token-file."),
+    );
 }
 
 /** @type {(state: State, dialog: CommandDialog, actions: Actions) => View} */

@@ -5,6 +5,7 @@ import { metadataCommands } from "../commands/metadata.js";
 import { catalogueCommand, replicationCommands, settingCommands, topologyCommands } from "../commands/operations.js";
 import { h } from "../dom.js";
 import { SHORTCUTS } from "../keyboard.js";
+import { mayRun } from "../permissions.js";
 import { commandForm } from "./command.js";
 import { button, commandButton, facts, loaded } from "./widgets.js";
 
@@ -41,7 +42,7 @@ function menu(state, { cluster, server }, actions) {
           ]
         : clusterCommands(cluster);
     const columns = groups
-        .filter(({ commands }) => commands.length > 0)
+        .filter(({ commands }) => commands.some((command) => mayRun(state, command)))
         .map(({ title, commands }) => {
             const buttons = commands.map((command) => commandButton(state, actions, command));
             return h("section", null, h("h3", null, title), buttons);

@@ -1,8 +1,9 @@
 /** The bar at the top: which node this is, who leads, how fresh the picture is. */
-import { switchRecoveries } from "../commands/fleet.js";
+import { DISCOVER, switchRecoveries } from "../commands/fleet.js";
 import { h } from "../dom.js";
 import { ago } from "../format.js";
-import { grantText, highestRole } from "../permissions.js";
+import { hasQuorum, isDisconnected } from "../health.js";
+import { grantText, highestRole, mayRun } from "../permissions.js";
 import { hasNamedUsers } from "../session.js";
 import { icon } from "./parts.js";
 import { button, commandButton } from "./widgets.js";
@@ -18,6 +19,7 @@ const SECTIONS = [
     ["Pools", "pools"],
     ["Nodes", "nodes"],
     ["Discover", "discover"],
+    ["Tokens", "tokens"],
 ];
 
 export function header(state, items, actions) {
@@ -78,9 +80,11 @@ function leadershipWord(leadership) {
         : h("span", { class: "mark warning" }, "no leader");
 }
 
-function navigation({ route, session }, items) {
+function navigation(state, items) {
+    const { route, session } = state;
+    const isShown = { discover: mayRun(state, DISCOVER), tokens: hasNamedUsers(session) };
     const failing = items.filter((item) => item.health.word === "failing").length;
-    const links = SECTIONS.filter(([, page]) => page !== "discover" || session.mayWrite).map(([label, ...pages]) =>
+    const links = SECTIONS.filter(([, page]) => isShown[page] ?? true).map(([label, ...pages]) =>
         h(
             "a",
             { href: `#/${pages[0]}`, "aria-current": pages.includes(route.page) ? "page" : undefined },
@@ -92,11 +96,16 @@ function navigation({ route, session }, items) {
 }
 
 function recoverySwitch(state, actions) {
+    if (!state.loaded || isDisconnected(state)) {
+        return null;
+    }
+    if (!hasQuorum(state)) {
+        return h("span", { class: "mark failing" }, "Recovery: impossible");
+    }
     const label = `Recovery: ${state.recoveriesEnabled ? "on" : "off"}`;
     return (
-        state.loaded &&
-        (commandButton(state, actions, switchRecoveries(!state.recoveriesEnabled), label) ||
-            h("span", { class: "mark quiet" }, "Read-only access"))
+        commandButton(state, actions, switchRecoveries(!state.recoveriesEnabled), label) ||
+        h("span", { class: "mark quiet" }, hasNamedUsers(state.session) ? label : "Read-only access")
     );
 }
 

@@ -1,19 +1,22 @@
 /** The frame of every page: header, notices, the routed content and the event log. */
-import { switchRecoveries } from "../commands/fleet.js";
 import { h, lazy } from "../dom.js";
+import { sentence } from "../format.js";
+import { isDisconnected, uncertainty } from "../health.js";
 import { discoverPage } from "../pages/discover.js";
 import { auditPage, detectionsPage, recoveriesPage, recoveryPage } from "../pages/history.js";
 import { nodesPage } from "../pages/nodes.js";
 import { poolsPage } from "../pages/pools.js";
 import { serverPage, serversPage } from "../pages/server.js";
 import { signInPage } from "../pages/sign-in.js";
+import { tokensPage } from "../pages/tokens.js";
 import { mustSignIn } from "../session.js";
 import { clusterPage, overview } from "./cluster.js";
 import { clusterList, judgedClusters } from "./clusters.js";
+import { findingList } from "./findings.js";
 import { header } from "./header.js";
 import { eventLog } from "./log.js";
 import { icon } from "./parts.js";
-import { article, button, commandButton } from "./widgets.js";
+import { article, button } from "./widgets.js";
 
 const PAGES = new Map([
     ["servers", serversPage],
@@ -24,6 +27,7 @@ const PAGES = new Map([
     ["audit", auditPage],
     ["pools", poolsPage],
     ["nodes", nodesPage],
+    ["tokens", tokensPage],
     ["discover", discoverPage],
 ]);
 
@@ -34,10 +38,11 @@ export function page(state, shown, actions) {
     }
     const items = judgedClusters(state);
     const hasList = items.length > 1 && ["", "cluster"].includes(route.page);
+    const classes = ["page", route.page ? "one" : "all", !hasList && "single", uncertainty(state) && "uncertain"];
     return h(
         "div",
         // Lazy views cache shortened host names; a new key discards them.
-        { class: `page ${route.page ? "one" : "all"} ${hasList ? "" : "single"}`, key: session.hiddenHostText },
+        { class: classes.filter(Boolean).join(" "), key: session.hiddenHostText },
         h("a", { class: "skip", href: "#main", onclick: skipToMain }, "Skip to the content"),
         header(state, items, actions),
         notices(state, actions),
@@ -81,16 +86,33 @@ function skipToMain(event) {
 
 function notices(state, actions) {
     const notice = (tone, text, tool) => h("p", { class: `notice ${tone}` }, icon(tone), h("span", null, text), tool);
-    const enable = commandButton(state, actions, switchRecoveries(true), "Enable");
+    const findings = (severity) => {
+        const list = findingList(
+            state,
+            state.serviceFindings.filter((finding) => finding.severity === severity),
+            undefined,
+            actions,
+        );
+        return list && h("div", { class: `notice ${severity}`, key: severity }, list);
+    };
+    const lost = h(
+        "p",
+        { class: "notice critical disconnected", key: "disconnected", role: "alert" },
+        icon("failing"),
+        h(
+            "span",
+            null,
+            h("strong", null, `${sentence(state.connection.sentence)}.`),
+            " The data may be out of date, and it is unknown whether a failover is possible.",
+        ),
+    );
     return h(
         "section",
         { class: "notices", "aria-label": "Notices" },
+        isDisconnected(state) && lost,
+        findings("critical"),
+        findings("warning"),
         state.session.message && notice("info", state.session.message),
-        state.node?.trouble && notice("failing", `This node is unhealthy: ${state.node.trouble}`),
-        !state.recoveriesEnabled && notice("warning", "Automatic recovery is disabled for all clusters.", enable),
-        state.connection.kind === "retrying" &&
-            state.loaded &&
-            notice("failing", `The data may be out of date: ${state.connection.sentence}.`),
         state.failure && notice("failing", state.failure, button("Dismiss", actions.dismissFailure)),
     );
 }

@@ -3,7 +3,8 @@
 import { path } from "../api.js";
 import { recover, recoverySteps } from "../commands/cluster.js";
 import { h } from "../dom.js";
-import { inOwnTime, span } from "../format.js";
+import { codeLabel, inOwnTime, span } from "../format.js";
+import { uncertainty } from "../health.js";
 import { clusterHref } from "../route.js";
 import { stepList } from "./plan.js";
 import { tallyView } from "./votes.js";
@@ -40,19 +41,18 @@ export function readinessStatus(state) {
 /** @type {(cluster: Cluster, actions: Actions) => View} */
 export function readinessLine(cluster, actions) {
     const summary = actions.load(path`clusters/${cluster.name}/readiness`).data?.summary;
-    const warnings = summary?.warnings.length;
     return h(
         "p",
         { class: "readiness tools", "data-state": summary?.state },
         readinessStatus(summary?.state),
-        h("span", null, inOwnTime(summary?.sentence ?? "")),
-        h("a", { href: clusterHref(cluster, "readiness") }, warnings ? `Checks and warnings (${warnings})` : "Checks"),
+        h("a", { href: clusterHref(cluster, "readiness") }, "Checks"),
     );
 }
 
 /** @type {(state: State, cluster: Cluster, actions: Actions) => View} */
 export function readinessTab(state, cluster, actions) {
     const readiness = actions.load(path`clusters/${cluster.name}/readiness`);
+    const doubt = uncertainty(state);
     /** @type {Json[]} */
     const intermediates = readiness.data?.intermediates ?? [];
     /** @param {Json} failure */
@@ -61,13 +61,20 @@ export function readinessTab(state, cluster, actions) {
     const current = (failure) =>
         failure.instance === cluster.primary || cluster.servers.some(({ above }) => above === failure.instance)
             ? section(
-                  ["Current failure: ", h("code", null, failure.code), " on ", serverLink(failure.instance)],
+                  ["Current failure: ", codeLabel(failure.code), " on ", serverLink(failure.instance)],
                   h("p", null, commandButton(state, actions, recover(cluster, failure.instance))),
                   withPlan(failure),
               )
-            : h("details", null, h("summary", null, `${failure.instance}: ${failure.code}`), outlook(failure));
+            : h(
+                  "details",
+                  null,
+                  h("summary", null, `${failure.instance}: ${codeLabel(failure.code)}`),
+                  outlook(failure),
+              );
     return [
-        loaded(readiness, ({ summary }) => summaryView(summary)),
+        doubt
+            ? callout("failing", `${doubt} The checks below do not take this into account.`)
+            : loaded(readiness, ({ summary }) => summaryView(summary)),
         loaded(actions.load(path`clusters/${cluster.name}/why`), (why) => [
             why.remarks.length > 0 && callout("info", bullets(why.remarks.map(inOwnTime))),
             why.votes?.map(tallyView),

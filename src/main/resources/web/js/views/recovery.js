@@ -2,6 +2,7 @@
 import { acknowledge } from "../commands/fleet.js";
 import { h, lazy } from "../dom.js";
 import { count, moment, span } from "../format.js";
+import { mayRun } from "../permissions.js";
 import { recoveryHref } from "../route.js";
 import { icon, mark, serverName } from "./parts.js";
 import { bullets, button } from "./widgets.js";
@@ -26,7 +27,8 @@ export function recoveryCards(state, list, actions) {
             const open =
                 i === 0 || recovery.endedAt === null ? !state.folded.has(recovery.uid) : state.opened.has(recovery.uid);
             const now = recovery.endedAt === null ? state.now + state.clockOffset : 0;
-            return lazy(recovery.uid, recoveryCard, recovery, open, now, state.session.mayWrite, actions);
+            const mayWrite = mayRun(state, acknowledgement(recovery));
+            return lazy(recovery.uid, recoveryCard, recovery, open, now, mayWrite, actions);
         }),
     );
 }
@@ -51,7 +53,7 @@ function recoveryCard(recovery, isOpen, now, mayWrite, actions) {
                 icon("fold", isOpen ? "turned" : ""),
                 h("span", { class: "recovery-title" }, icon(outcome), h("span", null, title(recovery))),
             ),
-            h("span", { class: "recovery-span" }, span(Math.max(0, lasted))),
+            figure(recovery, Math.max(0, lasted)),
         ),
         isOpen
             ? [
@@ -64,8 +66,24 @@ function recoveryCard(recovery, isOpen, now, mayWrite, actions) {
     );
 }
 
+/** The card's one duration: how long writes were unavailable or, if that is unknown, how long the recovery took. */
+function figure({ writeOutageMs, endedAt }, lasted) {
+    const label = writeOutageMs !== null ? "Writes unavailable " : endedAt === null ? "Running for " : "Took ";
+    const value = h("span", { class: "recovery-span" }, span(writeOutageMs ?? lasted));
+    return h("span", { class: "recovery-figure" }, label, value);
+}
+
+function acknowledgement({ uid, failed, clusterAlias, cluster }) {
+    return acknowledge(uid, failed, clusterAlias || cluster);
+}
+
 function title(recovery) {
     const failed = serverName(recovery.failed);
+    if (recovery.isPlanned) {
+        const outcome = recovery.endedAt !== null && !recovery.successful ? " failed" : "";
+        const successor = recovery.successor && [" to ", serverName(recovery.successor)];
+        return ["Planned takeover from ", failed, successor, outcome];
+    }
     if (recovery.endedAt === null) {
         return ["Recovering ", failed];
     }
@@ -79,12 +97,7 @@ function about(recovery) {
     return h(
         "div",
         { class: "recovery-about" },
-        h(
-            "p",
-            null,
-            recovery.analysis ? h("code", null, recovery.analysis) : null,
-            recovery.sentence ? ` ${recovery.sentence}.`.replace(/\.\.$/, ".") : null,
-        ),
+        !recovery.isPlanned && h("p", null, `${recovery.label}: ${recovery.sentence}.`.replace(/(: |\.)\.$/, ".")),
         recovery.evidence.length === 0
             ? null
             : h(
@@ -167,7 +180,10 @@ function footer(recovery, mayWrite, actions) {
     if (recovery.isAcknowledged) {
         return h("p", { class: "quiet acknowledged" }, icon("ok"), acknowledgedSentence(recovery.acknowledgement));
     }
-    const open = () => actions.dialogs.open(acknowledge(recovery.uid, recovery.failed));
+    if (!recovery.needsAcknowledgement) {
+        return null;
+    }
+    const open = () => actions.dialogs.open(acknowledgement(recovery));
     return h(
         "p",
         { class: "recovery-foot" },

@@ -1,13 +1,12 @@
 /** The graph and the table of a cluster, with the servers that a recovery left behind. */
 /** @import { Actions, Cluster, Server, State, View } from "../types.js" */
 import { linkState } from "../changes.js";
-import { move } from "../commands/operations.js";
 import { h, lazy } from "../dom.js";
 import { layout } from "../graph.js";
-import { serverTrouble } from "../health.js";
+import { mayOperate } from "../permissions.js";
 import { graph } from "./graph.js";
 import { tree } from "./tree.js";
-import { button, callout, commandButton, serverLink } from "./widgets.js";
+import { button } from "./widgets.js";
 
 /** @type {(state: State, cluster: Cluster, actions: Actions) => View} */
 export function topology(state, cluster, actions) {
@@ -15,6 +14,7 @@ export function topology(state, cluster, actions) {
     const words = state.serverFilter.toLowerCase().split(/\s+/).filter(Boolean);
     const matches = (group ?? cluster.servers).filter((server) => words.every((word) => text(server).includes(word)));
     const isFiltered = group !== undefined || words.length > 0;
+    const mayWrite = mayOperate(state, cluster);
     const clear = () => {
         actions.filterServers("");
         actions.selectGroup("");
@@ -23,7 +23,7 @@ export function topology(state, cluster, actions) {
         "div",
         { class: "topology-head" },
         h("h2", null, "Topology"),
-        state.session.mayWrite && h("p", { class: "hint" }, "Drag a replica to move it, or focus it and press m."),
+        mayWrite && h("p", { class: "hint" }, "Drag a replica to move it, or focus it and press m."),
         isFiltered && button(`${matches.length} of ${cluster.servers.length} servers: show all`, clear),
         h("input", {
             type: "search",
@@ -40,34 +40,15 @@ export function topology(state, cluster, actions) {
         h(
             "div",
             { class: "topology-views" },
-            lazy("graph", graph, cluster, state.group, state.session.mayWrite, actions),
+            lazy("graph", graph, cluster, state.group, mayWrite, actions),
             h("div", { class: "topology" }, tree(state, cluster, isFiltered ? new Set(matches) : null, actions)),
         ),
-        cluster.servers.map((server) => leftBehindNotice(state, cluster, server, actions)),
     );
 }
 
 /** @param {Server} server */
 function text(server) {
     const { key, alias, dataCenter, version } = server;
-    return [key, alias, dataCenter, version, linkState(server), serverTrouble(server)].join(" ").toLowerCase();
-}
-
-/** @type {(state: State, cluster: Cluster, server: Server, actions: Actions) => View} */
-export function leftBehindNotice(state, cluster, server, actions) {
-    if (!server.leftBehind) {
-        return null;
-    }
-    const isWritable = server.reachable && !server.readOnly;
-    const condition = !server.reachable ? "unreachable" : isWritable ? "writable" : "read-only and has not rejoined";
-    const message = h(
-        "p",
-        null,
-        server.leftBehind.wasPrimary ? "Former primary " : "Lost replica ",
-        serverLink(server.key),
-        ` is ${condition}.`,
-        server.leftBehind.state === "fence_pending" && " Its fence is not confirmed: it may still accept writes.",
-    );
-    const rejoin = server.reachable && commandButton(state, actions, move(cluster, server));
-    return callout(isWritable ? "failing" : "warning", h("div", { class: "tools left-behind" }, message, rejoin));
+    const messages = server.findings.map((finding) => finding.message);
+    return [key, alias, dataCenter, version, linkState(server), ...messages].join(" ").toLowerCase();
 }

@@ -3,6 +3,7 @@ import { h, lazy } from "../dom.js";
 import { age, count, seconds } from "../format.js";
 import { isExcused, serverHealth } from "../health.js";
 import { linkState } from "../changes.js";
+import { mayOperate } from "../permissions.js";
 import { serverHref } from "../route.js";
 import { ROLE_WORDS, treeRows } from "../topology.js";
 import { icon, mark, menuButton, serverName } from "./parts.js";
@@ -21,6 +22,7 @@ export function tree(state, cluster, matches, actions) {
                   siblings: matches.size,
               }))
         : treeRows(cluster, state.folded);
+    const mayWrite = mayOperate(state, cluster);
     const tabStop = rows.some((r) => r.server.key === state.focusedRow) ? state.focusedRow : rows[0]?.server.key;
     return h(
         "div",
@@ -45,7 +47,7 @@ export function tree(state, cluster, matches, actions) {
                 r.hasReplicas,
             ].join("|");
             const now = r.server.reachable === false ? Math.round((state.now + state.clockOffset) / 1000) * 1000 : 0;
-            return lazy(key, serverRow, r.server, shape, state.session.mayWrite, key === tabStop, now, actions);
+            return lazy(key, serverRow, r.server, shape, mayWrite, key === tabStop, now, actions);
         }),
     );
 }

@@ -1,8 +1,9 @@
 /** Building blocks of the pages. */
 /** @import { Actions, Command, Json, Resource, State, View } from "../types.js" */
-import { withQuery } from "../api.js";
+import { cursorOf, withQuery } from "../api.js";
 import { h } from "../dom.js";
 import { moment } from "../format.js";
+import { mayRun } from "../permissions.js";
 import { clusterHref, serverHref } from "../route.js";
 import { icon, serverName } from "./parts.js";
 
@@ -37,12 +38,12 @@ export function button(label, onclick, props) {
 }
 
 /**
- * Renders nothing for a read-only user.
+ * Renders nothing if the user may not run the command.
  * @type {(state: State, actions: Actions, command: Command, label?: string) => View}
  */
 export function commandButton(state, actions, command, label = command.label) {
     const props = { class: command.isDestructive ? "small danger" : "small", "data-command": command.id };
-    return state.session.mayWrite && button(label, () => actions.dialogs.open(command), props);
+    return mayRun(state, command) && button(label, () => actions.dialogs.open(command), props);
 }
 
 /** @type {(resource: Resource, view: (data: Json) => View) => View} */
@@ -75,7 +76,7 @@ export function table(label, columns, rows) {
 export function pagedTable({ route: { query } }, actions, resource, label, columns) {
     /** @type {(text: string, cursor: string) => View} */
     const link = (text, cursor) => h("a", { href: withQuery(location.hash.split("?")[0], { ...query, cursor }) }, text);
-    return loaded(actions.load(withQuery(resource, { limit: PAGE_SIZE, ...query })), ({ items, next }) => [
+    return loaded(actions.load(withQuery(resource, { ...query, limit: query.limit ?? PAGE_SIZE })), ({ items, next }) => [
         table(label, columns, items),
         h(
             "p",
@@ -86,31 +87,44 @@ export function pagedTable({ route: { query } }, actions, resource, label, colum
     ]);
 }
 
-/** @param {string} next */
-export function cursorOf(next) {
-    return new URL(next, location.href).searchParams.get("cursor") ?? next;
-}
-
 /**
- * A form that writes its fields to the route's query.
- * @type {(state: State, fields: [name: string, label: string, choices?: string[]][]) => View}
+ * A form that writes its fields to the route's query. A time is entered in the browser's zone and stored in UTC.
+ * @type {(state: State, fields: [name: string, label: string, choices?: string[] | "time"][]) => View}
  */
 export function filters({ route }, fields) {
     /** @param {SubmitEvent} event */
     const onsubmit = (event) => {
         event.preventDefault();
         const form = new FormData(/** @type {HTMLFormElement} */ (event.target));
-        const query = Object.fromEntries(fields.map(([name]) => [name, String(form.get(name)).trim()]));
-        location.hash = withQuery(`#/${route.page}`, query);
+        const entries = fields.map(([name, , choices]) => {
+            const text = String(form.get(name)).trim();
+            return [name, text && choices === "time" ? new Date(text).toISOString() : text];
+        });
+        location.hash = withQuery(location.hash.split("?")[0], Object.fromEntries(entries));
     };
-    const controls = fields.map(([name, label, choices]) => {
-        const current = route.query[name] ?? "";
-        const options = ["", ...(choices ?? [])].map((choice) => [choice, choice.replaceAll("_", " ") || "any"]);
-        const props = { name, key: current };
-        const control = choices ? select(props, options, current) : h("input", { ...props, defaultValue: current });
-        return h("label", { class: "field" }, label, control);
-    });
+    const controls = fields.map(([name, label, choices]) =>
+        h("label", { class: "field" }, label, filterControl(name, route.query[name] ?? "", choices)),
+    );
     return h("form", { class: "filters", onsubmit }, controls, h("button", { class: "small" }, "Filter"));
+}
+
+/** @type {(name: string, current: string, choices?: string[] | "time") => View} */
+function filterControl(name, current, choices) {
+    const props = { name, key: current };
+    if (choices === "time") {
+        return h("input", { ...props, type: "datetime-local", max: "9999-12-31T23:59", defaultValue: local(current) });
+    }
+    const options = ["", ...(choices ?? [])].map((choice) => [choice, choice.replaceAll("_", " ") || "any"]);
+    return choices ? select(props, options, current) : h("input", { ...props, defaultValue: current });
+}
+
+/**
+ * The value of a datetime-local input; empty if the text is not an instant.
+ * @param {string} instant
+ */
+function local(instant) {
+    const date = new Date(instant);
+    return new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toJSON()?.slice(0, 16) ?? "";
 }
 
 /** @type {(props: object, choices: string[][], current: string) => View} */

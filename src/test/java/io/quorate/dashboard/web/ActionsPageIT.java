@@ -83,6 +83,19 @@ class ActionsPageIT {
     }
 
     @Test
+    void refusesADowntimeOfAServerThatIsNoLongerMonitored() {
+        user.chooseMenuCommand(DB2, "begin-downtime");
+        user.fill("reason", "disk");
+        publishUnanalyzed(
+                node.readModel,
+                SampleServers.topology("db1:3306", SampleServers.successfulProbe(SampleServers.primary("db1", "shop"))));
+        user.seesNo(WebUser.cardSelector(DB2));
+        user.submit();
+        user.sees("[data-phase=refused] [data-problem=unknown-instance]");
+        assertThat(node.log.proposedChanges()).isEmpty();
+    }
+
+    @Test
     void refusesAnInvalidPolicyAndAcceptsItsCorrection() {
         node.apply(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>()));
         user.click("a[href$='/policy']");

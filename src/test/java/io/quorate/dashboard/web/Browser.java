@@ -74,6 +74,7 @@ public final class Browser implements AutoCloseable {
         if (System.getProperty("user.name").equals("root")) {
             options.addArguments("--no-sandbox");
         }
+        options.setExperimentalOption("prefs", Map.of("download.default_directory", profile.toString()));
         options.setCapability("goog:loggingPrefs", logs);
         ChromeDriverService service = new ChromeDriverService.Builder()
                 .usingDriverExecutable(driverBinary.toFile())
@@ -104,6 +105,19 @@ public final class Browser implements AutoCloseable {
 
     public void navigateTo(String address) {
         driver.get(address);
+    }
+
+    public String title() {
+        return evaluate("document.title");
+    }
+
+    public void deleteCookies() {
+        driver.manage().deleteAllCookies();
+    }
+
+    /** Where the browser saves a downloaded file. */
+    Path download(String fileName) {
+        return profile.resolve(fileName);
     }
 
     void reload() {
@@ -144,7 +158,7 @@ public final class Browser implements AutoCloseable {
     }
 
     /** Evaluates a JavaScript expression in the page and returns its value as text. */
-    String evaluate(String expression) {
+    public String evaluate(String expression) {
         return String.valueOf(driver.executeScript("return String(" + expression + ")"));
     }
 
@@ -173,7 +187,7 @@ public final class Browser implements AutoCloseable {
     }
 
     /** Replaces the text of an input, or picks the option that starts with the text. */
-    void type(String selector, String text) {
+    public void type(String selector, String text) {
         WebElement field = find(selector);
         if (field.getTagName().equals("input")) {
             field.sendKeys(Keys.chord(Keys.CONTROL, "a"), Keys.DELETE);
@@ -211,7 +225,7 @@ public final class Browser implements AutoCloseable {
     }
 
     /** The browser console's messages since the last call. */
-    List<String> consoleMessages() {
+    public List<String> consoleMessages() {
         return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
                 .map(LogEntry::getMessage)
                 .toList();

@@ -87,7 +87,8 @@ class FleetPageIT {
 
         assertThat(browser.texts(".cluster-title")).containsExactly("pay1:3306", "shop");
         assertThat(browser.texts(".health-word")).containsExactly("Warning", "OK");
-        assertThat(browser.text(".cluster.warning .cluster-reason")).isEqualTo("pay2:3306 is not replicating");
+        assertThat(browser.text(".cluster.warning .cluster-reason")).contains("pay2:3306");
+        assertThat(browser.title()).startsWith("Warning (1)");
         assertThat(browser.text(".node")).contains("node1", "leader");
         assertNoConsoleMessages();
     }
@@ -120,8 +121,7 @@ class FleetPageIT {
         open("");
 
         assertThat(browser.texts(".cluster-title")).contains("shop", "out1:3306");
-        assertThat(browser.texts(".cluster.warning .cluster-reason"))
-                .anySatisfy(reason -> assertThat(reason).contains("shop", "db1:3306", "set-cluster-alias out1:3306"));
+        new WebUser(browser).sees(".verdict.warning [data-code=alias_conflict]", "shop", "db1:3306");
         assertNoConsoleMessages();
     }
 
@@ -161,7 +161,7 @@ class FleetPageIT {
                         successfulProbe(replica("db3", "db1"))));
 
         eventually(() -> assertThat(serverRowText("db1:3306")).contains("Unreachable", "writable when last seen"));
-        assertThat(browser.text(".verdict")).contains("Failing", "The primary db1:3306 is unreachable");
+        new WebUser(browser).sees(".verdict.failing [data-code=primary_unreachable]", "db1:3306");
         assertThat(serverRowText("db2:3306")).contains("stopped", "Duplicate entry '1' & more");
         browser.click(".log-toggle");
         new WebUser(browser).sees(".log-lines", "db1:3306 is unreachable: connection refused");
@@ -319,6 +319,8 @@ class FleetPageIT {
         node.stopServer();
         eventually(() -> assertThat(browser.text(".connection")).startsWith("Disconnected"));
         eventually(() -> assertThat(browser.text(".notices")).contains("may be out of date"));
+        assertThat(browser.texts(".verdict.ok, .cluster.ok, .readiness")).isEmpty();
+        assertThat(browser.title()).startsWith("Disconnected");
         publishUnanalyzed(node.readModel, topology("db1:3306", successfulProbe(primary("db1", "shop"))));
         node.startServerAgain();
 

@@ -145,6 +145,7 @@ class OperatorJourneyIT {
         user.closeDialog();
         user.sees(cardSelector(replica1) + ".primary.ok");
         user.sees(cardSelector(originalPrimary) + ".replica.ok");
+        user.sees(".recovery-head", "Planned takeover", "Writes unavailable");
         assertThat(replica1.reportsReadOnly()).isFalse();
         assertThat(originalPrimary.replication().source()).contains(replica1.key());
     }
@@ -166,12 +167,17 @@ class OperatorJourneyIT {
     private void rejoin(SandboxServer newPrimary) {
         replica1.start();
         user.sees(cardSelector(replica1), "read-only");
-        user.click("[data-command=rejoin]");
+        user.click(".verdict [data-command=rejoin]");
         user.submit();
         user.runPlan();
         user.closeDialog();
         user.sees(cardSelector(replica1) + ".replica.ok");
+        user.click(".verdict [data-command=acknowledge]");
+        user.fill("comment", "rejoined");
+        user.seesNo(".failover-warning");
+        user.save();
         user.sees(".verdict.ok");
+        user.sees(".lag-chart", replica1.key().toString());
         assertThat(replica1.replication().source()).contains(newPrimary.key());
         assertThat(replica1.replication().isRunning()).isTrue();
     }
@@ -190,7 +196,7 @@ class OperatorJourneyIT {
         visit("recoveries", "#/recoveries?cluster=shop.eu", "table[aria-label=recoveries]", failedServerKey);
         visit("detections", "#/detections", "table[aria-label=detections]", failedServerKey);
         visit("pools", "#/pools", "table[aria-label=pools]", "readers", failedServerKey);
-        visit("audit", "#/audit?limit=5", "table[aria-label='audit entries']", "readers");
+        visit("audit", "#/audit?limit=5", "table[aria-label='timeline entries']", "readers");
         user.click(".pager a");
         user.eventually(() -> assertThat(browser.text("table")).isNotEmpty().doesNotContain("readers"));
         long id = node.readModel().state().recoveries().recoveries().get(1).id();
@@ -242,6 +248,7 @@ class OperatorJourneyIT {
         assertThat(replica2.reportsReadOnly()).isFalse();
         replica2.execute("CREATE DATABASE errant");
         user.sees(cardSelector(replica2), "errant");
+        exportErrantTransactions();
         runWithConfirmation(replica2, "forget-errant");
         String uuid = replica2.queryOne("SELECT @@server_uuid").orElseThrow();
         assertThat(replica2.queryOne("SELECT @@gtid_executed").orElse("")).doesNotContain(uuid);
@@ -260,6 +267,21 @@ class OperatorJourneyIT {
                 .contains(uuid);
         user.runMenuCommand(replica2.key(), "set-read-only");
         assertThat(replica2.reportsReadOnly()).isTrue();
+    }
+
+    private void exportErrantTransactions() {
+        user.click(cardSelector(replica2) + " a");
+        user.sees(".server-findings [data-command=export-transactions]");
+        user.seesNo(".fact:first-child .status.ok");
+        user.assertAccessible("errant");
+        user.click(".server-findings [data-command=export-transactions]");
+        user.submit();
+        user.awaitPhase("done");
+        user.closeDialog();
+        user.eventually(() -> assertThat(browser.download("127.0.0.1_" + replica2.port() + "-errant.sql"))
+                .content()
+                .contains("CREATE DATABASE errant"));
+        open("#/cluster/" + originalPrimary.key());
     }
 
     private void assertOutdatedPlanIsRefused() {
@@ -284,7 +306,7 @@ class OperatorJourneyIT {
         user.sees(".verdict.failing");
         user.assertAccessible("failing");
         user.click("a[href$='/readiness']");
-        user.sees("h2 code", "dead_primary");
+        user.sees("h2", "Dead primary");
         user.assertAccessible("failure-analysis");
         user.click(".page-head [data-command=recover]");
         user.sees(".plan", replica2.key().toString());

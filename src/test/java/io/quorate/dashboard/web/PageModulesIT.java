@@ -79,6 +79,24 @@ class PageModulesIT {
     }
 
     @Test
+    void leavesAGapInALagChartWhereTheLagIsUnknown() {
+        assertThat(evaluate("views/lag", "return m.lagPaths([0, 10, null, 5], 10).line"))
+                .isEqualTo("M0 40H60V0H120M180 20H240");
+    }
+
+    @Test
+    void limitsARoleToTheClustersOfItsGrant() {
+        String results = evaluate("permissions", """
+                const session = { mayWrite: true, signIn: { password: true },
+                  grants: [{ role: 'admin', clusters: ['test'] }, { role: 'operator', clusters: ['shop'] }] };
+                return [['operator', 'shop'], ['operator', 'test'], ['admin', 'shop'], ['operator', 'pay'], ['operator']]
+                  .map(([role, alias]) => m.hasRole(session, role, alias)).join();
+                """);
+
+        assertThat(results).isEqualTo("true,true,false,false,false");
+    }
+
+    @Test
     void keepsTheFocusWhenEarlierSiblingsAreAddedOrRemoved() {
         String results = evaluate("dom", """
                 const box = document.body.appendChild(document.createElement('div'));

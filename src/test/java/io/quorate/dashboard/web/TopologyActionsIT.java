@@ -116,9 +116,9 @@ class TopologyActionsIT {
         user.awaitPhase("done");
         user.closeDialog();
         assertThat(originalPrimary.replication().source()).contains(newPrimary.key());
+        node.operator().acknowledgeAllRecoveries();
         user.sees(".verdict.ok");
 
-        node.operator().acknowledgeAllRecoveries();
         killPrimaryAndAwaitFailover(newPrimary);
         user.chooseMenuCommand(newPrimary.key(), "release-fence");
         user.fill("confirmation", newPrimary.key().toString());
@@ -153,7 +153,7 @@ class TopologyActionsIT {
         user.assertAccessible("cluster-pools");
         open("detections");
         user.click("table[aria-label=detections] a");
-        user.sees(".facts", "dead_primary");
+        user.sees(".facts", "Dead primary");
         assertThat(browser.text(".bullets"))
                 .contains(originalPrimary.key().toString())
                 .doesNotContainPattern("\\dZ");

@@ -10,6 +10,8 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.analysis.AnalysisSettings;
 import io.quorate.audit.Audit;
+import io.quorate.findings.FindingSettings;
+import io.quorate.findings.LiveFindings;
 import io.quorate.http.Authentication;
 import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.server.HttpServer;
@@ -70,7 +72,7 @@ final class WebUiNode implements AutoCloseable {
             () -> new NodeFacts("node1", "ab".repeat(32), "0.1", "quorate.db", NOW.minusSeconds(60), Optional.empty()),
             new ProbeSamples(Duration.ofMinutes(2)),
             InstantSource.fixed(NOW));
-    private final Ports ports = new Ports(
+    private final Ports ports = withFindings(new Ports(
             readModel,
             log,
             new StubDiscovery(),
@@ -79,9 +81,13 @@ final class WebUiNode implements AutoCloseable {
             new StubHostNames(),
             InstantSource.fixed(NOW),
             Optional.empty(),
-            Audit.NONE);
+            Audit.NONE));
     private Authentication authentication = Authentication.NONE;
     private HttpServer server = start(0);
+
+    private static Ports withFindings(Ports ports) {
+        return ports.withFindings(new LiveFindings(ports, () -> FindingSettings.DEFAULTS));
+    }
 
     private HttpServer start(int port) {
         return await(HttpServer.start(

@@ -59,7 +59,14 @@ public record WebUser(Browser browser) {
         eventually(() -> browser.click(selector));
     }
 
-    void fill(String field, String text) {
+    public void signIn(String name, String password) {
+        sees("#sign-in");
+        browser.type("#sign-in [name=user]", name);
+        browser.type("#sign-in [name=password]", password);
+        click("#sign-in [type=submit]");
+    }
+
+    public void fill(String field, String text) {
         String selector = "dialog [name=" + field + "]";
         sees(selector);
         browser.type(selector, text);
@@ -108,7 +115,7 @@ public record WebUser(Browser browser) {
         closeDialog();
     }
 
-    static String cardSelector(Object server) {
+    public static String cardSelector(Object server) {
         return ".card[data-key='" + server + "']";
     }
 
