@@ -65,6 +65,8 @@ class LayersTest {
             http: timeline service policy analysis statemachine operations.plan operations api readmodel log audit publishing
             metrics: service analysis recovery.plan statemachine api readmodel log
             jmx: metrics service analysis recovery.plan statemachine api readmodel log
+            alerts.plan: statemachine
+            alerts: alerts.plan service statemachine log
             cli: client
             """.lines()
             .map(line -> List.of(line.split("[: ]+")))
@@ -76,6 +78,7 @@ class LayersTest {
             "operations.plan",
             "recovery.plan",
             "reconcile.plan",
+            "alerts.plan",
             "raft.core",
             "statemachine",
             "policy");

@@ -17,6 +17,7 @@ final class Checks {
             AddressChecks::check,
             NodeChecks::check,
             PeerChecks::check,
+            AlertChecks::check,
             HttpChecks::check,
             UserChecks::check,
             OidcChecks::check,

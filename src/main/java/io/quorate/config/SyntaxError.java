@@ -21,7 +21,7 @@ record SyntaxError(int line, String message) {
      * line.
      */
     private static final Pattern SECRET =
-            Pattern.compile("(?i)(?<name>(?:pas+w|pas+phrase|pwd|secret|token|credential)\\w*+"
+            Pattern.compile("(?i)(?<name>(?:pas+w|pas+phrase|pwd|secret|token|credential|routing_?key|\\burl\\b)\\w*+"
                     + "[\"']?[ \\t]*:?[ \\t]*(?:\\R\\s*:?[ \\t]*)?)"
                     + "(?<value>[^\\r\\n]*)");
 

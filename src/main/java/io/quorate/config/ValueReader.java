@@ -82,6 +82,9 @@ final class ValueReader {
             if (key.type() == KeyType.HOOK_SETS) {
                 return node.isObject() ? hookSets(node) : reportInvalidValue();
             }
+            if (key.type() == KeyType.ALERT_RECEIVERS) {
+                return node.isObject() ? alertReceivers(node) : reportInvalidValue();
+            }
             if (key.type() == KeyType.COMMANDS) {
                 return node.isArray() ? hooks(node) : reportInvalidValue();
             }
@@ -104,7 +107,8 @@ final class ValueReader {
                         HOST_PATTERNS,
                         CLUSTER_FILTERS,
                         MAPPING,
-                        HOOK_SETS -> reportInvalidValue();
+                        HOOK_SETS,
+                        ALERT_RECEIVERS -> reportInvalidValue();
             };
         }
 
@@ -124,7 +128,7 @@ final class ValueReader {
                 case WORD -> word(text);
                 case FLAG -> mayConvert ? flag(text) : reportInvalidValue();
                 case INTEGER, NUMBER -> mayConvert ? parseNumber(text) : reportInvalidValue();
-                case TEXTS, COMMANDS, PATTERNS, HOST_PATTERNS, CLUSTER_FILTERS, MAPPING, HOOK_SETS ->
+                case TEXTS, COMMANDS, PATTERNS, HOST_PATTERNS, CLUSTER_FILTERS, MAPPING, HOOK_SETS, ALERT_RECEIVERS ->
                     reportInvalidValue();
             };
         }
@@ -192,6 +196,12 @@ final class ValueReader {
             return new HookSetsReader(this::hooks, this::error).read(node).map(sets -> sets);
         }
 
+        private Optional<Object> alertReceivers(JsonNode node) {
+            return new AlertReceiversReader(substitution, secretVariables::addAll, this::error)
+                    .read(node)
+                    .map(receivers -> receivers);
+        }
+
         private Optional<Object> list(JsonNode node) {
             List<String> texts = new ArrayList<>();
             for (JsonNode element : node) {
@@ -210,7 +220,18 @@ final class ValueReader {
             return switch (key.type()) {
                 case PATTERNS, HOST_PATTERNS -> validatePattern(text, rawText);
                 case CLUSTER_FILTERS -> validateClusterFilter(text, rawText);
-                case FLAG, INTEGER, NUMBER, TEXT, WORD, SECRET, PATTERN, TEXTS, COMMANDS, MAPPING, HOOK_SETS -> true;
+                case FLAG,
+                        INTEGER,
+                        NUMBER,
+                        TEXT,
+                        WORD,
+                        SECRET,
+                        PATTERN,
+                        TEXTS,
+                        COMMANDS,
+                        MAPPING,
+                        HOOK_SETS,
+                        ALERT_RECEIVERS -> true;
             };
         }
 
@@ -263,7 +284,7 @@ final class ValueReader {
          * may hold a secret.
          */
         private String displayValue() {
-            return key.isSecret()
+            return key.isSecret() || key.type() == KeyType.ALERT_RECEIVERS
                     ? "a value (not shown)"
                     : truncate(entry.value().toString());
         }

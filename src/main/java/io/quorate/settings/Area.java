@@ -1,6 +1,7 @@
 package io.quorate.settings;
 
 import io.quorate.model.Secret;
+import io.quorate.model.alerts.Receiver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +76,10 @@ public final class Area {
 
     KeyBuilder<Map<String, ?>> hookSets(String name) {
         return new KeyBuilder<>(keys::add, name, KeyType.HOOK_SETS, Map.of());
+    }
+
+    KeyBuilder<Map<String, Receiver>> alertReceivers(String name) {
+        return new KeyBuilder<>(keys::add, name, KeyType.ALERT_RECEIVERS, Map.of());
     }
 
     KeyBuilder<List<String>> patterns(String name) {

@@ -83,6 +83,8 @@ public record Key<T>(
             case CLUSTER_FILTERS ->
                 "a list of cluster names, alias=NAME, alias~=EXPRESSION, regular expressions, or \"*\"";
             case MAPPING -> "an object of strings, such as {\"a\": \"b\"}";
+            case ALERT_RECEIVERS ->
+                "an object that maps names to receivers, such as {\"chat\": {\"type\": \"slack\", \"url\": \"...\"}}";
             case HOOK_SETS ->
                 "an object that maps names to hook sets, such as {\"billing\": {\"PostFailoverProcesses\": [\"echo done\"]}}";
         };

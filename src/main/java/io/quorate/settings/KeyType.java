@@ -34,7 +34,9 @@ public enum KeyType {
      * {@link java.util.Map} of hook sets by name. Each set maps a {@link io.quorate.hooks.HookPoint} to a list of
      * hooks, as in {@link #COMMANDS}.
      */
-    HOOK_SETS("object of hook sets");
+    HOOK_SETS("object of hook sets"),
+    /** {@link java.util.Map} of {@link io.quorate.model.alerts.Receiver} by name. Contains secrets. */
+    ALERT_RECEIVERS("object of receivers");
 
     private final String label;
 
@@ -51,7 +53,7 @@ public enum KeyType {
     public boolean isList() {
         return switch (this) {
             case TEXTS, COMMANDS, PATTERNS, HOST_PATTERNS, CLUSTER_FILTERS -> true;
-            case FLAG, INTEGER, NUMBER, TEXT, WORD, SECRET, PATTERN, MAPPING, HOOK_SETS -> false;
+            case FLAG, INTEGER, NUMBER, TEXT, WORD, SECRET, PATTERN, MAPPING, HOOK_SETS, ALERT_RECEIVERS -> false;
         };
     }
 }

@@ -10,6 +10,7 @@ public sealed interface Change
                 HousekeepingChange,
                 KeyValueChange,
                 AuditChange,
+                AlertChange,
                 TopologyChange,
                 OperationChange,
                 ClusterChange {

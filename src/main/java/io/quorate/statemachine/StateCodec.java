@@ -107,6 +107,7 @@ public final class StateCodec {
         names.put("update-token-owner", UserChange.UpdateTokenOwner.class);
         names.put("end-session", UserChange.EndSession.class);
         names.put("record-audits", AuditChange.RecordAudits.class);
+        names.put("update-alerts", AlertChange.UpdateAlerts.class);
         names.put("record-topologies", TopologyChange.RecordTopologies.class);
         names.put("begin-operation", OperationChange.BeginOperation.class);
         names.put("end-operation", OperationChange.EndOperation.class);

@@ -108,6 +108,11 @@ class CatalogueTest {
                         "PulseMilliseconds=100",
                         "PulseTimeoutMilliseconds=400",
                         "HookTimeoutSeconds=60",
+                        "AlertReceivers={}",
+                        "AlertDelaySeconds=15",
+                        "AlertResolveDelaySeconds=30",
+                        "AlertSource=quorate",
+                        "AlertWebURL=",
                         "GracefulTakeoverWindowMilliseconds=5000",
                         "MoveScheduledEvents=true",
                         "FailureAgreement=leader",
@@ -226,7 +231,7 @@ class CatalogueTest {
             case NUMBER -> "number";
             case TEXT, WORD, SECRET, PATTERN -> "string";
             case TEXTS, COMMANDS, PATTERNS, HOST_PATTERNS, CLUSTER_FILTERS -> "array";
-            case MAPPING, HOOK_SETS -> "object";
+            case MAPPING, HOOK_SETS, ALERT_RECEIVERS -> "object";
         };
     }
 
@@ -238,7 +243,7 @@ class CatalogueTest {
             case NUMBER -> node.doubleValue();
             case TEXT, WORD, PATTERN -> node.textValue();
             case SECRET -> Secret.of(node.textValue());
-            case MAPPING, HOOK_SETS -> Map.of();
+            case MAPPING, HOOK_SETS, ALERT_RECEIVERS -> Map.of();
             case TEXTS, COMMANDS, PATTERNS, HOST_PATTERNS, CLUSTER_FILTERS ->
                 Optional.of(node)
                         .filter(list -> !list.isEmpty())

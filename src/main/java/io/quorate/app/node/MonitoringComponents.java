@@ -4,6 +4,7 @@ import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
+import io.quorate.alerts.AlertService;
 import io.quorate.app.control.ControlPlane;
 import io.quorate.app.log.LogProvider;
 import io.quorate.app.process.NodeIdentity;
@@ -100,6 +101,7 @@ public final class MonitoringComponents {
     private final Audit audit;
     private final PeerWiring peerWiring;
     private final PrimaryPublisher publisher;
+    private final AlertService alerts;
     private final List<HealthCheck> healthChecks = new ArrayList<>();
     private volatile @Nullable ControlPlane controlPlane;
     private volatile @Nullable LiveConfigReloader liveConfigReloader;
@@ -143,6 +145,8 @@ public final class MonitoringComponents {
         this.audit = NodeAudit.of(configuration, log, readModel, clock, executor("quorate.hook-io"));
         this.peerWiring = new PeerWiring(context, liveConfiguration, logProvider, audit, clock);
         this.publisher = PrimaryPublisher.start(configuration, log, readModel, hostNames, clock);
+        this.alerts =
+                AlertsSetup.create(context.getSystem(), liveConfiguration, logProvider, peerWiring.channel(), clock);
     }
 
     /** Starts the components, and returns the interfaces ({@code Ports}) through which HTTP and JMX use them. */
@@ -208,7 +212,13 @@ public final class MonitoringComponents {
                 logProvider.localMember(),
                 audit,
                 reloader,
-                FindingQueries.NONE);
+                FindingQueries.NONE,
+                alerts);
+    }
+
+    /** The caller must start the service with the node's findings. */
+    AlertService alerts() {
+        return alerts;
     }
 
     private boolean isObserveOnly() {

@@ -8,6 +8,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import io.quorate.alerts.AlertService;
 import io.quorate.app.log.DataFileLogProvider;
 import io.quorate.app.log.JoinFailure;
 import io.quorate.app.log.Joiner;
@@ -111,6 +112,7 @@ final class NodeGuardian {
     private final ProbeSamples probeSamples;
     private final Samples metrics = new Samples();
     private volatile Optional<RecoveryRunner> recoveryRunner = Optional.empty();
+    private Optional<AlertService> alerts = Optional.empty();
     private Optional<Joiner> joiner = Optional.empty();
     private volatile Supplier<List<PublishingStatus>> publishingStatuses = List::of;
 
@@ -206,6 +208,7 @@ final class NodeGuardian {
                 context.getSystem(),
                 liveConfiguration,
                 mode == NodeMode.ALL ? startMonitoring(readModel) : startKeyValueOnly(readModel));
+        alerts.ifPresent(service -> service.start(ports.findings()));
         if (mode == NodeMode.ALL
                 && logProvider.localMember().isEmpty()
                 && log.leadership().isLeader()) {
@@ -253,6 +256,7 @@ final class NodeGuardian {
                         child,
                         new Failed("the component '" + child.path().name()
                                 + "' stopped after an internal error; restart the node")));
+        alerts = Optional.of(monitoringComponents.alerts());
         logProvider.onProbingStarted(ports.operations().queries());
         publishingStatuses = monitoringComponents.publisher()::status;
         lifecycle.liveConfigReloader().complete(monitoringComponents.liveConfigReloader());

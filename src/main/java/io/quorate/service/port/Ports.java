@@ -24,7 +24,8 @@ public record Ports(
         Optional<LocalMember> localMember,
         Audit audit,
         ConfigReloader configReloader,
-        FindingQueries findings) {
+        FindingQueries findings,
+        AlertCommands alerts) {
 
     public Ports {
         log = log instanceof ClientLog ? log : new ClientLog(log);
@@ -52,7 +53,8 @@ public record Ports(
                 localMember,
                 audit,
                 ConfigReloader.NONE,
-                FindingQueries.NONE);
+                FindingQueries.NONE,
+                AlertCommands.NONE);
     }
 
     public Ports withFindings(FindingQueries newFindings) {
@@ -67,6 +69,7 @@ public record Ports(
                 localMember,
                 audit,
                 configReloader,
-                newFindings);
+                newFindings,
+                alerts);
     }
 }

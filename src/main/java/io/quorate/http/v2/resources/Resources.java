@@ -49,6 +49,7 @@ public final class Resources {
         endpoints.addAll(new CandidateResource(fleet, ports, settings).endpoints());
         endpoints.addAll(new RegistrationResource(fleet, services, new TokenGenerator(settings)).endpoints());
         endpoints.addAll(new PublicationResource(fleet, services.publication()).endpoints());
+        endpoints.addAll(new AlertResource(ports.alerts()).endpoints());
         endpoints.addAll(new HostnameResource(ports, fleet).endpoints());
         endpoints.addAll(new ImportResource(services).endpoints());
         endpoints.addAll(new PoolResource(fleet, services.pools()).endpoints());
