@@ -32,6 +32,7 @@ public final class ApiRequest implements Requester {
     private final Caller caller;
     private final String id;
     private volatile Optional<InstanceKey> subject = Optional.empty();
+    private volatile Optional<String> operation = Optional.empty();
     private volatile Optional<Query> query = Optional.empty();
 
     public ApiRequest(HttpRequest http, Map<String, String> path, Caller caller, String id) {
@@ -151,6 +152,15 @@ public final class ApiRequest implements Requester {
 
     public void setSubject(InstanceKey key) {
         subject = Optional.of(key);
+    }
+
+    /** The description of the requested operation, for the audit log, once the handler has determined it. */
+    public Optional<String> operation() {
+        return operation;
+    }
+
+    public void setOperation(String description) {
+        operation = Optional.of(description);
     }
 
     public HttpRequest http() {

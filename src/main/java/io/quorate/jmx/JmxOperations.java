@@ -9,6 +9,7 @@ import io.quorate.service.Membership;
 import io.quorate.service.Services;
 import io.quorate.service.port.LocalMember;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -56,6 +57,7 @@ public final class JmxOperations {
                 RemoteAccess.caller().name(),
                 RemoteAccess.caller().permissions(),
                 "Acknowledged recovery " + uid,
+                Map.of("uid", uid, "comment", comment),
                 requester -> currentServices.acknowledgements().acknowledgeRecovery(requester, uid, note)));
     }
 
@@ -67,10 +69,11 @@ public final class JmxOperations {
                 RemoteAccess.caller().name(),
                 RemoteAccess.caller().permissions(),
                 "Acknowledged the recoveries of " + alias,
+                Map.of("cluster", alias, "comment", comment),
                 requester -> currentServices.acknowledgements().acknowledgeCluster(requester, alias, note)));
     }
 
-    void beginDowntime(String server, String reason, int minutes) {
+    String beginDowntime(String server, String reason, int minutes) {
         requireNonBlank("reason", reason);
         if (minutes <= 0) {
             throw new IllegalArgumentException("minutes must be at least 1");
@@ -83,12 +86,14 @@ public final class JmxOperations {
                 user,
                 RemoteAccess.caller().permissions(),
                 "Downtime begun: " + reason,
+                Map.of("durationSeconds", Long.toString(minutes * 60L)),
                 requester -> currentServices
                         .downtimes()
                         .begin(
                                 requester,
                                 key,
                                 currentServices.downtimes().period(user, reason, Duration.ofMinutes(minutes)))));
+        return String.join(" ", services.get().downtimes().warnings(key));
     }
 
     void endDowntime(String server) {

@@ -105,8 +105,8 @@ record NodeBean(ReadModel model, FindingQueries findings, JmxOperations operatio
     }
 
     @Override
-    public void beginDowntime(String server, String reason, int minutes) {
-        operations.beginDowntime(server, reason, minutes);
+    public String beginDowntime(String server, String reason, int minutes) {
+        return operations.beginDowntime(server, reason, minutes);
     }
 
     @Override

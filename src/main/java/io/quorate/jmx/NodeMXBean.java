@@ -46,7 +46,8 @@ public interface NodeMXBean {
 
     void acknowledgeRecovery(String uid, String comment);
 
-    void beginDowntime(String server, String reason, int minutes);
+    /** Returns a warning if Quorate does not monitor the server, and otherwise an empty string. */
+    String beginDowntime(String server, String reason, int minutes);
 
     void endDowntime(String server);
 }

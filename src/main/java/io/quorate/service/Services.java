@@ -9,6 +9,7 @@ import io.quorate.operations.run.RequestRegistry;
 import io.quorate.policy.ConfiguredPolicy;
 import io.quorate.service.port.Ports;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -89,6 +90,18 @@ public record Services(Ports ports, Options options) {
             Permissions permissions,
             String successMessage,
             Function<Requester, CompletionStage<T>> useCase) {
+        return runAudited(auditType, subject, user, permissions, successMessage, Map.of(), useCase);
+    }
+
+    /** @param auditArguments the arguments that the timeline shows and the message does not contain */
+    public <T> CompletionStage<T> runAudited(
+            String auditType,
+            Optional<InstanceKey> subject,
+            String user,
+            Permissions permissions,
+            String successMessage,
+            Map<String, String> auditArguments,
+            Function<Requester, CompletionStage<T>> useCase) {
         return CompletableFuture.completedFuture(
                         new DirectRequester(user, permissions, UUID.randomUUID().toString(), false))
                 .thenCompose(useCase)
@@ -97,7 +110,8 @@ public record Services(Ports ports, Options options) {
                                 auditType,
                                 subject,
                                 user,
-                                failure == null ? successMessage : "failed: " + Failures.messageOf(failure)));
+                                failure == null ? successMessage : "failed: " + Failures.messageOf(failure),
+                                auditArguments));
     }
 
     private record DirectRequester(String user, Permissions permissions, String id, boolean isDryRun)

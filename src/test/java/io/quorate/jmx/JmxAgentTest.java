@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.management.JMException;
+import javax.management.JMX;
 import javax.management.MBeanServer;
 import javax.management.MBeanServerFactory;
 import javax.management.ObjectName;
@@ -177,6 +178,26 @@ class JmxAgentTest {
         assertThatThrownBy(() -> server.invoke(JmxClient.objectName("Node"), "disableRecoveries", null, null))
                 .hasRootCauseInstanceOf(SecurityException.class);
         assertThat(node.log.proposedChanges()).isEmpty();
+    }
+
+    /** The operation as released, when it returned nothing. */
+    public interface ReleasedNodeMXBean {
+        void beginDowntime(String server, String reason, int minutes);
+    }
+
+    @Test
+    void aDowntimeOfAServerThatIsNotMonitoredSucceedsWithAWarning() throws Exception {
+        try (RemoteJmx remoteJmx = startRemoteJmx(/* readOnly= */ false);
+                JmxClient client = new JmxClient(remoteJmx.port(), "dba", "right")) {
+            assertThat(client.call("Node", "beginDowntime", "db2:3306", "disk", 5))
+                    .isEqualTo("");
+            assertThat(client.call("Node", "beginDowntime", "bd2:3306", "disk", 5))
+                    .asString()
+                    .contains("bd2:3306");
+            JMX.newMXBeanProxy(client.server(), JmxClient.objectName("Node"), ReleasedNodeMXBean.class)
+                    .beginDowntime("bd3:3306", "disk", 5);
+        }
+        assertThat(node.log.state().metadata().downtimes()).hasSize(3);
     }
 
     @Test

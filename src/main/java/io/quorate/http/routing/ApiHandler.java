@@ -199,7 +199,7 @@ public final class ApiHandler {
                 .flatMap(Identity::token)
                 .map(token -> " (API token " + token.name() + ")")
                 .orElse("");
-        audit.record(endpoint.auditType(), subject, auditUser, message + tokenNote);
+        audit.record(endpoint.auditType(), subject, auditUser, message + tokenNote, AuditArguments.of(request));
         return apiResponse;
     }
 

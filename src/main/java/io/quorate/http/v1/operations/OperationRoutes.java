@@ -68,7 +68,10 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
     private CompletionStage<ApiResponse> run(ApiRequest request, OperationKind kind, Command command) {
         return lookup.instanceAndTarget(request)
                 .thenCompose(keys -> services.run(request, parse(request, kind, command, keys), request.planId())
-                        .thenApply(report -> toResponse(report, command, keys)));
+                        .thenApply(report -> {
+                            request.setOperation(report.operation().describe());
+                            return toResponse(report, command, keys);
+                        }));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.quorate.http.v1.topology;
 
 import io.quorate.api.Json;
+import io.quorate.api.v1.Envelope;
 import io.quorate.api.v1.KeyJson;
 import io.quorate.api.v1.MaintenanceJson;
 import io.quorate.http.ApiRequest;
@@ -44,9 +45,12 @@ public record DowntimeRoutes(PathLookup lookup, Downtimes downtimes, InstanceMet
         Downtimes.Period period = period(request);
         return lookup.key(request)
                 .thenCompose(key -> downtimes.begin(request, key, period))
-                .thenApply(downtime -> ApiResponse.ok(
-                        "Downtime begun: " + downtime.key() + " until " + WallTime.text(downtime.ends()),
-                        KeyJson.of(downtime.key())));
+                .thenApply(downtime -> {
+                    String message = "Downtime begun: " + downtime.key() + " until " + WallTime.text(downtime.ends());
+                    return ApiResponse.withoutEnvelope(Envelope.ok(
+                                    message, downtimes.warnings(downtime.key()), KeyJson.of(downtime.key())))
+                            .withMessage(message);
+                });
     }
 
     private CompletionStage<ApiResponse> endDowntime(ApiRequest request) {
