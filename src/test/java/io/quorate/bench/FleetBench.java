@@ -118,6 +118,7 @@ public final class FleetBench {
                         leader.process().pid());
                 Waiting.pause(Duration.ofSeconds(intOption("warmup")));
                 measure("steady state", fleet, nodeProcesses, intOption("seconds"));
+                measureFindings(leader);
                 if (intOption("mass") > 0) {
                     failSimulatedPrimaries(fleet, nodeProcesses);
                 } else {
@@ -208,6 +209,20 @@ public final class FleetBench {
                     Machine.readProcField(statusFile, "VmHWM") / 1024,
                     Machine.readProcField(statusFile, "Threads"));
         }
+    }
+
+    /** Times the request that {@code quorate-client status} sends. The pause lets the node's cached findings expire. */
+    private static void measureFindings(ClusterNode node) {
+        double[] millis = new double[10];
+        for (int i = 0; i < millis.length; i++) {
+            Waiting.pause(Duration.ofMillis(1100));
+            long startNanos = System.nanoTime();
+            if (node.get("/api/v2/findings").filter(response -> response.isOk()).isEmpty()) {
+                throw new IllegalStateException("the node did not answer the request for findings");
+            }
+            millis[i] = secondsSince(startNanos) * 1e3;
+        }
+        Report.line("findings: first request %.0f ms; all %s ms", millis[0], new Series(millis).summary("%.0f"));
     }
 
     private static void failRealPrimary(SimulatedFleet fleet, SandboxTopology realCluster)
