@@ -24,10 +24,6 @@ public record SessionDocument(
         @ApiDoc("The caller's roles; empty before signing in.")
         List<RoleGrant> grants) {
 
-    public SessionDocument(String user, boolean mayWrite, boolean hasRaft, String message, String hiddenHostText) {
-        this(user, mayWrite, hasRaft, message, hiddenHostText, new SignInMethods(false, false, false), List.of());
-    }
-
     @ApiDoc("The ways to sign in. All fields are false unless AuthenticationMethod is \"users\".")
     public record SignInMethods(
             @ApiDoc("Whether the node has named users.") boolean isRequired,
