@@ -5,6 +5,8 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.analysis.AnalysisChangelog;
 import io.quorate.audit.Audit;
+import io.quorate.findings.FindingSettings;
+import io.quorate.findings.LiveFindings;
 import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.server.HttpServer;
 import io.quorate.model.InstanceKey;
@@ -67,20 +69,21 @@ public final class FleetServer {
                 clock);
         fleet.forEach(topology -> publish(readModel, topology));
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "bench", ConfigFactory.load());
+        Ports ports = new Ports(
+                readModel,
+                new FakeLog(),
+                new NoDiscovery(),
+                (failed, candidate, skipHooks) ->
+                        CompletableFuture.failedFuture(new UnsupportedOperationException("bench")),
+                OperationCommands.NONE,
+                new IdentityHostNames(),
+                clock,
+                Optional.empty(),
+                Audit.NONE);
         HttpServer server = HttpServer.start(
                         system,
                         HttpSettingsFixtures.onLoopback(0),
-                        new Ports(
-                                readModel,
-                                new FakeLog(),
-                                new NoDiscovery(),
-                                (failed, candidate, skipHooks) ->
-                                        CompletableFuture.failedFuture(new UnsupportedOperationException("bench")),
-                                OperationCommands.NONE,
-                                new IdentityHostNames(),
-                                clock,
-                                Optional.empty(),
-                                Audit.NONE),
+                        ports.withFindings(new LiveFindings(ports, () -> FindingSettings.DEFAULTS)),
                         Telemetry.NONE)
                 .toCompletableFuture()
                 .get(30, TimeUnit.SECONDS);

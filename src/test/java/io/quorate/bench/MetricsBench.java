@@ -6,6 +6,8 @@ import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rule
 import io.quorate.analysis.AnalysisSettings;
 import io.quorate.audit.Audit;
 import io.quorate.cluster.PlainHttp;
+import io.quorate.findings.FindingSettings;
+import io.quorate.findings.LiveFindings;
 import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.TestNode;
 import io.quorate.http.server.HttpServer;
@@ -118,7 +120,7 @@ public final class MetricsBench {
                 throw new UnsupportedOperationException();
             }
         };
-        return new Ports(
+        Ports ports = new Ports(
                 node.readModel,
                 node.log,
                 node.ports.discovery(),
@@ -128,6 +130,7 @@ public final class MetricsBench {
                 InstantSource.system(),
                 Optional.empty(),
                 Audit.NONE);
+        return ports.withFindings(new LiveFindings(ports, () -> FindingSettings.DEFAULTS));
     }
 
     /**
