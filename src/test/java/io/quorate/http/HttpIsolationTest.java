@@ -40,7 +40,9 @@ class HttpIsolationTest {
                     nodePorts.clock(),
                     nodePorts.localMember(),
                     nodePorts.audit(),
-                    blockingReloader);
+                    blockingReloader,
+                    nodePorts.findings(),
+                    nodePorts.alerts());
             HttpServer server = TestNode.await(
                     HttpServer.start(node.system, HttpSettingsFixtures.onLoopback(0), ports, Telemetry.NONE));
             for (int i = 0; i < dispatcherThreadCount; i++) {
