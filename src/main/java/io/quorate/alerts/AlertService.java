@@ -45,6 +45,9 @@ public final class AlertService implements AlertCommands, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AlertService.class);
     private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
 
+    /** A node that has just started gets this long to find the leader, so that a restart pages nobody. */
+    private static final Duration STARTUP_GRACE = Duration.ofMinutes(1);
+
     /**
      * What the rest of the node provides. No method blocks.
      *
@@ -129,6 +132,7 @@ public final class AlertService implements AlertCommands, AutoCloseable {
         private long catchUpEpoch = Long.MIN_VALUE;
         private CompletableFuture<Void> catchUp = new CompletableFuture<>();
         private boolean isProposing;
+        private boolean hasHadLeader;
 
         Loop(FindingQueries findingQueries, AlertSettings initialSettings) {
             this.findingQueries = findingQueries;
@@ -152,6 +156,7 @@ public final class AlertService implements AlertCommands, AutoCloseable {
             applySettings();
             OptionalLong leaderEpoch = leaderEpoch();
             boolean hasLeader = host.hasLeader().getAsBoolean();
+            hasHadLeader |= hasLeader;
             // A follower that has a leader sends nothing, so it need not compute the findings.
             boolean needsFindings = !appliedSettings.receivers().isEmpty() && (leaderEpoch.isPresent() || !hasLeader);
             FindingsReport report = (needsFindings ? findingQueries : FindingQueries.NONE).report();
@@ -164,7 +169,7 @@ public final class AlertService implements AlertCommands, AutoCloseable {
                             state.alertState(),
                             report,
                             state.recoveries().recoveries(),
-                            reporters.leavesReportToPeer(hasLeader),
+                            isStarting() || reporters.leavesReportToPeer(hasLeader),
                             host.clock().instant()),
                     now());
             if (engine.droppedCount() > droppedBefore) {
@@ -186,11 +191,16 @@ public final class AlertService implements AlertCommands, AutoCloseable {
             }
         }
 
+        private boolean isStarting() {
+            return !hasHadLeader && now().compareTo(STARTUP_GRACE) < 0;
+        }
+
         private Stance ownStance(boolean hasLeader) {
             if (hasLeader) {
                 return Stance.COVERED;
             }
-            if (statuses.isEmpty()
+            if (isStarting()
+                    || statuses.isEmpty()
                     || statuses.stream().anyMatch(status -> status.failure().isPresent())) {
                 return Stance.UNABLE;
             }

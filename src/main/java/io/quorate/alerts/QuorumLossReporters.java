@@ -18,7 +18,7 @@ final class QuorumLossReporters {
 
     /** A node's reply. The code is sent between nodes, so it must not change. */
     enum Stance {
-        /** The node has no receivers, or cannot deliver to them. */
+        /** The node is starting, has no receivers, or cannot deliver to them. */
         UNABLE(0),
         /** The node has no leader, and will report that unless another node does. */
         WILLING(1),

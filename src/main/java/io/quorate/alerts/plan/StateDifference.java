@@ -3,9 +3,9 @@ package io.quorate.alerts.plan;
 import io.quorate.model.alerts.Notification;
 import io.quorate.statemachine.AlertChange.UpdateAlerts;
 import io.quorate.statemachine.AlertState;
-import java.util.Optional;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 

@@ -1,6 +1,7 @@
 package io.quorate.model.alerts;
 
 import io.quorate.model.findings.FindingSeverity;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
 /**
@@ -24,6 +25,18 @@ public record Alert(
         String action,
         String command,
         Instant since) {
+
+    private static final int MAX_MESSAGE_LENGTH = 2_000;
+
+    public Alert {
+        // A message can quote a server's error. Replace unpaired surrogates now, because storing would replace them,
+        // and
+        // the stored alert would then never equal the leader's.
+        message = new String(
+                message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH))
+                        .getBytes(StandardCharsets.UTF_8),
+                StandardCharsets.UTF_8);
+    }
 
     /** Whether the alert is about Quorate itself rather than a replication cluster. */
     public boolean isAboutService() {

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.alerts;
+
+import org.jspecify.annotations.NullMarked;

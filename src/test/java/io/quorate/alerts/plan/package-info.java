@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.alerts.plan;
+
+import org.jspecify.annotations.NullMarked;
