@@ -75,8 +75,7 @@ final class Actions {
 
     /** Returns a copy that also announces the failover that the action starts. */
     static FindingAction startingFailover(FindingAction action, FindingAction.Failover failover) {
-        String description = action.description().replaceFirst("\\.$", "") + "; this fails " + failover.from() + " over"
-                + failover.to().map(successor -> " to " + successor).orElse("") + " now.";
+        String description = action.description().replaceFirst("\\.$", ", which starts the failover.");
         return new FindingAction(action.kind(), description, action.command(), Optional.of(failover));
     }
 

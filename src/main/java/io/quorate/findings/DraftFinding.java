@@ -6,6 +6,8 @@ import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingSeverity;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A finding as a rule produces it. {@link LiveFindings} adds the cluster, the ID and, if necessary, the start time.
@@ -48,6 +50,13 @@ record DraftFinding(
                         .ownDowntimeAt(now)
                         .filter(downtime -> !downtime.isLostInRecovery())
                         .isPresent();
+    }
+
+    /** @param scope names the cluster or the service; may be empty */
+    String id(String scope) {
+        return Stream.of(code.incidentName(), scope, subject)
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining(":"));
     }
 
     DraftFinding withSeverity(FindingSeverity newSeverity) {

@@ -126,7 +126,7 @@ final class FailoverRules {
                 + servers.get(0).key() + others + (hidesReplicas ? ", so Quorate cannot list the replicas" : "");
         FindingAction grant = new FindingAction(
                 Kind.NONE,
-                "Run this statement on the primary, after checking the account's name and host.",
+                "Check the account's host, run this statement on the primary, and restart the nodes so that they reconnect.",
                 Optional.of(MissingGrants.statement(
                         privileges, hidesReplicas, facts.settings().topologyUser())),
                 Optional.empty());

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,6 +57,7 @@ public final class LiveFindings implements FindingQueries {
             new HistoryIndex(RecoveryHistory.EMPTY, ServerStatuses.EMPTY, List.of());
     private volatile boolean hadQuorum = true;
     private volatile boolean hasStarted;
+    private volatile Instant lastReportAt = Instant.MIN;
 
     public LiveFindings(Ports ports, Supplier<FindingSettings> settings) {
         this.readModel = ports.readModel();
@@ -69,11 +71,12 @@ public final class LiveFindings implements FindingQueries {
         Instant now = clock.instant();
         FleetView view = readModel.view();
         ServiceFacts service = serviceFacts(view, now);
+        lastReportAt = now;
         obstacles.expire(view, now);
         FindingsReport report = new FindingsReport(
                 now,
                 service.hasQuorum() && !service.isStarting() && service.node().isHealthy(),
-                complete(ServiceRules.evaluate(service), SERVICE_SCOPE, Optional.empty(), now),
+                complete(ServiceRules.evaluate(service), draft -> SERVICE_SCOPE, Optional.empty(), now),
                 LeftBehindServers.clusters(view).stream()
                         .map(cluster ->
                                 new ClusterFindings(cluster.name(), cluster.alias(), evaluate(view, cluster, now)))
@@ -83,11 +86,24 @@ public final class LiveFindings implements FindingQueries {
         return report;
     }
 
+    /**
+     * Computes a report unless a caller has asked for one recently. Regular reports record when each finding first
+     * appeared, and keep the cached failover plans current.
+     */
+    public void refreshIfOlderThan(Duration maxAge) {
+        if (lastReportAt.isBefore(clock.instant().minus(maxAge))) {
+            report();
+        }
+    }
+
     @Override
     public List<Finding> ofService() {
         Instant now = clock.instant();
         return complete(
-                ServiceRules.evaluate(serviceFacts(readModel.view(), now)), SERVICE_SCOPE, Optional.empty(), now);
+                ServiceRules.evaluate(serviceFacts(readModel.view(), now)),
+                draft -> SERVICE_SCOPE,
+                Optional.empty(),
+                now);
     }
 
     @Override
@@ -149,7 +165,11 @@ public final class LiveFindings implements FindingQueries {
                 hadQuorum && readModel.leadership().leader().isPresent(),
                 settings.get(),
                 now);
-        return complete(ClusterRules.evaluate(facts), scopeOf(view, cluster), Optional.of(cluster.alias()), now);
+        return complete(
+                ClusterRules.evaluate(facts),
+                draft -> scopeOf(draft, view, cluster),
+                Optional.of(cluster.alias()),
+                now);
     }
 
     @SuppressWarnings("ReferenceEquality") // an unchanged history is the same object, and equals is costly
@@ -183,8 +203,19 @@ public final class LiveFindings implements FindingQueries {
                 .max(Comparator.naturalOrder());
     }
 
-    /** The cluster's ID, which a failover does not change, or its name while it has no ID. */
-    private static String scopeOf(FleetView view, ClusterView cluster) {
+    /**
+     * The part of a finding's ID that names the cluster: its ID, or its name while it has no ID. A finding about a server
+     * omits the cluster, so that a failover or a newly assigned cluster ID cannot change the finding's ID. The exception
+     * is a multi-source replica, which has findings in each of its clusters.
+     */
+    private static String scopeOf(DraftFinding draft, FleetView view, ClusterView cluster) {
+        boolean isMultiSource = draft.server()
+                .flatMap(cluster::member)
+                .flatMap(member -> member.observation().multiSource())
+                .isPresent();
+        if (draft.server().isPresent() && !isMultiSource) {
+            return "";
+        }
         return cluster.id()
                 .or(() -> view.state()
                         .clusters()
@@ -194,11 +225,14 @@ public final class LiveFindings implements FindingQueries {
     }
 
     /** Gives each finding its ID and start time, drops repeated IDs, and sorts the findings worst first. */
-    private List<Finding> complete(List<DraftFinding> drafts, String scope, Optional<String> alias, Instant now) {
+    private List<Finding> complete(
+            List<DraftFinding> drafts,
+            Function<DraftFinding, String> scopeOfDraft,
+            Optional<String> alias,
+            Instant now) {
         Map<String, Finding> findingsById = new HashMap<>();
         for (DraftFinding draft : drafts) {
-            String id = draft.code().incidentName() + ":" + scope
-                    + (draft.subject().isEmpty() ? "" : ":" + draft.subject());
+            String id = draft.id(scopeOfDraft.apply(draft));
             Instant since = sinceById.merge(
                     id, draft.since().orElse(now), (known, latest) -> latest.isBefore(known) ? latest : known);
             findingsById.putIfAbsent(

@@ -201,7 +201,8 @@ final class PrimaryFailureRules {
                 && forecast.diagnosis().code().recovery().isPresent()
                 && !forecast.checks().contains(RecoveryGate.OBSERVE_ONLY);
         if (canRecoverManually) {
-            FindingAction recover = Actions.command(Kind.RECOVER, "Start the recovery.", "recover", server.key());
+            FindingAction recover =
+                    Actions.command(Kind.RECOVER, "Run the recovery manually.", "recover", server.key());
             return kind.replacesPrimary() ? Actions.startingFailover(recover, failover) : recover;
         }
         return gate == Gate.LEADER ? Actions.SHOW_NODES : Actions.explain(facts.cluster());

@@ -1,5 +1,6 @@
 package io.quorate.jmx;
 
+import io.quorate.api.v2.DiagnosisLabel;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.readmodel.FleetEvent;
@@ -55,11 +56,18 @@ final class Notifications extends NotificationBroadcasterSupport {
         details.put("uid", recovery.uid());
         details.put("state", ClusterBean.state(recovery));
         details.put("successor", recovery.successor().map(Object::toString).orElse(""));
-        send(source, type, "Recovery " + ClusterBean.state(recovery) + ": " + describe(recovery.failure()), details);
+        String cause = recovery.isPlanned()
+                ? describe(DiagnosisLabel.of(recovery), recovery.failure())
+                : describe(recovery.failure());
+        send(source, type, "Recovery " + ClusterBean.state(recovery) + ": " + cause, details);
     }
 
     private static String describe(FailureSummary failure) {
-        return failure.analysis() + " on " + failure.key() + " in cluster " + failure.clusterAlias();
+        return describe(failure.analysis(), failure);
+    }
+
+    private static String describe(String cause, FailureSummary failure) {
+        return cause + " on " + failure.key() + " in cluster " + failure.clusterAlias();
     }
 
     private static Map<String, String> details(FailureSummary failure) {

@@ -16,7 +16,6 @@ import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.findings.FindingsReport;
 import io.quorate.readmodel.PastRecoveries;
-import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.statemachine.ClusterChange;
 import io.quorate.statemachine.MetadataChange;
 import io.quorate.statemachine.RecoveryChange;
@@ -55,10 +54,6 @@ class ClusterFindingsTest {
         return PendingFailoverDocument.listOf(report()).stream()
                 .map(PendingFailoverDocument::blockedBy)
                 .toList();
-    }
-
-    private void turnFailoverOff() {
-        fleet.policy = RecoveryPolicy.DEFAULT;
     }
 
     @ParameterizedTest
@@ -193,7 +188,7 @@ class ClusterFindingsTest {
         fleet.apply(new MetadataChange.EndDowntime(key("db1")));
         assertThat(pendingFailovers()).containsExactly(FailoverObstacle.RECOVERIES_DISABLED);
 
-        turnFailoverOff();
+        fleet.turnFailoverOff();
         assertThat(pendingFailovers()).isEmpty();
     }
 
@@ -229,7 +224,7 @@ class ClusterFindingsTest {
 
     @Test
     void failoverThatIsOffIsOnlyInfoButAnOutageIsStillCritical() {
-        turnFailoverOff();
+        fleet.turnFailoverOff();
         fleet.observe("db1\n+ db2 no-binlog lacks=RELOAD");
         assertThat(codes()).containsExactlyInAnyOrder("failover_off", "missing_privileges");
         assertThat(report().severity()).isEqualTo(FindingSeverity.INFO);

@@ -64,7 +64,7 @@ public final class TestFleet {
     /** A findings report reads the nodes' report once, and once more for each failover that it plans. */
     final AtomicInteger nodesReportCount = new AtomicInteger();
 
-    volatile RecoveryPolicy policy = ReadinessFixtures.RECOVER_ALL;
+    private volatile RecoveryPolicy policy = ReadinessFixtures.RECOVER_ALL;
     volatile ServiceHealth health = ServiceHealth.SINGLE;
     volatile FindingSettings settings = FindingSettings.DEFAULTS;
     volatile Instant startedAt = Topologies.NOW.minusSeconds(3600);
@@ -161,6 +161,10 @@ public final class TestFleet {
         apply(new RecoveryChange.SetServerStatus(recoveryUid, key("db1"), ServerStatus.Event.FENCED, now, "fenced"));
         advance(Duration.ofSeconds(5));
         observe("db1 " + keywords);
+    }
+
+    public void turnFailoverOff() {
+        policy = RecoveryPolicy.DEFAULT;
     }
 
     public void acknowledgeAll() {

@@ -10,6 +10,7 @@ import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.service.port.Ports;
 import io.quorate.settings.ProcessKeys;
 import io.quorate.settings.TopologyKeys;
+import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -20,7 +21,6 @@ final class FindingsSetup {
 
     private static final Logger LOG = LoggerFactory.getLogger(FindingsSetup.class);
 
-    /** Regular reports record when each finding first appeared, and keep the cached failover plans current. */
     private static final int REPORT_INTERVAL_SECONDS = 2;
 
     private FindingsSetup() {}
@@ -30,14 +30,14 @@ final class FindingsSetup {
         LiveFindings findings = new LiveFindings(ports, liveConfiguration.derive(FindingsSetup::settings));
         ScheduledExecutorService executor = PeriodicTask.newDaemonScheduler("findings");
         var unused = executor.scheduleWithFixedDelay(
-                () -> report(findings), REPORT_INTERVAL_SECONDS, REPORT_INTERVAL_SECONDS, TimeUnit.SECONDS);
+                () -> refresh(findings), REPORT_INTERVAL_SECONDS, REPORT_INTERVAL_SECONDS, TimeUnit.SECONDS);
         system.classicSystem().registerOnTermination((Runnable) executor::shutdown);
         return ports.withFindings(findings);
     }
 
-    private static void report(LiveFindings findings) {
+    private static void refresh(LiveFindings findings) {
         try {
-            findings.report();
+            findings.refreshIfOlderThan(Duration.ofSeconds(REPORT_INTERVAL_SECONDS));
         } catch (RuntimeException e) {
             LOG.warn("Computing the findings failed with an internal error: {}", e.toString(), e);
         }
