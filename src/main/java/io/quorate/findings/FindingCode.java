@@ -50,6 +50,7 @@ enum FindingCode {
     PUBLISHING_FAILED(CRITICAL, "The primaries' addresses cannot be written to an external store."),
     NODE_UNHEALTHY(WARNING, "A node fails a health check. Critical if that prevents failovers."),
     NODE_UNREACHABLE(WARNING, "The leader has not heard from a node."),
+    ALERT_DELIVERY_FAILED(WARNING, "This node cannot send alerts to a receiver. Usually only the leader sends."),
     NODE_STARTING(WARNING, "The node has not probed every known server yet, so findings may be missing."),
     RECOVERIES_DISABLED(WARNING, "An operator has disabled automatic recoveries for all clusters."),
     OBSERVE_ONLY(INFO, "`ObserveOnly` is set, so the node starts no recovery."),

@@ -1,5 +1,6 @@
 package io.quorate.findings;
 
+import io.quorate.service.port.AlertCommands;
 import io.quorate.findings.ServiceRules.ServiceFacts;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.InstanceKey;
@@ -49,6 +50,7 @@ public final class LiveFindings implements FindingQueries {
 
     private final ReadModel readModel;
     private final ReadinessQueries readiness;
+    private final AlertCommands alerts;
     private final InstantSource clock;
     private final Supplier<FindingSettings> settings;
     private final FailoverObstacles obstacles = new FailoverObstacles();
@@ -62,6 +64,7 @@ public final class LiveFindings implements FindingQueries {
     public LiveFindings(Ports ports, Supplier<FindingSettings> settings) {
         this.readModel = ports.readModel();
         this.readiness = ports.recovery().readinessQueries();
+        this.alerts = ports.alerts();
         this.clock = ports.clock();
         this.settings = settings;
     }
@@ -130,6 +133,7 @@ public final class LiveFindings implements FindingQueries {
                 node,
                 node.health().get(),
                 readiness.nodesReport(),
+                alerts.statuses(),
                 hasLeader,
                 view.state().recoveries().areRecoveriesDisabled(),
                 !view.serverKeys().isEmpty(),

@@ -1,5 +1,6 @@
 package io.quorate.findings;
 
+import io.quorate.model.alerts.ReceiverStatus;
 import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.nodes.HealthProblem.Code;
@@ -30,6 +31,7 @@ final class ServiceRules {
             NodeFacts node,
             ServiceHealth health,
             NodesReport nodes,
+            List<ReceiverStatus> receivers,
             boolean hasLeader,
             boolean areRecoveriesDisabled,
             boolean hasServers,
@@ -61,6 +63,7 @@ final class ServiceRules {
         facts.node().stores().stream()
                 .filter(store -> store.failingSince().isPresent())
                 .forEach(store -> findings.add(publishingFailed(store)));
+        facts.receivers().forEach(receiver -> deliveryFailed(receiver).ifPresent(findings::add));
         findings.addAll(ofMode(facts));
         return findings;
     }
@@ -116,6 +119,16 @@ final class ServiceRules {
                         Actions.instruction(Kind.NONE, "Check the store; the leader's log has the error."))
                 .withSubject(store.store())
                 .withSince(store.failingSince());
+    }
+
+    private static Optional<DraftFinding> deliveryFailed(ReceiverStatus receiver) {
+        return receiver.failure().map(failure -> DraftFinding.of(
+                        FindingCode.ALERT_DELIVERY_FAILED,
+                        Sentences.withPeriod(
+                                "Quorate cannot send alerts to the receiver " + receiver.name() + ": " + failure.reason()),
+                        Actions.command(Kind.NONE, "Repair the receiver, then test it.", "alerts", "test"))
+                .withSubject(receiver.name())
+                .withSince(Optional.of(failure.since())));
     }
 
     private static List<DraftFinding> ofMode(ServiceFacts facts) {

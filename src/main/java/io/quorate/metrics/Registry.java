@@ -20,6 +20,7 @@ final class Registry {
     private final NodeGauges nodeGauges;
     private final VoteMeters voteMeters = new VoteMeters(meters, gauges);
     private final FindingGauges findingGauges = new FindingGauges(gauges);
+    private final AlertMeters alertMeters = new AlertMeters(meters, gauges);
     private final ClusterGauges clusterGauges;
     private final ReadinessCache readinessCache;
     private final OrchestratorMetrics orchestratorMetrics;
@@ -55,6 +56,7 @@ final class Registry {
     private byte[] render(FleetView view, Map<String, ReadinessSummary> summaries, Instant now) {
         nodeGauges.update();
         voteMeters.update(ports.recovery().readinessQueries().nodesReport());
+        alertMeters.update(ports.alerts().statuses());
         findingGauges.update(ports.findings().report());
         clusterGauges.update(view, summaries, now);
         gauges.removeUnset();

@@ -1,5 +1,9 @@
 package io.quorate.findings;
 
+import java.time.Instant;
+import io.quorate.model.nodes.NodesReport;
+import io.quorate.model.alerts.ReceiverStatus;
+import io.quorate.model.alerts.ReceiverType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.v2.PendingFailoverDocument;
@@ -102,6 +106,24 @@ class ServiceFindingsTest {
         assertThat(codes()).isEmpty();
         fleet.apply(new FleetChange.Discover(new TreeSet<>(List.of(Topologies.key("db5")))));
         assertThat(report().isComplete()).isTrue();
+    }
+
+    @Test
+    void onlyAReceiverThatFailsIsReported() {
+        Instant failingSince = fleet.now().minusSeconds(90);
+        List<ReceiverStatus> receivers = List.of(
+                new ReceiverStatus("chat", ReceiverType.SLACK, 0, 1, 3, Optional.empty()),
+                new ReceiverStatus(
+                        "mail", ReceiverType.EMAIL, 1, 0, 3, Optional.of(new ReceiverStatus.Failure(failingSince, "refused"))));
+
+        assertThat(ServiceRules.evaluate(new ServiceRules.ServiceFacts(
+                        fleet.ports.readModel().node(), fleet.health, NodesReport.NONE, receivers, true, false, true, false)))
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.code()).isEqualTo(FindingCode.ALERT_DELIVERY_FAILED);
+                    assertThat(finding.subject()).isEqualTo("mail");
+                    assertThat(finding.since()).contains(failingSince);
+                });
     }
 
     @Test

@@ -104,6 +104,7 @@ public final class TestFleet {
         apply(new RecoveryChange.MigrateServerStatuses(now));
         apply(new ClusterChange.RegisterCluster(
                 "db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1"), key("db2"), key("db3")))));
+        apply(new MetadataChange.SetAliasOverride("db1:3306", "shop"));
         observe(HEALTHY);
     }
 
