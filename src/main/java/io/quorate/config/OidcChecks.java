@@ -34,7 +34,8 @@ final class OidcChecks {
             }
         }
         if (config.get(OidcKeys.SCOPES).stream().anyMatch(scope -> !scope.matches("[!-~]+"))) {
-            checks.error(OidcKeys.SCOPES, "OIDCScopes must list each scope separately, such as [\"openid\", \"profile\"]");
+            checks.error(
+                    OidcKeys.SCOPES, "OIDCScopes must list each scope separately, such as [\"openid\", \"profile\"]");
         }
         checkRedirectUrl(config, checks);
         checkIssuer(config.get(OidcKeys.ISSUER), checks);
@@ -47,7 +48,8 @@ final class OidcChecks {
                     "OIDCIssuer must be an https:// URL without a query, such as"
                             + " \"https://login.example.com/realms/staff\"; http:// is allowed only on loopback");
         } else if (issuer.contains("/.well-known/")) {
-            checks.error(OidcKeys.ISSUER, "OIDCIssuer must be the issuer itself; remove \"/.well-known/\" and what follows");
+            checks.error(
+                    OidcKeys.ISSUER, "OIDCIssuer must be the issuer itself; remove \"/.well-known/\" and what follows");
         }
     }
 

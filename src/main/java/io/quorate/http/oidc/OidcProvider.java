@@ -94,7 +94,8 @@ final class OidcProvider {
      */
     UserClaims authenticate(LoginAttempt attempt, String code, Optional<String> callbackIssuer) throws SignInFailure {
         OIDCProviderMetadata metadata = discover();
-        if (callbackIssuer.map(issuer -> !issuer.equals(settings.issuer()))
+        if (callbackIssuer
+                .map(issuer -> !issuer.equals(settings.issuer()))
                 .orElse(metadata.supportsAuthorizationResponseIssuerParam())) {
             throw new SignInFailure(
                     Reason.INVALID_TOKEN, "the callback's iss parameter is missing or is not OIDCIssuer");
@@ -220,7 +221,8 @@ final class OidcProvider {
         }
         if (!subject.equals(claims.get("sub"))) {
             throw new SignInFailure(
-                    Reason.INVALID_TOKEN, endpoint + " describes another user than the ID token; see the provider's log");
+                    Reason.INVALID_TOKEN,
+                    endpoint + " describes another user than the ID token; see the provider's log");
         }
         return claims;
     }

@@ -36,7 +36,8 @@ final class SignInFailure extends Exception {
 
     /** Of an unexpected exception, keeps only the type and the origin. */
     static SignInFailure of(Throwable thrown) {
-        Throwable cause = thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        Throwable cause =
+                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
         if (cause instanceof SignInFailure failure) {
             return failure;
         }

@@ -36,7 +36,8 @@ record UserClaims(String subject, Map<String, Object> claims) {
                     "the claim " + claim + " of the subject " + subject + " has control characters or more than "
                             + MAX_NAME_LENGTH + " characters; correct the name at the provider");
         }
-        if (claim.equals("email") && String.valueOf(claims.get("email_verified")).equals("false")) {
+        if (claim.equals("email")
+                && String.valueOf(claims.get("email_verified")).equals("false")) {
             throw new SignInFailure(
                     Reason.ACCESS_DENIED,
                     "the provider has not verified the address " + name

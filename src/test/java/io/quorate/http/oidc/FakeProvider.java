@@ -25,6 +25,7 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.Base64;
@@ -81,11 +82,11 @@ final class FakeProvider implements AutoCloseable {
     }
 
     static FakeProvider start() throws IOException {
-        return new FakeProvider(HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0));
+        return new FakeProvider(HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0));
     }
 
     static FakeProvider startWithTls(SSLContext tls) throws IOException {
-        HttpsServer server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(tls));
         return new FakeProvider(server);
     }

@@ -212,9 +212,12 @@ class OidcRoutesTest {
         Login second = login("/second");
         String cookies = first.cookie() + "; other=1; " + second.cookie();
 
-        assertThat(first.cookie().split("=", -1)[0]).isNotEqualTo(second.cookie().split("=", -1)[0]);
-        assertThat(location(callback(new Login(cookies, second.callbackQuery())))).isEqualTo("/db/#/second");
-        assertThat(location(callback(new Login(cookies, first.callbackQuery())))).isEqualTo("/db/#/first");
+        assertThat(first.cookie().split("=", -1)[0])
+                .isNotEqualTo(second.cookie().split("=", -1)[0]);
+        assertThat(location(callback(new Login(cookies, second.callbackQuery()))))
+                .isEqualTo("/db/#/second");
+        assertThat(location(callback(new Login(cookies, first.callbackQuery()))))
+                .isEqualTo("/db/#/first");
     }
 
     @Test
@@ -232,7 +235,9 @@ class OidcRoutesTest {
     @ParameterizedTest
     @ValueSource(strings = {"https://other.test/", "//other.test", "/\\other.test", "a\r\nLocation: //other.test"})
     void theReturnParameterCannotLeaveTheWebUi(String returnTo) {
-        assertThat(location(callback(login(returnTo)))).isIn("/db/", "/db/#" + returnTo).doesNotContain("\n", "\\");
+        assertThat(location(callback(login(returnTo))))
+                .isIn("/db/", "/db/#" + returnTo)
+                .doesNotContain("\n", "\\");
     }
 
     @Test
@@ -380,7 +385,8 @@ class OidcRoutesTest {
     /** What a browser holds when the provider redirects it back. */
     private record Login(String cookie, Map<String, String> callbackQuery) {
         HttpRequest callbackRequest() {
-            return HttpRequest.GET(CALLBACK + "?" + Query.create(callbackQuery)).addHeader(RawHeader.create("Cookie", cookie));
+            return HttpRequest.GET(CALLBACK + "?" + Query.create(callbackQuery))
+                    .addHeader(RawHeader.create("Cookie", cookie));
         }
     }
 
