@@ -76,7 +76,7 @@ class RelocationTest {
         assertThat(incident.timeline())
                 .contains(
                         "db4:3306, db5:3306, db6:3306 move below db3:3306: a sibling of db2:3306 in the same data center")
-                .anyMatch(step -> step.startsWith("3 of 3 replicas of db2:3306 have a new source, "));
+                .contains("3 of 3 replicas of db2:3306 have a new source");
         assertThat(incident.log.changeTypes())
                 .containsExactly(
                         "RegisterDetection",

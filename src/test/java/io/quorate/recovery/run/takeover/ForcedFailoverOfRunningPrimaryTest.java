@@ -46,8 +46,7 @@ class ForcedFailoverOfRunningPrimaryTest {
         assertThat(fixture.servers.server("db2").executed().contains(LAST_COMMITS))
                 .isTrue();
         assertThat(result.loss()).isEmpty();
-        assertThat(fixture.timeline())
-                .anyMatch(step -> step.startsWith("db2:3306 has received all that db1:3306 committed, "));
+        assertThat(fixture.timeline()).contains("db2:3306 has received all that db1:3306 committed");
     }
 
     /** db2, the designated successor, cannot replicate from db3, which runs a newer version. */
