@@ -22,6 +22,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -127,9 +128,7 @@ class RepairIT {
         FailingTransaction failingTransaction =
                 replica.history().failingTransaction("").orElseThrow();
         assertThat(failingTransaction.errorNumber()).isIn(1062, 1032);
-        assertThat(replica.probe().channel().orElseThrow().sqlError().message())
-                .as("the probe reports the cause, also if a worker of a parallel applier failed")
-                .contains("Duplicate entry '" + id + "'");
+        assertProbeExplainsTheError(replicaServer, replica, failingTransaction, id);
         if (replicaServer.distribution().isMariaDb()) {
             assertThat(failingTransaction.gtid()).isEmpty();
             replica.stopReplication("", ReplicationThreads.BOTH);
@@ -143,6 +142,21 @@ class RepairIT {
         assertThat(replica.history().failingTransaction("")).isEmpty();
         assertThat(replicaServer.queryOne("SELECT COUNT(*) FROM work.t"))
                 .isEqualTo(primary.queryOne("SELECT COUNT(*) FROM work.t"));
+    }
+
+    /** Without the performance schema, MySQL reports a parallel applier's transaction but not the cause. */
+    private static void assertProbeExplainsTheError(
+            SandboxServer server, ServerGateway replica, FailingTransaction transaction, long duplicateId)
+            throws ServerException {
+        String message = replica.probe().channel().orElseThrow().sqlError().message();
+        boolean isFromCoordinator = transaction.message().startsWith("Coordinator stopped");
+        if (isFromCoordinator) {
+            assertThat(message).contains(transaction.gtid().orElseThrow().toString());
+        }
+        if (!isFromCoordinator
+                || server.queryOne("SELECT @@performance_schema + 0").equals(Optional.of("1"))) {
+            assertThat(message).contains("Duplicate entry '" + duplicateId + "'");
+        }
     }
 
     /** Skipping is the only operation that needs SUPER on MariaDB, and the recommended account lacks it. */
