@@ -43,6 +43,7 @@ final class AuditArguments {
         for (String name : QUERY_PARAMETERS) {
             arguments.putIfAbsent(name, request.query(name));
         }
+        request.operation().ifPresent(description -> arguments.put("operation", description));
         arguments.values().removeIf(String::isEmpty);
         return arguments;
     }
