@@ -16,8 +16,10 @@ import io.quorate.statemachine.RecoveryChange;
 import io.quorate.statemachine.RecoveryHistory;
 import io.quorate.statemachine.RegistrationChange;
 import io.quorate.statemachine.TopologyChange;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Decides whether a requester's roles permit an action. Every interface uses this class, so the same rules apply to
@@ -88,6 +90,9 @@ public record Authorizer(FleetLookup fleet) {
             requireOnClusterId(requester, Role.OPERATOR, downtime.id());
         } else if (change instanceof ClusterChange.SetPolicy policy) {
             requireOnClusterId(requester, Role.ADMIN, policy.id());
+            if (selectsOtherHooksOrAccount(policy)) {
+                throw denial(requester, "the role admin on all clusters, because it changes hookSet or credentialSet");
+            }
         } else {
             requireOnAllClusters(
                     requester, FLEET_OPERATOR_CHANGES.contains(change.getClass()) ? Role.OPERATOR : Role.ADMIN);
@@ -122,6 +127,20 @@ public record Authorizer(FleetLookup fleet) {
                 .ifPresentOrElse(
                         cluster -> requireOnAlias(requester, role, cluster.alias()),
                         () -> requireOnAllClusters(requester, role));
+    }
+
+    /** Another cluster's hooks could, for example, move that cluster's virtual IP address. */
+    private boolean selectsOtherHooksOrAccount(ClusterChange.SetPolicy policy) {
+        Map<String, String> currentSettings = fleet.view()
+                .clusterById(policy.id())
+                .<Map<String, String>>map(ClusterView::settings)
+                .orElse(Map.of());
+        return Stream.of("hookSet", "credentialSet").anyMatch(name -> {
+            String current = currentSettings.getOrDefault(name, "");
+            return !policy.settings()
+                    .getOrDefault(name, policy.replacesAll() ? "" : current)
+                    .equals(current);
+        });
     }
 
     /** An unknown ID needs the role on all clusters, because another cluster's next lock may get that ID. */

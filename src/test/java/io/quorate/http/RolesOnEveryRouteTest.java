@@ -4,6 +4,7 @@ import static io.quorate.http.SampleUsers.basic;
 import static io.quorate.http.SampleUsers.bearer;
 import static io.quorate.readmodel.SampleServers.key;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpMethods;
@@ -17,7 +18,13 @@ import io.quorate.http.server.ApiRoutes;
 import io.quorate.http.server.SharedResources;
 import io.quorate.log.FakeNodeCluster;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.users.Identity;
+import io.quorate.model.users.NamedUser;
 import io.quorate.readmodel.PastRecoveries;
+import io.quorate.service.Authorizer;
+import io.quorate.service.Failures;
+import io.quorate.service.Requester;
+import io.quorate.service.Services;
 import io.quorate.statemachine.ClusterChange;
 import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
@@ -28,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
@@ -312,6 +320,27 @@ class RolesOnEveryRouteTest {
                         HttpRequest.GET("/api/begin-downtime/unknown/3306/o/r").addHeader(basic("shop-admin"))))
                 .isEqualTo(403);
         assertThat(sideEffects()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"hookSet", "credentialSet"})
+    void aLimitedAdminCannotSelectOtherHooksOrAccounts(String setting) {
+        node.log.propose(new ClusterChange.SetPolicy("c1", false, new TreeMap<>(Map.of(setting, "shop"))));
+        Authorizer authorizer = new Services(node.ports, settings.serviceOptions()).authorizer();
+        Identity shopAdmin = SampleUsers.DEFAULT
+                .directory()
+                .identityOf(NamedUser.local("shop-admin"))
+                .orElseThrow();
+        Requester requester = new ApiRequest(HttpRequest.create(), Map.of(), Caller.of(shopAdmin, false), "");
+
+        authorizer.require(requester, new ClusterChange.SetPolicy("c1", true, new TreeMap<>(Map.of(setting, "shop"))));
+        authorizer.require(
+                requester, new ClusterChange.SetPolicy("c1", false, new TreeMap<>(Map.of("sameRegion", "true"))));
+        for (Map<String, String> other : List.of(Map.of(setting, "payments"), Map.<String, String>of())) {
+            assertThatThrownBy(() -> authorizer.require(
+                            requester, new ClusterChange.SetPolicy("c1", true, new TreeMap<>(other))))
+                    .matches(Failures::isDenial);
+        }
     }
 
     @Test
