@@ -1,6 +1,5 @@
 package io.quorate.findings;
 
-import io.quorate.service.port.AlertCommands;
 import io.quorate.findings.ServiceRules.ServiceFacts;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.InstanceKey;
@@ -15,6 +14,7 @@ import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.readmodel.NodeFacts;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.recovery.plan.readiness.ReadinessForecast;
+import io.quorate.service.port.AlertCommands;
 import io.quorate.service.port.FindingQueries;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.ReadinessQueries;

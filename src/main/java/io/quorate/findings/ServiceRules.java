@@ -122,13 +122,14 @@ final class ServiceRules {
     }
 
     private static Optional<DraftFinding> deliveryFailed(ReceiverStatus receiver) {
-        return receiver.failure().map(failure -> DraftFinding.of(
-                        FindingCode.ALERT_DELIVERY_FAILED,
-                        Sentences.withPeriod(
-                                "Quorate cannot send alerts to the receiver " + receiver.name() + ": " + failure.reason()),
-                        Actions.command(Kind.NONE, "Repair the receiver, then test it.", "alerts", "test"))
-                .withSubject(receiver.name())
-                .withSince(Optional.of(failure.since())));
+        return receiver.failure()
+                .map(failure -> DraftFinding.of(
+                                FindingCode.ALERT_DELIVERY_FAILED,
+                                Sentences.withPeriod("Quorate cannot send alerts to the receiver " + receiver.name()
+                                        + ": " + failure.reason()),
+                                Actions.command(Kind.NONE, "Repair the receiver, then test it.", "alerts", "test"))
+                        .withSubject(receiver.name())
+                        .withSince(Optional.of(failure.since())));
     }
 
     private static List<DraftFinding> ofMode(ServiceFacts facts) {

@@ -1,12 +1,12 @@
 package io.quorate.metrics;
 
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.model.alerts.ReceiverStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import io.quorate.model.alerts.ReceiverStatus;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.ToLongFunction;
 
 /** The meters of each receiver of alerts. Not thread-safe. */
@@ -27,7 +27,8 @@ final class AlertMeters {
         for (ReceiverStatus status : statuses) {
             String name = status.name();
             if (statusesByName.put(name, status) == null) {
-                registerCounter("deliveries", "Messages that the receiver accepted.", name, ReceiverStatus::deliveryCount);
+                registerCounter(
+                        "deliveries", "Messages that the receiver accepted.", name, ReceiverStatus::deliveryCount);
                 registerCounter("delivery.failures", "Failed attempts to send.", name, ReceiverStatus::failureCount);
             }
             gauges.setBoolean(
@@ -36,15 +37,14 @@ final class AlertMeters {
                     status.failure().isPresent(),
                     "receiver",
                     name);
-            gauges.set("alerts.pending", "Notifications that wait for delivery.", status.pendingCount(), "receiver", name);
+            gauges.set(
+                    "alerts.pending", "Notifications that wait for delivery.", status.pendingCount(), "receiver", name);
         }
     }
 
     private void registerCounter(String name, String help, String receiver, ToLongFunction<ReceiverStatus> count) {
-        FunctionCounter.builder(
-                        "quorate.alert." + name,
-                        statusesByName,
-                        statuses -> (double) count.applyAsLong(Objects.requireNonNull(statuses.get(receiver))))
+        FunctionCounter.builder("quorate.alert." + name, statusesByName, statuses ->
+                        (double) count.applyAsLong(Objects.requireNonNull(statuses.get(receiver))))
                 .description(help)
                 .tag("receiver", receiver)
                 .register(registry);

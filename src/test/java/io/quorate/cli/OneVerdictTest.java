@@ -1,40 +1,29 @@
 package io.quorate.cli;
 
-import org.junit.jupiter.api.AfterEach;
-import io.quorate.model.alerts.AlertSettings;
-import java.util.function.Consumer;
-import java.time.Duration;
-import org.junit.jupiter.params.provider.EnumSource;
-import io.quorate.http.HttpSettings;
-import io.quorate.http.HttpSettingsFixtures;
-import io.quorate.jmx.JmxAgent;
-import io.quorate.jmx.JmxClient;
-import io.quorate.jmx.JmxOperations;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.Map;
-import io.quorate.metrics.MetricsSettings;
-import io.quorate.metrics.NodeMetrics;
-import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.regex.Pattern;
-import io.quorate.http.RawClient;
-import io.quorate.metrics.Samples;
-import io.quorate.model.Secret;
-import io.quorate.log.StoreQuota;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import io.quorate.findings.TestFleet;
-import io.quorate.http.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.alerts.plan.AlertEngine;
+import io.quorate.findings.TestFleet;
+import io.quorate.http.HttpSettings;
+import io.quorate.http.HttpSettingsFixtures;
+import io.quorate.http.RawClient;
+import io.quorate.http.TestNode;
 import io.quorate.http.server.HttpServer;
+import io.quorate.jmx.JmxAgent;
+import io.quorate.jmx.JmxClient;
+import io.quorate.jmx.JmxOperations;
+import io.quorate.log.StoreQuota;
+import io.quorate.metrics.MetricsSettings;
+import io.quorate.metrics.NodeMetrics;
+import io.quorate.metrics.Samples;
+import io.quorate.model.Secret;
+import io.quorate.model.alerts.AlertSettings;
 import io.quorate.model.alerts.Notification;
 import io.quorate.model.alerts.Receiver;
 import io.quorate.model.findings.FindingSeverity;
@@ -44,12 +33,23 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.MBeanServerFactory;
 import javax.management.openmbean.CompositeData;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Puts a fleet into each state, and checks that every interface gives the same verdict and the same findings. */
 class OneVerdictTest {
@@ -64,15 +64,24 @@ class OneVerdictTest {
     enum State {
         HEALTHY("ok", "ok", fleet -> {}),
         FORMER_PRIMARY_DOWN("warning", "warning", TestFleet::failOver, "fence_unconfirmed", "recovery_unacknowledged"),
-        FORMER_PRIMARY_WITH_ERRANT_TRANSACTIONS("warning", "warning", fleet -> {
-            fleet.returnFormerPrimary(fleet.failOver(), "read-only gtid=1-907");
-            fleet.acknowledgeAll();
-        }, "errant_transactions"),
+        FORMER_PRIMARY_WITH_ERRANT_TRANSACTIONS(
+                "warning",
+                "warning",
+                fleet -> {
+                    fleet.returnFormerPrimary(fleet.failOver(), "read-only gtid=1-907");
+                    fleet.acknowledgeAll();
+                },
+                "errant_transactions"),
         NO_QUORUM("critical", "info", TestFleet::loseQuorum, "no_quorum", "failover_unavailable"),
-        FAILOVER_BLOCKED("critical", "critical", fleet -> {
-            fleet.failOver();
-            fleet.observe("db2 refused\n+ db3 io-error");
-        }, "failover_blocked", "fence_unconfirmed"),
+        FAILOVER_BLOCKED(
+                "critical",
+                "critical",
+                fleet -> {
+                    fleet.failOver();
+                    fleet.observe("db2 refused\n+ db3 io-error");
+                },
+                "failover_blocked",
+                "fence_unconfirmed"),
         PRIMARY_DOWN_IN_DOWNTIME("ok", "ok", fleet -> {
             fleet.beginDowntime("db1");
             fleet.observe(TestFleet.DEAD_PRIMARY);
@@ -146,7 +155,8 @@ class OneVerdictTest {
         assertThat(alertCodes())
                 .containsExactlyInAnyOrderElementsOf(values(
                         audible.stream()
-                                .filter(finding -> !finding.path("severity").asText().equals("info"))
+                                .filter(finding ->
+                                        !finding.path("severity").asText().equals("info"))
                                 .toList(),
                         "code"));
     }
@@ -214,7 +224,8 @@ class OneVerdictTest {
         List<String> series = get("/metrics").lines().toList();
         assertThat(series)
                 .contains(
-                        "quorate_severity " + List.of("ok", "info", "warning", "critical").indexOf(state.severity) + ".0",
+                        "quorate_severity "
+                                + List.of("ok", "info", "warning", "critical").indexOf(state.severity) + ".0",
                         "quorate_cluster_health{cluster=\"shop\"} "
                                 + List.of("healthy", "degraded", "failing").indexOf(state.health()) + ".0");
         assertThat(series)
@@ -236,7 +247,8 @@ class OneVerdictTest {
         AlertEngine engine = new AlertEngine(true);
         engine.observe(
                 new AlertEngine.Input(
-                        new AlertSettings(List.of(receiver), Duration.ZERO, Duration.ofMinutes(1), "test", Optional.empty()),
+                        new AlertSettings(
+                                List.of(receiver), Duration.ZERO, Duration.ofMinutes(1), "test", Optional.empty()),
                         fleet.log.leadership().isLeader() ? OptionalLong.of(1) : OptionalLong.empty(),
                         fleet.log.state().alertState(),
                         fleet.ports.findings().report(),
@@ -261,7 +273,8 @@ class OneVerdictTest {
 
             fleet.returnFormerPrimary(uid, "read-only gtid=1-907");
             Pattern shopIsErrant = Pattern.compile("\"alias\":\"shop\"[^\n]*errant_transactions");
-            assertThat(client.readUntil(text -> shopIsErrant.matcher(text).find())).contains("event: cluster");
+            assertThat(client.readUntil(text -> shopIsErrant.matcher(text).find()))
+                    .contains("event: cluster");
 
             fleet.loseQuorum();
             assertThat(client.readUntil(text -> text.contains("no_quorum")))

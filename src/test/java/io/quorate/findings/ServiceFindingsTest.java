@@ -1,13 +1,11 @@
 package io.quorate.findings;
 
-import java.time.Instant;
-import io.quorate.model.nodes.NodesReport;
-import io.quorate.model.alerts.ReceiverStatus;
-import io.quorate.model.alerts.ReceiverType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.v2.PendingFailoverDocument;
 import io.quorate.model.Topologies;
+import io.quorate.model.alerts.ReceiverStatus;
+import io.quorate.model.alerts.ReceiverType;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingSeverity;
@@ -15,9 +13,11 @@ import io.quorate.model.findings.FindingsReport;
 import io.quorate.model.nodes.HealthProblem;
 import io.quorate.model.nodes.HealthProblem.Code;
 import io.quorate.model.nodes.MemberHealth;
+import io.quorate.model.nodes.NodesReport;
 import io.quorate.model.nodes.ServiceHealth;
 import io.quorate.statemachine.FleetChange;
 import io.quorate.statemachine.RecoveryChange;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -114,10 +114,22 @@ class ServiceFindingsTest {
         List<ReceiverStatus> receivers = List.of(
                 new ReceiverStatus("chat", ReceiverType.SLACK, 0, 1, 3, Optional.empty()),
                 new ReceiverStatus(
-                        "mail", ReceiverType.EMAIL, 1, 0, 3, Optional.of(new ReceiverStatus.Failure(failingSince, "refused"))));
+                        "mail",
+                        ReceiverType.EMAIL,
+                        1,
+                        0,
+                        3,
+                        Optional.of(new ReceiverStatus.Failure(failingSince, "refused"))));
 
         assertThat(ServiceRules.evaluate(new ServiceRules.ServiceFacts(
-                        fleet.ports.readModel().node(), fleet.health, NodesReport.NONE, receivers, true, false, true, false)))
+                        fleet.ports.readModel().node(),
+                        fleet.health,
+                        NodesReport.NONE,
+                        receivers,
+                        true,
+                        false,
+                        true,
+                        false)))
                 .singleElement()
                 .satisfies(finding -> {
                     assertThat(finding.code()).isEqualTo(FindingCode.ALERT_DELIVERY_FAILED);

@@ -1,15 +1,15 @@
 package io.quorate.metrics;
 
-import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
-import io.quorate.model.alerts.ReceiverStatus;
-import io.quorate.model.alerts.ReceiverType;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorate.model.alerts.ReceiverStatus;
+import io.quorate.model.alerts.ReceiverType;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 
 class AlertMetersTest {
 
@@ -19,7 +19,12 @@ class AlertMetersTest {
         AlertMeters meters = new AlertMeters(registry, new Gauges(registry));
         meters.update(List.of(new ReceiverStatus("chat", ReceiverType.SLACK, 0, 1, 0, Optional.empty())));
         meters.update(List.of(new ReceiverStatus(
-                "chat", ReceiverType.SLACK, 2, 3, 4, Optional.of(new ReceiverStatus.Failure(Instant.EPOCH, "refused")))));
+                "chat",
+                ReceiverType.SLACK,
+                2,
+                3,
+                4,
+                Optional.of(new ReceiverStatus.Failure(Instant.EPOCH, "refused")))));
 
         assertThat(registry.scrape())
                 .contains(

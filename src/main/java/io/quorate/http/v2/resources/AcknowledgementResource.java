@@ -64,8 +64,8 @@ record AcknowledgementResource(FleetLookup fleet, Acknowledgements acknowledgeme
         AcknowledgementRequest request = call.body(AcknowledgementRequest.class);
         return acknowledgements
                 .acknowledgeRecovery(call, call.path("uid"), ownerAndComment(call, request.owner(), request.comment()))
-                .thenApply(recovery -> Reply.of(RecoveryDocument.of(
-                        recovery, fleet.state().recoveries().stepsOf(recovery.uid()))));
+                .thenApply(recovery -> Reply.of(
+                        RecoveryDocument.of(recovery, fleet.state().recoveries().stepsOf(recovery.uid()))));
     }
 
     private CompletionStage<Reply> acknowledgeSeveral(Call call) {
