@@ -24,20 +24,22 @@ final class AccessRefusal {
 
     private static Optional<NotAllowed> refusal(String summary, Exchange.Reply reply, String defaultExplanation) {
         String explanation =
-                nodeExplanation(reply.body()).map(text -> ": " + text).orElse(". " + defaultExplanation);
+                nodeExplanation(reply).map(text -> ": " + text).orElse(". " + defaultExplanation);
         return Optional.of(new NotAllowed(summary + " (" + reply.status() + ")" + explanation, reply.status()));
     }
 
     /** Reads the cause and the remedy from problem details, or the message from an envelope of API v1. */
-    private static Optional<String> nodeExplanation(String body) {
+    private static Optional<String> nodeExplanation(Exchange.Reply reply) {
         JsonNode document;
         try {
-            document = JsonTree.parse(body);
+            document = JsonTree.parse(reply.body());
         } catch (IOException notJson) {
             return Optional.empty();
         }
         Optional<String> cause = Fields.text(document.path("detail")).or(() -> Fields.text(document.path("Message")));
-        return cause.map(text -> Stream.concat(Stream.of(text), Fields.text(document.path("remedy")).stream())
+        // The remedy of a 429 refers to the Retry-After header, which the caller cannot see.
+        Optional<String> remedy = reply.status() == 429 ? Optional.empty() : Fields.text(document.path("remedy"));
+        return cause.map(text -> Stream.concat(Stream.of(text), remedy.stream())
                 .map(sentence -> sentence.endsWith(".") ? sentence : sentence + ".")
                 .collect(Collectors.joining(" ")));
     }

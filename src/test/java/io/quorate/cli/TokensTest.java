@@ -102,7 +102,7 @@ class TokensTest {
         Result result = client.run("all-instances");
 
         assertThat(result.exitCode()).isOne();
-        assertThat(result.stderr()).contains("(" + status + "): the cause. The remedy.");
+        assertThat(result.stderr()).contains("(" + status + "): the cause." + (status == 429 ? "" : " The remedy."));
         assertThat(client.node.requests()).hasSize(1);
     }
 
