@@ -46,6 +46,11 @@ class AlertsIT {
                     () -> !labels(chat, firstLeader.raftAddress()).isEmpty());
             assertThat(labels(chat, DISABLED)).containsExactly("WARNING");
 
+            await(
+                    cluster,
+                    "the failing receiver is reported",
+                    () -> labels(chat, "receiver pager").contains("WARNING"));
+
             int earlierCount = labels(chat, NO_QUORUM).size();
             secondLeader.kill();
             await(

@@ -5,6 +5,7 @@ import io.quorate.model.alerts.AlertSettings;
 import io.quorate.model.alerts.Notification;
 import io.quorate.model.alerts.Notification.Status;
 import io.quorate.model.alerts.Receiver;
+import io.quorate.model.alerts.ReceiverType;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.statemachine.AlertState;
 import java.time.Duration;
@@ -46,7 +47,7 @@ final class FindingAlerts {
             Routing routing = new Routing(receiver);
             routings.put(receiver.name(), routing);
             for (Alert alert : lastingAlerts) {
-                next = routing.accepts(alert) ? open(next, receiver.name(), alert) : next;
+                next = routing.accepts(alert) ? open(next, receiver, alert) : next;
             }
         }
         return closeEnded(next, findings, isComplete, routings, now.minus(settings.resolveDelay()), now);
@@ -84,18 +85,20 @@ final class FindingAlerts {
     }
 
     /** An alert that is already firing is sent again only if its severity rises. */
-    private static AlertState open(AlertState state, String receiver, Alert alert) {
+    private static AlertState open(AlertState state, Receiver receiver, Alert alert) {
         Optional<Notification> firing =
-                state.find(Notification.key(receiver, alert.id())).filter(Notification::isFiring);
+                state.find(Notification.key(receiver.name(), alert.id())).filter(Notification::isFiring);
         if (firing.isEmpty()) {
-            return state.with(Notification.pending(receiver, alert, Status.FIRING));
+            return state.with(Notification.pending(receiver.name(), alert, Status.FIRING));
         }
         Alert earlier = firing.get().alert();
         if (alert.severity().compareTo(earlier.severity()) > 0) {
             return state.with(Notification.pending(
-                    receiver, earlier.withDescriptionOf(alert).withSeverity(alert.severity()), Status.FIRING));
+                    receiver.name(), earlier.withDescriptionOf(alert).withSeverity(alert.severity()), Status.FIRING));
         }
-        return alert.code().equals(earlier.code())
+        // A resolution must quote the text that people saw. Only Alertmanager gets a delivered alert again.
+        boolean keepsText = firing.get().isDelivered() && receiver.type() != ReceiverType.ALERTMANAGER;
+        return keepsText || alert.code().equals(earlier.code())
                 ? state
                 : state.with(firing.get().withAlert(earlier.withDescriptionOf(alert)));
     }

@@ -117,10 +117,18 @@ class AlertEngineTest {
         assertThat(run(2, DOWN)).isEmpty();
         assertThat(run(LONG_ENOUGH, finding("down", "later_stage", WARNING, Optional.of("shop"), false)))
                 .isEmpty();
-        assertThat(state.alertState().find("chat down").orElseThrow().alert().code())
-                .isEqualTo("later_stage");
         assertThat(run(LONG_ENOUGH, DOWN)).containsExactly("chat FIRING down CRITICAL", "pager FIRING down CRITICAL");
         assertThat(run(LONG_ENOUGH, warning)).containsExactly("pager DOWNGRADED down CRITICAL");
+    }
+
+    @Test
+    void onlyAlertmanagerGetsTheTextOfALaterStage() {
+        settings = settings(receiver("am", ALERTMANAGER), receiver("chat", SLACK));
+        run(LONG_ENOUGH, DOWN);
+        run(1, finding("down", "later_stage", CRITICAL, Optional.of("shop"), false));
+        assertThat(state.alertState().notifications().values())
+                .extracting(n -> n.receiver() + " " + n.alert().code())
+                .containsExactly("am later_stage", "chat down");
     }
 
     @Test
