@@ -1,13 +1,12 @@
 /** Adds a cluster and checks the topology account's privileges. An empty installation starts here. */
-/** @import { Actions, Json, State, View } from "../types.js" */
-import { path } from "../api.js";
+/** @import { Actions, Cluster, State, View } from "../types.js" */
 import { findCluster } from "../clusters.js";
 import { DISCOVER } from "../commands/fleet.js";
 import { h } from "../dom.js";
 import { count } from "../format.js";
 import { clusterHref } from "../route.js";
-import { serverStatus } from "../views/findings.js";
-import { article, bullets, callout, commandButton, loaded, section, serverLink, table } from "../views/widgets.js";
+import { findingList, serverStatus } from "../views/findings.js";
+import { article, callout, commandButton, section, serverLink, table } from "../views/widgets.js";
 
 /** @type {(state: State, actions: Actions) => View} */
 export function discoverPage(state, actions) {
@@ -47,15 +46,15 @@ function result(state, actions) {
             ],
             cluster.servers,
         ),
-        loaded(actions.load(path`clusters/${cluster.name}/readiness`), ({ summary }) => grants(summary.warnings)),
+        grants(state, cluster, actions),
         h("p", null, h("a", { class: "open-cluster", href: clusterHref(cluster) }, "Open the cluster")),
     );
 }
 
-/** @param {Json[]} warnings */
-function grants(warnings) {
-    const missing = warnings.filter(({ kind }) => kind === "missing_privilege").map(({ sentence }) => sentence);
+/** @type {(state: State, cluster: Cluster, actions: Actions) => View} */
+function grants(state, cluster, actions) {
+    const missing = cluster.findings.filter(({ code }) => code === "missing_privileges");
     return missing.length > 0
-        ? callout("warning", h("strong", null, "Missing grants"), bullets(missing))
+        ? h("div", { class: "panel server-findings" }, findingList(state, missing, cluster, actions))
         : callout("ok", "No missing grants were detected on the reachable servers.");
 }

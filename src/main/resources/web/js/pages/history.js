@@ -64,7 +64,7 @@ export function recoveryTable(state, actions, resource) {
             : needsAcknowledgement && (commandButton(state, actions, command) || "no");
     };
     return pagedTable(state, actions, resource, "recoveries", [
-        ["Number", (row) => row.id],
+        ["ID", (row) => row.id],
         ["Started", (row) => h("a", { href: recoveryHref(row.uid) }, time(row.startedAt))],
         ["Result", resultOf],
         ...FAILURE,
@@ -112,7 +112,7 @@ function details(state, actions, uid) {
     return loaded(actions.load(path`recoveries/${uid}`), (row) => [
         row.result?.loss && callout("failing", "Lost transactions: ", h("code", null, row.result.loss.transactions)),
         facts([
-            ["Number", row.id],
+            ["ID", row.id],
             ["Result", resultOf(row)],
             ["Cause", cause(row)],
             ["Cluster", clusterLink(row.failure)],

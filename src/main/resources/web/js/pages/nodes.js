@@ -49,7 +49,7 @@ function dataCenters(state, actions, { self, nodes }, members) {
             ["Status", condition(node)],
             ["Log lag", node.logLag === null ? null : count(node.logLag, "entry", "entries")],
             ["Last contact", member?.lastContactMillis ? `${span(member.lastContactMillis)} ago` : null],
-            ["Votes on failures", node.canVote],
+            ["Votes on failures", node.canVote && isReachable(node)],
             ["Probed servers", node.probedServers],
             ["Version", member?.version],
         ]);

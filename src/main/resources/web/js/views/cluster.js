@@ -9,6 +9,7 @@ import { recoveryTable } from "../pages/history.js";
 import { poolTable } from "../pages/pools.js";
 import { mayOperate } from "../permissions.js";
 import { clusterHref } from "../route.js";
+import { lagText } from "./clusters.js";
 import { lagSection } from "./lag.js";
 import { mark, serverName } from "./parts.js";
 import { policyTab } from "./policy.js";
@@ -47,6 +48,7 @@ export function clusterPage(state, item, actions) {
     const { cluster, lag, title, running, doubt } = item;
     const [current, , view] = TABS.find(([tab]) => tab === state.route.tab) ?? TABS[0];
     const isPrimaryDown = cluster.servers.some((s) => s.key === cluster.primary && s.reachable === false);
+    const showsReadiness = !running && !doubt && item.health.word !== "failing";
     const tabs = TABS.map(([tab, label]) =>
         h("a", { href: clusterHref(cluster, tab), "aria-current": tab === current ? "page" : undefined }, label),
     );
@@ -58,7 +60,7 @@ export function clusterPage(state, item, actions) {
             mayOperate(state, cluster) && button("Actions", () => actions.dialogs.menu(cluster), { "data-menu": true }),
         ],
         facts(cluster, lag, title),
-        verdict(state, item, actions, { footer: !running && !doubt && readinessLine(cluster, actions) }),
+        verdict(state, item, actions, { footer: showsReadiness && readinessLine(cluster, actions) }),
         h("nav", { class: "tabs", "aria-label": "Cluster" }, tabs),
         view(state, cluster, actions),
     );
@@ -74,7 +76,7 @@ function facts(cluster, lag, title) {
         cluster.domain ? h("bdi", { class: "quiet-name" }, cluster.domain) : null,
         h("span", null, "primary ", cluster.primary ? serverName(cluster.primary) : "unknown"),
         h("span", null, count(cluster.servers.length, "server", "servers")),
-        h("span", null, lag === null ? "lag unknown" : `maximum lag ${seconds(lag)}`),
+        h("span", null, lag === null ? lagText(cluster, lag) : `maximum lag ${seconds(lag)}`),
         cluster.recoversByItself === null
             ? null
             : cluster.recoversByItself

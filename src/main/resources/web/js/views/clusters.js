@@ -129,7 +129,7 @@ function row({ cluster, health, lag, title }, isShown, isTabStop, readiness) {
             h("bdi", { class: "cluster-title" }, title),
             h("span", { class: "cluster-size" }, count(cluster.servers.length, "server", "servers")),
             h("span", { class: "cluster-reason" }, health.reason),
-            h("span", { class: "cluster-readiness" }, readinessStatus(readiness)),
+            h("span", { class: "cluster-readiness" }, health.word !== "failing" && readinessStatus(readiness)),
             h(
                 "span",
                 { class: "cluster-facts" },
@@ -140,7 +140,7 @@ function row({ cluster, health, lag, title }, isShown, isTabStop, readiness) {
     );
 }
 
-function lagText(cluster, lag) {
+export function lagText(cluster, lag) {
     if (lag !== null) {
         return `lag ${seconds(lag)}`;
     }

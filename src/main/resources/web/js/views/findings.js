@@ -45,8 +45,7 @@ function tone({ severity }) {
 /** @type {(state: State, finding: Finding) => View} */
 function duration({ now, clockOffset }, { since, isSilenced }) {
     return [
-        since !== null &&
-            h("span", { class: "finding-age" }, `For ${age(Math.max(1000, now + clockOffset - since))}.`),
+        since !== null && h("span", { class: "finding-age" }, `for ${age(Math.max(1000, now + clockOffset - since))}`),
         isSilenced && [" ", mark("quiet", "silenced", "A downtime silences this finding")],
     ];
 }

@@ -41,7 +41,9 @@ export function timeline(state, cluster, actions) {
 
 /** @param {Json} entry */
 function requester({ user, origin }) {
-    return user ? h("bdi", { title: origin }, user) : h("span", { class: "quiet" }, origin ?? "automatic");
+    return user
+        ? h("bdi", { title: origin }, user)
+        : h("span", { class: "quiet" }, origin ? `anonymous (${origin})` : "automatic");
 }
 
 /** @param {Json} entry */

@@ -76,7 +76,7 @@ class OperatorJourneyIT {
                 "SET sql_log_bin = 0", "SET GLOBAL super_read_only = 0", "REVOKE RELOAD ON *.* FROM quorate@'%'");
         user.assertAccessible("empty");
         discover();
-        user.sees(".callout.warning", "RELOAD", replica2.key().toString());
+        user.sees("[data-code=missing_privileges]", "GRANT RELOAD", replica2.key().toString());
         user.assertAccessible("discover");
         replica2.execute("SET sql_log_bin = 0", "GRANT RELOAD ON *.* TO quorate@'%'", "SET GLOBAL super_read_only = 1");
         user.click(".open-cluster");
@@ -196,9 +196,9 @@ class OperatorJourneyIT {
         visit("recoveries", "#/recoveries?cluster=shop.eu", "table[aria-label=recoveries]", failedServerKey);
         visit("detections", "#/detections", "table[aria-label=detections]", failedServerKey);
         visit("pools", "#/pools", "table[aria-label=pools]", "readers", failedServerKey);
-        visit("audit", "#/audit?limit=5", "table[aria-label='timeline entries']", "readers");
+        visit("audit", "#/audit?limit=5", "table[aria-label='timeline entries']", "pool");
         user.click(".pager a");
-        user.eventually(() -> assertThat(browser.text("table")).isNotEmpty().doesNotContain("readers"));
+        user.eventually(() -> assertThat(browser.text("table")).isNotEmpty().doesNotContain("pool"));
         long id = node.readModel().state().recoveries().recoveries().get(1).id();
         visit("recovery", "web/audit-recovery/id/" + id, ".steps", failedServerKey);
         visit("node", "#/nodes", ".nodes", "Leader");
@@ -305,6 +305,7 @@ class OperatorJourneyIT {
         replica1.kill();
         user.sees(".verdict.failing");
         user.assertAccessible("failing");
+        assertWarnsBeforeStartingTheFailover();
         user.click("a[href$='/readiness']");
         user.sees("h2", "Dead primary");
         user.assertAccessible("failure-analysis");
@@ -313,6 +314,27 @@ class OperatorJourneyIT {
         user.assertAccessible("recover");
         user.confirm(replica1.key());
         assertThat(replica2.reportsReadOnly()).isFalse();
+    }
+
+    private void assertWarnsBeforeStartingTheFailover() {
+        node.operator().acknowledgeAllRecoveries();
+        cancelAfterFailoverWarning("switch-recoveries");
+        user.chooseMenuCommand(replica1.key(), "begin-downtime");
+        user.fill("reason", "wait");
+        user.save();
+        user.click(".notices [data-command=switch-recoveries]");
+        user.save();
+        cancelAfterFailoverWarning("end-downtime");
+        user.assertAccessible("silenced");
+        assertThat(replica2.reportsReadOnly()).isTrue();
+    }
+
+    private void cancelAfterFailoverWarning(String command) {
+        user.sees(".verdict [data-command=" + command + "]", "fail over");
+        user.click(".verdict [data-command=" + command + "]");
+        user.sees(".failover-warning", replica1.key().toString(), replica2.key().toString());
+        user.sees("dialog [type=submit]:disabled");
+        user.closeDialog();
     }
 
     private void runWithConfirmation(SandboxServer server, String command) {
