@@ -5,6 +5,7 @@ public sealed interface Change
         permits FleetChange,
                 MetadataChange,
                 RegistrationChange,
+                UserChange,
                 RecoveryChange,
                 RestoreChange,
                 HousekeepingChange,

@@ -14,8 +14,7 @@ public sealed interface RegistrationChange extends Change
                 RegistrationChange.PutHostAttribute,
                 RegistrationChange.RecordInjectedPseudoGtid,
                 RegistrationChange.GenerateAccessToken,
-                RegistrationChange.AcquireAccessToken,
-                UserChange {
+                RegistrationChange.AcquireAccessToken {
 
     /**
      * Replaces the members of a pool. An empty set deletes the pool.

@@ -5,7 +5,7 @@ import io.quorate.model.users.NamedUser;
 import java.time.Instant;
 
 /** Changes to the {@link UserState}. */
-public sealed interface UserChange extends RegistrationChange {
+public sealed interface UserChange extends Change {
 
     @Override
     default int format() {
