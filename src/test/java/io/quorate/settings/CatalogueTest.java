@@ -213,8 +213,8 @@ class CatalogueTest {
     @Test
     void everyPasswordAndTokenIsASecret() {
         assertThat(Catalogue.keys())
-                .filteredOn(key -> key.name().matches(".*(Password|AclToken|ClientSecret)$"))
-                .hasSize(11)
+                .filteredOn(key -> key.name().matches(".*(Password|AclToken|Secret)$"))
+                .hasSize(13)
                 .allMatch(Key::isSecret);
     }
 
