@@ -23,8 +23,7 @@ final class AccessRefusal {
     }
 
     private static Optional<NotAllowed> refusal(String summary, Exchange.Reply reply, String defaultExplanation) {
-        String explanation =
-                nodeExplanation(reply).map(text -> ": " + text).orElse(". " + defaultExplanation);
+        String explanation = nodeExplanation(reply).map(text -> ": " + text).orElse(". " + defaultExplanation);
         return Optional.of(new NotAllowed(summary + " (" + reply.status() + ")" + explanation, reply.status()));
     }
 

@@ -107,8 +107,8 @@ class BlockedFailoverPageIT {
         user.assertAccessible("timeline");
         browser.type(".filters [name=user]", "alice");
         user.click(".filters button");
-        user.eventually(() ->
-                assertThat(browser.texts(".timeline td[data-label=User]")).containsOnly("alice"));
+        user.eventually(
+                () -> assertThat(browser.texts(".timeline td[data-label=User]")).containsOnly("alice"));
     }
 
     private void createAndRevokeAToken() {

@@ -88,7 +88,8 @@ class ActionsPageIT {
         user.fill("reason", "disk");
         publishUnanalyzed(
                 node.readModel,
-                SampleServers.topology("db1:3306", SampleServers.successfulProbe(SampleServers.primary("db1", "shop"))));
+                SampleServers.topology(
+                        "db1:3306", SampleServers.successfulProbe(SampleServers.primary("db1", "shop"))));
         user.seesNo(WebUser.cardSelector(DB2));
         user.submit();
         user.sees("[data-phase=refused] [data-problem=unknown-instance]");

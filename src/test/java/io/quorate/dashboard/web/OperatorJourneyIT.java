@@ -76,7 +76,8 @@ class OperatorJourneyIT {
                 "SET sql_log_bin = 0", "SET GLOBAL super_read_only = 0", "REVOKE RELOAD ON *.* FROM quorate@'%'");
         user.assertAccessible("empty");
         discover();
-        user.sees("[data-code=missing_privileges]", "GRANT RELOAD", replica2.key().toString());
+        user.sees(
+                "[data-code=missing_privileges]", "GRANT RELOAD", replica2.key().toString());
         user.assertAccessible("discover");
         replica2.execute("SET sql_log_bin = 0", "GRANT RELOAD ON *.* TO quorate@'%'", "SET GLOBAL super_read_only = 1");
         user.click(".open-cluster");
