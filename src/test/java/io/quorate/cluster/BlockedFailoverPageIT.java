@@ -11,6 +11,7 @@ import io.quorate.sandbox.TestServers;
 import io.quorate.service.users.PasswordHashes;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A named user handles an incident in the web UI of a follower, with three nodes and real MySQL servers. */
@@ -33,15 +34,18 @@ class BlockedFailoverPageIT {
     private WebUser user;
     private ClusterNode follower;
 
-    @Test
-    void signsInResolvesABlockedFailoverAndFindsTheirNameInTheTimeline() {
+    @BeforeEach
+    void start() {
         browser = Browser.open();
         user = new WebUser(browser);
         servers = TestServers.topology(ServerDistribution.MYSQL_8_0).replicas(2).start();
         network = new LoopbackNetwork(3);
         cluster = QuorateCluster.of(network, options(servers));
         follower = cluster.start().anyFollower();
+    }
 
+    @Test
+    void signsInResolvesABlockedFailoverAndFindsTheirNameInTheTimeline() {
         signInAndReturnToTheRequestedPage();
         SandboxServer secondPrimary = failOverOnce();
         resolveTheBlockedFailover(secondPrimary);
