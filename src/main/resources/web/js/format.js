@@ -6,9 +6,10 @@ export function span(ms) {
         return `${Math.round(ms)} ms`;
     }
     if (ms < 60_000) {
-        return `${(ms / 1000).toFixed(2)} s`;
+        return `${(Math.round(ms / 10) / 100).toFixed(2)} s`;
     }
-    return `${Math.floor(ms / 60_000)} min ${Math.round((ms % 60_000) / 1000)} s`;
+    const seconds = Math.round(ms / 1000);
+    return `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
 }
 
 /** A rough age: "now", "4 s", "3 min", "2 h", "5 d". */

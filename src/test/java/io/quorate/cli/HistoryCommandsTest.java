@@ -79,7 +79,7 @@ class HistoryCommandsTest {
 
         assertThat(client.run("recoveries shop")).isEqualTo(client.run("recoveries"));
         assertThat(client.run("recoveries shop --output table").stdout())
-                .containsPattern("4\\.3 s +db1:3306 +Planned takeover")
+                .containsPattern("4\\.25 s +db1:3306 +Planned takeover")
                 .doesNotContain("DeadMaster");
     }
 }

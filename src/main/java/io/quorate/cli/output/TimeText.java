@@ -1,5 +1,6 @@
 package io.quorate.cli.output;
 
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -25,11 +26,15 @@ public final class TimeText {
         return age.toDays() < 2 ? age.toHours() + " h " + age.toMinutesPart() + " min" : age.toDays() + " days";
     }
 
-    /** Formats how long writes were unavailable, such as {@code 206 ms} or {@code 4.2 s}. */
+    /** Formats a write outage as the web UI does: {@code 206 ms}, {@code 4.25 s} or {@code 3 min 53 s}. */
     public static String outage(long millis) {
         if (millis < 1_000) {
             return millis + " ms";
         }
-        return millis < 120_000 ? Math.round(millis / 100.0) / 10.0 + " s" : age(Duration.ofMillis(millis));
+        if (millis < 60_000) {
+            return BigDecimal.valueOf(Math.round(millis / 10.0), 2) + " s";
+        }
+        long seconds = Math.round(millis / 1000.0);
+        return seconds / 60 + " min " + seconds % 60 + " s";
     }
 }
