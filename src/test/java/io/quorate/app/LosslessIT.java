@@ -84,8 +84,11 @@ class LosslessIT {
             RecoveryRecord recovery = fixture.awaitRecovery();
             SandboxServer promotedServer = fixture.server(recovery.successor().orElseThrow());
             formerPrimary.start();
-            FailoverFixture.awaitThat("a recovery step reports that the former primary is back")
+            // The failover's fencing disconnects clients and then disables semi-sync. It can end after the
+            // reconciler has reported the server's return.
+            FailoverFixture.awaitThat("the former primary is back and fenced")
                     .untilAsserted(() -> assertThat(fixture.steps(recovery))
+                            .anyMatch(step -> step.startsWith(formerPrimary.key() + ": disable semi-sync as source"))
                             .anyMatch(step -> step.startsWith(formerPrimary.key() + " came back")));
             LosslessSemiSync.setSourceEnabled(formerPrimary, true);
             fixture.operator()
