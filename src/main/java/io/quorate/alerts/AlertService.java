@@ -45,7 +45,7 @@ public final class AlertService implements AlertCommands, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AlertService.class);
     private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
 
-    /** A node that has just started gets this long to find the leader, so that a restart pages nobody. */
+    /** A node that has just started gets this long to find the leader, so that a restart sends no alert. */
     private static final Duration STARTUP_GRACE = Duration.ofMinutes(1);
 
     /**
