@@ -2,6 +2,7 @@ package io.quorate.findings;
 
 import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.DiagnosisCode;
+import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
@@ -36,6 +37,7 @@ record ClusterFacts(
         Map<InstanceKey, GtidSet> errantTransactions,
         Function<InstanceKey, Optional<Instant>> detectedAt,
         Forecasts forecasts,
+        DurabilityPolicy durability,
         boolean hasQuorum,
         FindingSettings settings,
         Instant now) {

@@ -166,6 +166,7 @@ public final class LiveFindings implements FindingQueries {
                                 .toList()),
                 server -> detectedAt(index.history(), server, now),
                 new LiveForecasts(cluster, now),
+                readiness.durability(cluster),
                 hadQuorum && readModel.leadership().leader().isPresent(),
                 settings.get(),
                 now);

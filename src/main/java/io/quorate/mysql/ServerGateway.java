@@ -174,6 +174,9 @@ public interface ServerGateway extends AutoCloseable {
     /** Enables or disables the replica side of semi-sync. Takes effect when the I/O thread restarts. */
     void setSemiSyncReplica(boolean enabled) throws ServerException;
 
+    /** Installs whichever of the two semi-sync plugins is missing. MariaDB has both built in. */
+    void loadSemiSyncPlugins() throws ServerException;
+
     /** Sets how the source side of semi-sync waits; does not enable it. */
     void configureSemiSync(SemiSyncSettings settings) throws ServerException;
 

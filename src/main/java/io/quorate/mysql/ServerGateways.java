@@ -19,6 +19,12 @@ public interface ServerGateways {
      */
     ServerGateway withTimeout(InstanceKey key, Duration timeout);
 
+    /**
+     * Makes the next regular probe of the server check which variables it has. Otherwise the probes notice a new plugin
+     * only after up to a minute.
+     */
+    default void rereadVariableNames(InstanceKey key) {}
+
     /** Whether the latest lookup of the server's name failed, so that its last known address is in use. */
     default boolean isHostNameUnresolved(InstanceKey key) {
         return false;

@@ -3,6 +3,7 @@ package io.quorate.policy;
 import io.quorate.analysis.AnalysisSettings;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.settings.ClassificationKeys;
+import io.quorate.settings.DurabilityKeys;
 import io.quorate.settings.Key;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.settings.Values;
@@ -76,6 +77,12 @@ public final class ConfiguredPolicy {
                     overriddenValues.put(key.name(), value);
                     settingLabelsByKey.put(key.name(), label);
                 }));
+        if (DurabilityKeys.policyIn(new Overlay(values, overriddenValues, Map.of())).isManaged()) {
+            // The reconciler chooses the acknowledging replicas, and a semi-sync recovery would undo its choice.
+            for (Key<Boolean> key : List.of(RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS, RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER)) {
+                overriddenValues.put(key.name(), false);
+            }
+        }
         Values merged = new Overlay(values, overriddenValues, Map.copyOf(settingLabelsByKey));
         return new ClusterPolicy(
                 RecoveryPolicy.of(merged, downtimeOwner),

@@ -4,6 +4,7 @@ import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.api.v2.ReadinessDocument.FleetReadiness;
 import io.quorate.api.v2.RecoveryExplanationDocument;
 import io.quorate.log.Leadership;
+import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.model.nodes.ServiceHealth;
 import io.quorate.operations.executor.PlanPreview;
@@ -103,6 +104,11 @@ public final class LiveReadiness implements ReadinessQueries {
     @Override
     public Optional<ReadinessEvaluator> evaluator(ClusterView cluster) {
         return Optional.of(evaluator(cluster, nodesReport(), clock.instant()));
+    }
+
+    @Override
+    public DurabilityPolicy durability(ClusterView cluster) {
+        return rules.apply(cluster).policy().durability();
     }
 
     @Override

@@ -117,6 +117,7 @@ public final class Reconciler {
             return;
         }
         observations.put(observation.key(), observation);
+        expectSemiSyncPlugins(observation);
         if (!log.leadership().isLeader()) {
             statuses.resetAsFollower();
             Optional.ofNullable(schedules.get(observation.key())).ifPresent(RepairSchedule::resetAsFollower);
@@ -128,6 +129,18 @@ public final class Reconciler {
                 .findByPrimary(observation.key())
                 .filter(FenceRules::appliesTo)
                 .forEach(status -> enqueue(status.key(), Trigger.PRIMARY_PROBE));
+    }
+
+    /** Any node may become the leader, so each must notice at once when the leader has loaded the plugins. */
+    private void expectSemiSyncPlugins(Observation observation) {
+        boolean lacksPlugins = observation.isLastCheckValid()
+                && observation.instance().filter(server -> !server.semiSync().isAvailable()).isPresent();
+        if (lacksPlugins
+                && clusters.topologyOf(observation.key())
+                        .filter(cluster -> services.policies().of(cluster.name()).recovery().durability().isLossless())
+                        .isPresent()) {
+            services.gateways().rereadVariableNames(observation.key());
+        }
     }
 
     /** Must be called at the interval {@link #TICK_INTERVAL}, on every node, by one thread at a time. */

@@ -38,6 +38,7 @@ final class RepairActions {
     private final Consumer<Set<InstanceKey>> probeNow;
     private final Predicate<InstanceKey> isUnreachable;
     private final Instant startedAt;
+    private final DurabilitySchedule durabilitySchedule = new DurabilitySchedule();
     private volatile boolean isStopped;
 
     RepairActions(
@@ -86,6 +87,8 @@ final class RepairActions {
             return repoint(repoint, memory, lease);
         } else if (repair instanceof ServerRepair.RejoinServer rejoin) {
             return new RejoinAction(services, rejoin, memory, this::runAndAwait, startedAt).run();
+        } else if (repair instanceof ServerRepair.MaintainDurability maintain) {
+            new DurabilityAction(services, reconnects, durabilitySchedule, maintain.cluster(), lease).run(probeNow);
         } else if (repair instanceof ServerRepair.RemoveTag remove) {
             services.tasks().await(services.log().propose(new MetadataChange.DeleteTag(remove.server(), remove.tag())));
         } else if (repair instanceof ServerRepair.RunOperation operation) {

@@ -21,6 +21,7 @@ public final class Catalogue {
             DiscoveryKeys.AREA,
             ClassificationKeys.AREA,
             RecoveryKeys.AREA,
+            DurabilityKeys.AREA,
             HookKeys.AREA,
             AlertKeys.AREA,
             RaftKeys.AREA,

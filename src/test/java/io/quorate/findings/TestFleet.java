@@ -9,6 +9,7 @@ import io.quorate.analysis.AnalyzerFixtures;
 import io.quorate.audit.Audit;
 import io.quorate.log.Leadership;
 import io.quorate.model.Downtime;
+import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
@@ -106,6 +107,11 @@ public final class TestFleet {
                 "db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1"), key("db2"), key("db3")))));
         apply(new MetadataChange.SetAliasOverride("db1:3306", "shop"));
         observe(HEALTHY);
+    }
+
+    void setDurability(DurabilityPolicy durability) {
+        policy = new RecoveryPolicy(policy.scope(), policy.constraints(), policy.promotion(), policy.lostServers(),
+                policy.compatibility(), policy.otherFailures(), policy.failsOnHookFailure(), durability);
     }
 
     public Instant now() {

@@ -202,6 +202,11 @@ final class ScriptedGateway implements ServerGateway {
     }
 
     @Override
+    public void loadSemiSyncPlugins() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public void setSemiSyncReplica(boolean enabled) {
         throw new UnsupportedOperationException();
     }

@@ -41,6 +41,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -72,6 +73,7 @@ final class JdbcServerGateway implements ServerGateway {
     private final ChannelSettings channelSettings;
     private final Clients clients;
     private final Cloning cloning;
+    private volatile BooleanSupplier areVariableNamesOutdated = () -> false;
 
     /**
      * @param accounts used to log in to a clone donor
@@ -105,6 +107,11 @@ final class JdbcServerGateway implements ServerGateway {
         this.clients = new JdbcClients(calls, new BlockageReader(calls, script, guard::close));
         this.cloning = new JdbcCloning(calls, new NonRetryingCalls(), accounts);
         this.channelSettings = new JdbcChannelSettings(calls, commands, credentialsQuery);
+    }
+
+    /** @param condition tested before each probe */
+    void rereadVariableNamesIf(BooleanSupplier condition) {
+        areVariableNamesOutdated = condition;
     }
 
     @Override
@@ -162,6 +169,9 @@ final class JdbcServerGateway implements ServerGateway {
     private Instance probe(ServerConnection connection, Deadline deadline) throws SQLException, ServerException {
         applyReload();
         netTimeoutOverride.restoreAfterInterruptedCall(connection);
+        if (areVariableNamesOutdated.getAsBoolean()) {
+            script.reloadProfile(connection);
+        }
         ProbeRows rows = script.run(connection);
         script.adminInterface().ifPresent(guard::setAdminInterface);
         InstanceKey ownKey =
@@ -333,6 +343,14 @@ final class JdbcServerGateway implements ServerGateway {
         call(callTimeout, connection -> {
             commands.setSemiSyncEnabled(connection, ServerProfile::semiSyncReplicaVariable, enabled);
             return true;
+        });
+    }
+
+    @Override
+    public void loadSemiSyncPlugins() throws ServerException {
+        call(callTimeout, connection -> {
+            SemiSyncPlugins.install(connection, script.reloadProfile(connection));
+            return script.reloadProfile(connection);
         });
     }
 

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -48,6 +49,7 @@ public final class JdbcServerGateways implements ServerGateways {
     private final Watchdog watchdog = new Watchdog();
     private final Map<InstanceKey, NetTimeoutOverride.TimeoutChange> unrestoredNetTimeouts = new ConcurrentHashMap<>();
     private final Map<InstanceKey, Long> startTimes = new ConcurrentHashMap<>();
+    private final Set<InstanceKey> serversWithOutdatedVariableNames = ConcurrentHashMap.newKeySet();
 
     /**
      * @param accounts overrides the account from {@code settings}
@@ -106,7 +108,14 @@ public final class JdbcServerGateways implements ServerGateways {
 
     @Override
     public ServerGateway forProbing(InstanceKey key) {
-        return gateway(key, () -> settings, limits -> new Limits(limits.probeRead(), limits.probe()));
+        JdbcServerGateway gateway = gateway(key, () -> settings, limits -> new Limits(limits.probeRead(), limits.probe()));
+        gateway.rereadVariableNamesIf(() -> serversWithOutdatedVariableNames.remove(key));
+        return gateway;
+    }
+
+    @Override
+    public void rereadVariableNames(InstanceKey key) {
+        serversWithOutdatedVariableNames.add(key);
     }
 
     @Override
@@ -155,7 +164,7 @@ public final class JdbcServerGateways implements ServerGateways {
         }
     }
 
-    private ServerGateway gateway(
+    private JdbcServerGateway gateway(
             InstanceKey key,
             Supplier<MySqlSettings> settingsSupplier,
             Function<MySqlSettings.TimeLimits, Limits> limits) {

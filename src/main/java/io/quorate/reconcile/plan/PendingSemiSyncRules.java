@@ -54,7 +54,10 @@ final class PendingSemiSyncRules {
                         .flatMap(Observation::lastSeen)
                         .filter(facts.tagFirstSeenAt(PENDING_TAG)::isBefore)
                         .isPresent();
-        return server.semiSync().sourceEnabled() || isDemoted;
+        boolean isManagedByPolicy = facts.topology()
+                .filter(cluster -> facts.policy(cluster).durability().isManaged())
+                .isPresent();
+        return server.semiSync().sourceEnabled() || isDemoted || isManagedByPolicy;
     }
 
     private static boolean isAllowed(ServerFacts facts, Topology cluster) {

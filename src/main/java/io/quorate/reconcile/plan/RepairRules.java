@@ -47,7 +47,8 @@ public final class RepairRules {
         WRITABLE_REPLICA(Queue.OTHER, Trigger.PROBE),
         SEMI_SYNC_REPLICA(Queue.OTHER, Trigger.PROBE),
         DROP_PENDING_SEMI_SYNC(Queue.OTHER, Trigger.PROBE),
-        ENABLE_PENDING_SEMI_SYNC(Queue.OTHER, Trigger.PROBE);
+        ENABLE_PENDING_SEMI_SYNC(Queue.OTHER, Trigger.PROBE),
+        DURABILITY(Queue.OTHER, Trigger.PROBE);
 
         private final Queue queue;
         private final Trigger trigger;
@@ -82,6 +83,7 @@ public final class RepairRules {
             case SEMI_SYNC_REPLICA -> SemiSyncReplicaRule.nextRepair(facts);
             case DROP_PENDING_SEMI_SYNC -> PendingSemiSyncRules.removeTagIfObsolete(facts);
             case ENABLE_PENDING_SEMI_SYNC -> PendingSemiSyncRules.enableIfPossible(facts);
+            case DURABILITY -> DurabilityRules.nextRepair(facts);
         };
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.SemiSyncCluster;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.Operation;
@@ -63,6 +64,9 @@ public sealed interface ServerRepair {
      */
     record RejoinServer(ServerStatus status, boolean replicatesFromFailedPrimary, Instant deadline)
             implements ServerRepair {}
+
+    /** Brings the semi-sync settings of the server's whole cluster to what its policy declares. */
+    record MaintainDurability(SemiSyncCluster cluster) implements ServerRepair {}
 
     record RemoveTag(InstanceKey server, String tag) implements ServerRepair {}
 

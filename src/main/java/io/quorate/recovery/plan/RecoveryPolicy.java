@@ -1,11 +1,13 @@
 package io.quorate.recovery.plan;
 
 import io.quorate.model.ClusterFilter;
+import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.UserPattern;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.ReplicationCompatibility;
+import io.quorate.settings.DurabilityKeys;
 import io.quorate.settings.Key;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.settings.TopologyKeys;
@@ -27,6 +29,7 @@ import java.util.Optional;
  * @param otherFailures what is done about failures other than a dead primary
  * @param failsOnHookFailure whether a failed post-failover hook fails the recovery
  *     ({@code FailRecoveryOnFailedPostFailoverProcesses})
+ * @param durability the semi-sync guarantee that Quorate maintains
  */
 public record RecoveryPolicy(
         Scope scope,
@@ -35,7 +38,8 @@ public record RecoveryPolicy(
         LostServers lostServers,
         ReplicationCompatibility compatibility,
         OtherFailures otherFailures,
-        boolean failsOnHookFailure) {
+        boolean failsOnHookFailure,
+        DurabilityPolicy durability) {
 
     public static final RecoveryPolicy DEFAULT = new RecoveryPolicy(
             Scope.DEFAULT,
@@ -45,6 +49,12 @@ public record RecoveryPolicy(
             ReplicationCompatibility.DEFAULT,
             OtherFailures.DEFAULT,
             false);
+
+    /** Creates a policy that leaves semi-sync to the operator. */
+    public RecoveryPolicy(Scope scope, Constraints constraints, Promotion promotion, LostServers lostServers,
+            ReplicationCompatibility compatibility, OtherFailures otherFailures, boolean failsOnHookFailure) {
+        this(scope, constraints, promotion, lostServers, compatibility, otherFailures, failsOnHookFailure, DurabilityPolicy.UNMANAGED);
+    }
 
     /**
      * Reads the policy from configuration values.
@@ -60,7 +70,8 @@ public record RecoveryPolicy(
                 lostServers(values, owner),
                 otherFailures.operationPolicy().compatibility(),
                 otherFailures,
-                values.get(RecoveryKeys.FAIL_RECOVERY_ON_FAILED_POST_FAILOVER_PROCESSES));
+                values.get(RecoveryKeys.FAIL_RECOVERY_ON_FAILED_POST_FAILOVER_PROCESSES),
+ DurabilityKeys.policyIn(values));
     }
 
     private static Scope scope(Values values) {
@@ -133,12 +144,12 @@ public record RecoveryPolicy(
 
     public RecoveryPolicy with(Constraints newConstraints) {
         return new RecoveryPolicy(
-                scope, newConstraints, promotion, lostServers, compatibility, otherFailures, failsOnHookFailure);
+                scope, newConstraints, promotion, lostServers, compatibility, otherFailures, failsOnHookFailure, durability);
     }
 
     public RecoveryPolicy with(Promotion newPromotion) {
         return new RecoveryPolicy(
-                scope, constraints, newPromotion, lostServers, compatibility, otherFailures, failsOnHookFailure);
+                scope, constraints, newPromotion, lostServers, compatibility, otherFailures, failsOnHookFailure, durability);
     }
 
     /**

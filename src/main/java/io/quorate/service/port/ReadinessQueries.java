@@ -3,6 +3,7 @@ package io.quorate.service.port;
 import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.api.v2.ReadinessDocument.FleetReadiness;
 import io.quorate.api.v2.RecoveryExplanationDocument;
+import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
@@ -55,6 +56,10 @@ public interface ReadinessQueries {
     /** Evaluates the cluster's real and simulated failures. Empty on a node that monitors no servers. */
     default Optional<ReadinessEvaluator> evaluator(ClusterView cluster) {
         return Optional.empty();
+    }
+
+    default DurabilityPolicy durability(ClusterView cluster) {
+        return DurabilityPolicy.UNMANAGED;
     }
 
     /** Whether the filters or the cluster's policy select the cluster's primary for automatic failover. */

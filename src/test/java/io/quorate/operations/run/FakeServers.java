@@ -271,6 +271,11 @@ public final class FakeServers implements ServerGateways {
         }
 
         @Override
+        public void loadSemiSyncPlugins() throws ServerException {
+            server.beginCall("loadSemiSyncPlugins");
+        }
+
+        @Override
         public void setSemiSyncReplica(boolean enabled) throws ServerException {
             server.beginCall("setSemiSyncReplica " + enabled);
         }

@@ -274,6 +274,11 @@ public final class SimGateway implements ServerGateway {
     }
 
     @Override
+    public void loadSemiSyncPlugins() {
+        throw connection.unmodelledCall("loadSemiSyncPlugins");
+    }
+
+    @Override
     public void configureSemiSync(SemiSyncSettings settings) throws ServerException {
         connection.change(
                 Statement.Kind.SET_SEMI_SYNC, "SET GLOBAL rpl_semi_sync_source_* = " + settings.toTag(), server -> {

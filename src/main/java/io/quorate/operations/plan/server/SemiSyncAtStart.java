@@ -1,5 +1,6 @@
 package io.quorate.operations.plan.server;
 
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -43,6 +44,10 @@ record SemiSyncAtStart(List<Step> steps, List<String> risks) {
         SemiSync semiSync = replica.instance().semiSync();
         List<Step> steps = new ArrayList<>();
         List<String> risks = new ArrayList<>();
+        if (planContext.member(replica.source()).flatMap(Acknowledgers::of).isPresent()) {
+            // The durability policy chooses the acknowledging replicas.
+            return new SemiSyncAtStart(steps, risks);
+        }
         boolean hasPriority = semiSync.priority() > 0;
         if (!semiSync.isAvailable()) {
             if (hasPriority) {

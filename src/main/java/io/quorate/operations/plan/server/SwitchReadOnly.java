@@ -1,5 +1,6 @@
 package io.quorate.operations.plan.server;
 
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -62,6 +63,7 @@ public record SwitchReadOnly(InstanceKey key, boolean readOnly) implements Opera
         List<Step> steps = new ArrayList<>(restoration.semiSyncSteps());
         steps.add(change);
         if (restoration.semiSyncSteps().isEmpty()
+                && planContext.member(key).flatMap(Acknowledgers::of).isEmpty()
                 && instance.semiSync().isAvailable()
                 && instance.semiSync().priority() > 0) {
             Step semiSync = new Step.SetSemiSync(key, Side.SOURCE, !readOnly);

@@ -1,0 +1,109 @@
+package io.quorate.findings;
+
+import io.quorate.model.Acknowledgers;
+import io.quorate.model.ApplierSettings;
+import io.quorate.model.DurabilityPolicy;
+import io.quorate.model.Instance;
+import io.quorate.model.Member;
+import io.quorate.model.Plurals;
+import io.quorate.model.SemiSyncCluster;
+import io.quorate.model.findings.FindingAction.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The rules about a lossless cluster whose guarantee does not hold, or could fail. */
+final class DurabilityFindings {
+
+    private DurabilityFindings() {}
+
+    /** Reports nothing about an unreachable primary, or about a read-only server without replicas. */
+    static List<DraftFinding> evaluate(ClusterFacts facts) {
+        Member primary = facts.durability().isLossless() ? facts.topology().primary().orElse(null) : null;
+        if (primary == null
+                || !primary.isLastCheckValid()
+                || facts.isLeftBehind(primary.key())
+                || (facts.cluster().size() == 1 && primary.instance().filter(Instance::isReadOnly).isPresent())) {
+            return List.of();
+        }
+        SemiSyncCluster cluster = SemiSyncCluster.of(facts.topology(), facts.durability()).orElse(null);
+        if (cluster == null) {
+            return List.of(degraded(
+                    facts,
+                    "Quorate does not manage semi-sync on " + primary.key() + ", which has a source or belongs to a replication group",
+                    "Set the cluster's durability to unmanaged."));
+        }
+        List<DraftFinding> findings = new ArrayList<>();
+        shortfall(facts, cluster, primary).ifPresent(findings::add);
+        for (Member replica : cluster.acknowledging()) {
+            replica.instance()
+                    .flatMap(DurabilityFindings::unsafeSetting)
+                    .ifPresent(setting -> findings.add(facts.finding(
+                            FindingCode.DURABILITY_AT_RISK,
+                            replica,
+                            replica.key() + " acknowledges commits, but can lose them because of " + setting,
+                            Actions.showServer("Change the setting in the server's option file, and restart the server."))));
+        }
+        if (cluster.hasUnknownClients()) {
+            findings.add(facts.finding(
+                    FindingCode.DURABILITY_AT_RISK,
+                    primary,
+                    primary.key() + " has a semi-sync client that Quorate does not monitor, which may hold the only copy of a commit",
+                    Actions.showServer("Discover that client, or disable semi-sync on it.")));
+        }
+        return findings;
+    }
+
+    private static Optional<DraftFinding> shortfall(ClusterFacts facts, SemiSyncCluster cluster, Member primary) {
+        DurabilityPolicy policy = cluster.policy();
+        int wanted = policy.countFor(cluster.primary());
+        int ready = cluster.readyCount();
+        int guaranteed = Math.min(
+                DurabilityPolicy.enforcedCount(cluster.primary()),
+                Acknowledgers.of(primary).map(Acknowledgers::count).orElse(0));
+        if (ready < wanted) {
+            boolean isBlocked = cluster.acknowledging().size() < cluster.awaitedCount();
+            return Optional.of(degraded(
+                    facts,
+                    primary.key() + " has " + ready + " of the " + Plurals.of(wanted, "acknowledging replica")
+                            + " that the policy " + policy.mode().word() + " needs, so "
+                            + (isBlocked ? "its commits wait" : "a failover can lose commits") + obstacle(cluster),
+                    isBlocked && policy.blocksWrites()
+                            ? "Bring a replica back, or set onTooFewReplicas=continue in the cluster's policy."
+                            : "Bring a replica back or add one. If the replicas are running, check the leader's log."));
+        }
+        if (guaranteed < wanted) {
+            return Optional.of(degraded(
+                    facts,
+                    "Lossless semi-sync is not in force on " + primary.key() + ", so a failover can lose commits",
+                    "End any downtime or maintenance, enable recoveries, and check the leader's log."));
+        }
+        return wanted < policy.acknowledgements()
+                ? Optional.of(degraded(
+                        facts,
+                        "The policy asks for " + policy.acknowledgements() + " acknowledgements, but MariaDB waits for only one",
+                        "Set acknowledgements=1 in the cluster's policy."))
+                : Optional.empty();
+    }
+
+    /** Names one reason for the lack of replicas that no other finding shows; empty if there is none. */
+    private static String obstacle(SemiSyncCluster cluster) {
+        if (!cluster.primary().semiSync().isAvailable() && !cluster.directReplicas().isEmpty()) {
+            return "; its semi-sync plugins are not loaded, for which Quorate needs INSERT on mysql.plugin";
+        }
+        return cluster.directReplicas().stream()
+                .flatMap(replica -> cluster.choice().unsuitability(replica).map(reason -> "; " + replica.key() + " " + reason).stream())
+                .findFirst()
+                .orElse("");
+    }
+
+    /** MariaDB with GTIDs always discards its relay logs in a restart. No setting prevents that, so it is not reported. */
+    private static Optional<String> unsafeSetting(Instance replica) {
+        return ApplierSettings.errorSkippingSetting(replica)
+                .or(() -> ApplierSettings.relayLogDiscardReason(replica).filter(reason -> !replica.usesMariaDbGtid()));
+    }
+
+    private static DraftFinding degraded(ClusterFacts facts, String message, String advice) {
+        return facts.finding(FindingCode.DURABILITY_DEGRADED, message, Actions.instruction(Kind.SHOW_READINESS, advice));
+    }
+}

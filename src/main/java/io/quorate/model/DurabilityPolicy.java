@@ -1,0 +1,70 @@
+package io.quorate.model;
+
+import java.time.Duration;
+import java.util.Locale;
+
+/**
+ * What a cluster's commits must survive, as the operator has declared it.
+ *
+ * @param acknowledgements how many replicas must receive a commit before the client is told that it succeeded
+ * @param blocksWrites whether commits wait while too few replicas are left. Otherwise Quorate lowers the count, or
+ *     disables semi-sync.
+ */
+public record DurabilityPolicy(Mode mode, int acknowledgements, boolean blocksWrites) {
+
+    public static final DurabilityPolicy UNMANAGED = new DurabilityPolicy(Mode.UNMANAGED, 1, true);
+
+    /**
+     * The documented maximum of {@code rpl_semi_sync_source_timeout}, 49 days. A primary must never fall back to
+     * asynchronous replication by itself, because a failover could not know whether it had.
+     */
+    public static final Duration TIMEOUT = Duration.ofMillis(4_294_967_295L);
+
+    public enum Mode {
+        /** Semi-sync is left to the operator. */
+        UNMANAGED,
+        ASYNC,
+        LOSSLESS,
+        /** Only replicas outside the primary's data center acknowledge. */
+        LOSSLESS_CROSS_DC;
+
+        /** Parses a value of the setting, and throws {@link IllegalArgumentException} for any other word. */
+        public static Mode of(String word) {
+            return valueOf(word.toUpperCase(Locale.ROOT).replace('-', '_'));
+        }
+
+        /** The value of the setting. */
+        public String word() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    public boolean isManaged() {
+        return mode != Mode.UNMANAGED;
+    }
+
+    public boolean isLossless() {
+        return mode == Mode.LOSSLESS || mode == Mode.LOSSLESS_CROSS_DC;
+    }
+
+    /** The number of acknowledgements that this server can wait for. MariaDB always waits for one. */
+    public int countFor(Instance primary) {
+        return primary.version().isMariaDb() ? 1 : acknowledgements;
+    }
+
+    /** The source-side variables of a lossless primary that waits for this many replicas. */
+    public static SemiSyncSettings sourceSettings(int count) {
+        return new SemiSyncSettings(TIMEOUT, count, /* waitsAlone= */ true, /* isLossless= */ true);
+    }
+
+    /** How many replicas must receive each commit of this server; 0 if a commit can succeed without any. */
+    public static int enforcedCount(Instance primary) {
+        SemiSync semiSync = primary.semiSync();
+        boolean alwaysWaits = semiSync.sourceEnabled()
+                && semiSync.sourceActive()
+                && semiSync.isLossless()
+                && semiSync.waitsWithoutReplicas()
+                && semiSync.sourceTimeout().compareTo(TIMEOUT) >= 0;
+        return alwaysWaits ? semiSync.waitForReplicas() : 0;
+    }
+}

@@ -1,0 +1,96 @@
+package io.quorate.model;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Which replicas acknowledge the commits of a cluster's primary, according to the latest probes. */
+public record SemiSyncCluster(Topology topology, Instance primary, DurabilityPolicy policy) {
+
+    /** Empty if the primary is unreachable, or if Quorate {@linkplain #isSupported cannot manage} its semi-sync. */
+    public static Optional<SemiSyncCluster> of(Topology topology, DurabilityPolicy policy) {
+        return topology.primary()
+                .filter(primary -> primary.isLastCheckValid() && isSupported(primary))
+                .flatMap(Member::instance)
+                .map(primary -> new SemiSyncCluster(topology, primary, policy));
+    }
+
+    /** False for a co-primary, a member of a replication group and a detached replica. */
+    public static boolean isSupported(Member primary) {
+        return primary.instance()
+                .filter(server -> !server.isReplica() && server.group().isEmpty() && !server.isBinlogServer())
+                .isPresent();
+    }
+
+    public AcknowledgerChoice choice() {
+        return new AcknowledgerChoice(policy, primary);
+    }
+
+    public List<Member> directReplicas() {
+        return topology.replicasOf(primary.key());
+    }
+
+    /** The reachable direct replicas that acknowledge now, or will once their I/O thread has connected. */
+    public List<Member> mayAcknowledge() {
+        return directReplicas().stream()
+                .filter(replica -> replica.isLastCheckValid()
+                        && (semiSync(replica).replicaEnabled()
+                                || semiSync(replica).replicaActive()))
+                .toList();
+    }
+
+    /** The reachable direct replicas that are connected with semi-sync. */
+    public List<Member> acknowledging() {
+        return directReplicas().stream()
+                .filter(replica -> isConnected(replica) && semiSync(replica).replicaActive())
+                .toList();
+    }
+
+    /** The acknowledging replicas that satisfy the policy. */
+    public List<Member> suitableAcknowledging() {
+        return acknowledging().stream().filter(choice()::isSuitable).toList();
+    }
+
+    /** The number of {@link #suitableAcknowledging} replicas, or the primary's count of them if that is lower. */
+    public int readyCount() {
+        return Math.min(suitableAcknowledging().size(), primary.semiSync().sourceClients());
+    }
+
+    /**
+     * Whether the primary has semi-sync clients besides the {@link #acknowledging} replicas. Such a client may be an
+     * unreachable replica, a server that Quorate does not monitor, or a dead connection.
+     */
+    public boolean hasOtherClients() {
+        return primary.semiSync().sourceClients() > acknowledging().size();
+    }
+
+    /** Whether there are more {@linkplain #hasOtherClients other clients} than unreachable replicas. */
+    public boolean hasUnknownClients() {
+        return primary.semiSync().sourceClients()
+                > acknowledging().size() + unreachableReplicas().size();
+    }
+
+    public List<Member> unreachableReplicas() {
+        return directReplicas().stream()
+                .filter(replica -> !replica.isLastCheckValid())
+                .toList();
+    }
+
+    /** How many acknowledgements a commit waits for now, whatever the timeout and the wait point. */
+    public int awaitedCount() {
+        SemiSync semiSync = primary.semiSync();
+        return semiSync.sourceEnabled() && semiSync.sourceActive() ? semiSync.waitForReplicas() : 0;
+    }
+
+    /** Whether the replica is reachable and its I/O thread is running. */
+    public static boolean isConnected(Member replica) {
+        return replica.isLastCheckValid()
+                && replica.instance()
+                        .flatMap(Instance::channel)
+                        .filter(channel -> channel.ioThread().isRunning())
+                        .isPresent();
+    }
+
+    public static SemiSync semiSync(Member server) {
+        return server.instance().map(Instance::semiSync).orElse(SemiSync.NONE);
+    }
+}

@@ -1,0 +1,50 @@
+package io.quorate.reconcile;
+
+import io.quorate.model.InstanceKey;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Allows one {@link DurabilityAction} for each primary at a time, and delays changes that failed. Thread-safe. */
+final class DurabilitySchedule {
+
+    private static final Duration PAUSE_BETWEEN_ACTIONS = Duration.ofMillis(500);
+    private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(2);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(32);
+
+    private record Failure(Instant retryAt, Duration delay) {}
+
+    /** {@link Instant#MAX} while an action is running. */
+    private final Map<InstanceKey, Instant> nextStartByPrimary = new HashMap<>();
+
+    private final Map<InstanceKey, Failure> failures = new HashMap<>();
+
+    synchronized boolean tryStart(InstanceKey primary, Instant now) {
+        nextStartByPrimary.values().removeIf(now::isAfter);
+        return nextStartByPrimary.putIfAbsent(primary, Instant.MAX) == null;
+    }
+
+    synchronized void end(InstanceKey primary, Instant now) {
+        nextStartByPrimary.put(primary, now.plus(PAUSE_BETWEEN_ACTIONS));
+    }
+
+    /** Records a failed change, and returns the time until the next attempt. It doubles while changes keep failing. */
+    synchronized Duration postpone(InstanceKey server, Instant now) {
+        failures.values().removeIf(failure -> now.isAfter(failure.retryAt().plus(MAX_RETRY_DELAY)));
+        Failure previous = failures.get(server);
+        Duration delay = previous == null ? FIRST_RETRY_DELAY : previous.delay().multipliedBy(2);
+        Duration limitedDelay = delay.compareTo(MAX_RETRY_DELAY) > 0 ? MAX_RETRY_DELAY : delay;
+        failures.put(server, new Failure(now.plus(limitedDelay), limitedDelay));
+        return limitedDelay;
+    }
+
+    synchronized Set<InstanceKey> postponedServers(Instant now) {
+        return failures.entrySet().stream()
+                .filter(entry -> now.isBefore(entry.getValue().retryAt()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,102 @@
+package io.quorate.reconcile.plan;
+
+import static io.quorate.reconcile.plan.DurabilityPlanner.keys;
+
+import io.quorate.model.Acknowledgers;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.DurabilityPolicy;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.SemiSyncCluster;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Keeps a primary's {@link Acknowledgers} true. The record is weakened on suspicion, and strengthened only on evidence.
+ *
+ * @param chosen the replicas that acknowledge or are about to
+ */
+record AcknowledgerRecords(SemiSyncCluster cluster, List<InstanceKey> chosen, Instant now) {
+
+    /**
+     * How long an unreachable replica stays in the record after it has left the primary. A replica that returns with
+     * semi-sync still enabled acknowledges before Quorate can record it again, so short outages must not remove it.
+     */
+    static final Duration UNREACHABLE_GRACE_PERIOD = Duration.ofSeconds(10);
+
+    /** The record with every replica that may acknowledge, and with no higher count than the primary enforces. */
+    Acknowledgers weakened(Optional<Acknowledgers> stored) {
+        return stored.orElse(Acknowledgers.NONE)
+                .plus(chosen)
+                .plus(keys(cluster.mayAcknowledge()))
+                .plus(cluster.hasOtherClients() ? keys(cluster.unreachableReplicas()) : List.of())
+                .withCountAtMost(DurabilityPolicy.enforcedCount(cluster.primary()));
+    }
+
+    /**
+     * Raises the count to what the primary enforces, and removes the replicas that no longer acknowledge. Both must have
+     * been true at the earlier probe, which covers the commits since. The commits before that probe are covered once
+     * enough of the remaining replicas have received them.
+     */
+    Optional<DurabilityStep> strengthen(Acknowledgers record, Optional<SemiSyncCluster> earlier) {
+        int count = DurabilityPolicy.enforcedCount(cluster.primary());
+        SortedSet<InstanceKey> servers = serversToKeep(cluster, record);
+        earlier.ifPresent(before -> servers.addAll(serversToKeep(before, record)));
+        int requiredCount = Math.min(
+                Math.max(record.requiredCount(), count), cluster.policy().countFor(cluster.primary()));
+        Acknowledgers stronger = new Acknowledgers(servers, count, requiredCount);
+        if (count == 0
+                || stronger.equals(record)
+                || cluster.hasUnknownClients()
+                || cluster.acknowledging().size() < count) {
+            return Optional.empty();
+        }
+        if (earlier.isEmpty()) {
+            return Optional.of(new DurabilityStep.ProbeAgain());
+        }
+        Instance primaryBefore = earlier.get().primary();
+        boolean isProven = DurabilityPolicy.enforcedCount(primaryBefore) >= count
+                && !earlier.get().hasUnknownClients()
+                && countReceived(cluster.acknowledging(), primaryBefore) >= count;
+        return isProven ? Optional.of(new DurabilityStep.StoreRecord(stronger)) : Optional.empty();
+    }
+
+    private SortedSet<InstanceKey> serversToKeep(SemiSyncCluster probed, Acknowledgers record) {
+        SortedSet<InstanceKey> servers = new TreeSet<>(chosen);
+        servers.addAll(keys(probed.mayAcknowledge()));
+        probed.unreachableReplicas().stream()
+                .filter(replica -> probed.hasOtherClients() || !hasBeenUnreachableForLong(replica))
+                .forEach(replica -> servers.add(replica.key()));
+        servers.retainAll(record.servers());
+        return servers;
+    }
+
+    private boolean hasBeenUnreachableForLong(Member replica) {
+        return replica.observation()
+                .failingSince()
+                .filter(since -> now.isAfter(since.plus(UNREACHABLE_GRACE_PERIOD)))
+                .isPresent();
+    }
+
+    /** How many of these direct replicas have received everything that the primary had written at its probe. */
+    static int countReceived(List<Member> replicas, Instance primary) {
+        return (int) replicas.stream()
+                .flatMap(replica -> replica.instance().stream())
+                .filter(replica -> hasReceived(replica, primary))
+                .count();
+    }
+
+    private static boolean hasReceived(Instance replica, Instance primary) {
+        BinlogCoordinates end = primary.binaryLog().coordinates();
+        return !end.isEmpty()
+                && replica.channel()
+                        .map(channel -> channel.readCoordinates())
+                        .filter(read -> read.equals(end) || read.isAfter(end))
+                        .isPresent();
+    }
+}

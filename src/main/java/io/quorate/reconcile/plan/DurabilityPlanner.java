@@ -1,0 +1,267 @@
+package io.quorate.reconcile.plan;
+
+import static io.quorate.model.SemiSyncCluster.isConnected;
+import static io.quorate.model.SemiSyncCluster.semiSync;
+
+import io.quorate.model.Acknowledgers;
+import io.quorate.model.DurabilityPolicy;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.SemiSync;
+import io.quorate.model.SemiSyncCluster;
+import io.quorate.model.SemiSyncSettings;
+import io.quorate.reconcile.plan.DurabilityStep.DisableReplica;
+import io.quorate.reconcile.plan.DurabilityStep.DisableSource;
+import io.quorate.reconcile.plan.DurabilityStep.EnableReplica;
+import io.quorate.reconcile.plan.DurabilityStep.LoadPlugins;
+import io.quorate.reconcile.plan.DurabilityStep.PresetSource;
+import io.quorate.reconcile.plan.DurabilityStep.ProbeAgain;
+import io.quorate.reconcile.plan.DurabilityStep.RemoveRecord;
+import io.quorate.reconcile.plan.DurabilityStep.StoreRecord;
+import io.quorate.reconcile.plan.DurabilityStep.WaitForReplicas;
+import io.quorate.statemachine.ReplicatedState;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Decides the next step towards a cluster's declared durability. The caller carries out the step, probes the servers
+ * and asks again, so an interrupted series of steps needs no cleanup.
+ */
+public final class DurabilityPlanner {
+
+    private final SemiSyncCluster cluster;
+    private final Optional<SemiSyncCluster> earlier;
+    private final ReplicatedState state;
+    private final Set<InstanceKey> postponedServers;
+    private final Instant now;
+    private final Instance primary;
+    private final DurabilityPolicy policy;
+
+    /**
+     * @param earlier the cluster at the previous probes, if no server has been changed since. In both, the primary must
+     *     have been probed after the replicas.
+     * @param postponedServers the servers that must not be changed for now, because a change has just failed
+     */
+    public DurabilityPlanner(
+            SemiSyncCluster cluster,
+            Optional<SemiSyncCluster> earlier,
+            ReplicatedState state,
+            Set<InstanceKey> postponedServers,
+            Instant now) {
+        this.cluster = cluster;
+        this.earlier = earlier;
+        this.state = state;
+        this.postponedServers = postponedServers;
+        this.now = now;
+        this.primary = cluster.primary();
+        this.policy = cluster.policy();
+    }
+
+    /** Empty if the cluster is as declared, or nothing more can be done for now. */
+    public Optional<DurabilityStep> nextStep() {
+        return removeObsoleteRecord().or(policy.isLossless() ? this::towardsLossless : this::towardsAsync);
+    }
+
+    private Optional<DurabilityStep> removeObsoleteRecord() {
+        return cluster.topology().members().stream()
+                .filter(server -> isPrimary(server) ? !policy.isLossless() : server.isLastCheckValid())
+                .filter(server ->
+                        ServerFacts.tag(state, server.key(), Acknowledgers.TAG).isPresent())
+                .findFirst()
+                .map(server -> new RemoveRecord(server.key()));
+    }
+
+    private Optional<DurabilityStep> towardsAsync() {
+        if (primary.semiSync().sourceEnabled()) {
+            return mayChange(primary.key()) ? Optional.of(new DisableSource(primary.key())) : Optional.empty();
+        }
+        return disableSourceOnReplica().or(() -> disableReplicaSide(server -> true));
+    }
+
+    private Optional<DurabilityStep> towardsLossless() {
+        Optional<Acknowledgers> stored =
+                ServerFacts.tag(state, primary.key(), Acknowledgers.TAG).flatMap(Acknowledgers::parse);
+        if (stored.isEmpty() && cluster.directReplicas().isEmpty()) {
+            return Optional.empty();
+        }
+        List<Member> chosen = cluster.choice()
+                .choose(cluster.directReplicas().stream()
+                        .filter(this::canAcknowledge)
+                        .toList());
+        AcknowledgerRecords records = new AcknowledgerRecords(cluster, keys(chosen), now);
+        Acknowledgers record = records.weakened(stored);
+        if (!stored.equals(Optional.of(record))) {
+            return Optional.of(new StoreRecord(record));
+        }
+        // The primary's plugin comes first: a replica checks for it when its I/O thread connects.
+        if (!primary.semiSync().isAvailable()) {
+            return mayChange(primary.key()) ? Optional.of(new LoadPlugins(primary.key())) : Optional.empty();
+        }
+        return restoreRequiredCount(record)
+                .or(this::disableSourceOnReplica)
+                .or(() -> enableReplica(chosen, record))
+                .or(() -> adjustCount(record))
+                .or(() -> disableReplicaSide(server -> isSurplus(server, chosen)))
+                .or(() -> records.strengthen(record, earlier))
+                .or(this::prepareForPromotion);
+    }
+
+    /** Whether the replica acknowledges, or can be made to. */
+    private boolean canAcknowledge(Member replica) {
+        return isConnected(replica)
+                && (semiSync(replica).replicaActive() || (replica.isReplicating() && mayChange(replica.key())));
+    }
+
+    /** If the policy blocks writes, a primary that has lost its settings gets them back without waiting for replicas. */
+    private Optional<DurabilityStep> restoreRequiredCount(Acknowledgers record) {
+        int required = policy.blocksWrites() ? Math.min(record.requiredCount(), policy.countFor(primary)) : 0;
+        return DurabilityPolicy.enforcedCount(primary) < required ? waitFor(required, record) : Optional.empty();
+    }
+
+    private Optional<DurabilityStep> enableReplica(List<Member> chosen, Acknowledgers record) {
+        return chosen.stream()
+                .filter(replica -> mayChange(replica.key()))
+                .filter(replica -> !semiSync(replica).replicaActive()
+                        || (!semiSync(replica).replicaEnabled() && replica.isReplicating()))
+                .findFirst()
+                .map(replica -> semiSync(replica).isAvailable()
+                        ? new EnableReplica(
+                                replica.key(),
+                                replica.instance().flatMap(Instance::channel).orElseThrow(),
+                                cluster.readyCount() + 1 == cluster.awaitedCount(),
+                                record)
+                        : new LoadPlugins(replica.key()));
+    }
+
+    private Optional<DurabilityStep> adjustCount(Acknowledgers record) {
+        if (!mayChange(primary.key())) {
+            return Optional.empty();
+        }
+        int awaited = cluster.awaitedCount();
+        int wanted = policy.countFor(primary);
+        int ready = cluster.readyCount();
+        if (awaited > wanted) {
+            return waitFor(wanted, record);
+        }
+        if (ready < awaited) {
+            return policy.blocksWrites() ? Optional.empty() : lowerCountIfBlocked(record);
+        }
+        if (DurabilityPolicy.enforcedCount(primary) < awaited) {
+            return waitFor(awaited, record);
+        }
+        return Math.min(ready, wanted) > awaited ? raiseCountIfCaughtUp(record) : Optional.empty();
+    }
+
+    /** Asks the primary too, because a replica that Quorate cannot reach may still be acknowledging. */
+    private Optional<DurabilityStep> lowerCountIfBlocked(Acknowledgers record) {
+        if (earlier.isEmpty()) {
+            return Optional.of(new ProbeAgain());
+        }
+        Instance before = earlier.get().primary();
+        boolean lacksClients =
+                before.semiSync().hasTooFewReplicas() && primary.semiSync().hasTooFewReplicas();
+        boolean isStalled = before.semiSync().waitingCommits() > 0
+                && primary.semiSync().waitingCommits() > 0
+                && before.binaryLog().coordinates().equals(primary.binaryLog().coordinates());
+        return lacksClients || isStalled ? waitFor(cluster.readyCount(), record) : Optional.empty();
+    }
+
+    /** Counts only replicas that keep up with the binary log, because the first commit waits until they have. */
+    private Optional<DurabilityStep> raiseCountIfCaughtUp(Acknowledgers record) {
+        if (earlier.isEmpty()) {
+            return Optional.of(new ProbeAgain());
+        }
+        int caughtUp = AcknowledgerRecords.countReceived(
+                cluster.suitableAcknowledging(), earlier.get().primary());
+        int count = Math.min(Math.min(caughtUp, cluster.readyCount()), policy.countFor(primary));
+        return count > cluster.awaitedCount() ? waitFor(count, record) : Optional.empty();
+    }
+
+    private Optional<DurabilityStep> waitFor(int count, Acknowledgers record) {
+        // A primary that has fallen back to asynchronous replication waits again only after semi-sync was disabled.
+        boolean hasFallenBack =
+                primary.semiSync().sourceEnabled() && !primary.semiSync().sourceActive();
+        int nextCount = hasFallenBack ? 0 : count;
+        return mayChange(primary.key())
+                ? Optional.of(new WaitForReplicas(primary.key(), nextCount, record.withCountAtMost(nextCount)))
+                : Optional.empty();
+    }
+
+    /** A suitable replica that is only disconnected keeps its setting until another replica has taken its place. */
+    private boolean isSurplus(Member server, List<Member> chosen) {
+        if (!keys(cluster.directReplicas()).contains(server.key())) {
+            return true;
+        }
+        boolean isReplaced = chosen.size() == cluster.choice().wantedReplicas()
+                && keys(cluster.acknowledging()).containsAll(keys(chosen));
+        return !keys(chosen).contains(server.key())
+                && cluster.readyCount() >= cluster.awaitedCount()
+                && (isReplaced || !cluster.choice().isSuitable(server));
+    }
+
+    private Optional<DurabilityStep> disableReplicaSide(Predicate<Member> condition) {
+        return changeableServers()
+                .filter(server -> semiSync(server).replicaEnabled()
+                        || channelToReconnect(server).isPresent())
+                .filter(condition)
+                .findFirst()
+                .map(server -> new DisableReplica(server.key(), channelToReconnect(server)));
+    }
+
+    private static Optional<ReplicationChannel> channelToReconnect(Member server) {
+        return server.instance()
+                .filter(instance -> instance.semiSync().replicaActive() && instance.isReplicating())
+                .flatMap(Instance::channel);
+    }
+
+    /** A writable replica is skipped, because clients' commits may be waiting there. */
+    private Optional<DurabilityStep> disableSourceOnReplica() {
+        return changeableServers()
+                .filter(server -> !isPrimary(server) && semiSync(server).sourceEnabled())
+                .filter(server -> server.instance().filter(Instance::isReadOnly).isPresent())
+                .findFirst()
+                .map(server -> new DisableSource(server.key()));
+    }
+
+    private Optional<DurabilityStep> prepareForPromotion() {
+        return changeableServers()
+                .filter(server -> !isPrimary(server))
+                .<DurabilityStep>flatMap(server -> {
+                    SemiSync semiSync = semiSync(server);
+                    if (!semiSync.isAvailable()) {
+                        return Stream.of(new LoadPlugins(server.key()));
+                    }
+                    return semiSync.sourceEnabled()
+                                    || SemiSyncSettings.of(semiSync).equals(DurabilityPolicy.sourceSettings(1))
+                            ? Stream.empty()
+                            : Stream.of(new PresetSource(server.key()));
+                })
+                .findFirst();
+    }
+
+    /** A multi-source replica is left out, because its semi-sync variables also affect its other clusters. */
+    private Stream<Member> changeableServers() {
+        return cluster.topology().members().stream()
+                .filter(server -> server.observation().multiSource().isEmpty()
+                        && server.instance().filter(Instance::isBinlogServer).isEmpty())
+                .filter(server -> server.isLastCheckValid() && mayChange(server.key()));
+    }
+
+    private boolean mayChange(InstanceKey server) {
+        return !postponedServers.contains(server) && !DurabilityRules.isSuspended(state, cluster, server, now);
+    }
+
+    private boolean isPrimary(Member server) {
+        return server.key().equals(primary.key());
+    }
+
+    static List<InstanceKey> keys(List<Member> servers) {
+        return servers.stream().map(Member::key).toList();
+    }
+}

@@ -1,0 +1,281 @@
+package io.quorate.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.Acknowledgers;
+import io.quorate.model.DurabilityPolicy;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.SemiSync;
+import io.quorate.model.ServerLocation;
+import io.quorate.settings.DurabilityKeys;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.sim.Faults.Outage;
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.StatementOutcome;
+import io.quorate.sim.server.Write;
+import io.quorate.statemachine.ClusterChange;
+import io.quorate.statemachine.RecoveryChange;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The reconciler keeps a cluster's semi-sync settings, and its record of acknowledging replicas, as declared. */
+class DurabilityTest {
+
+    private static final Duration SEVERAL_PROBES = Duration.ofSeconds(20);
+
+    private static void start(Simulation sim, String... replicas) {
+        sim.addCluster("db1", replicas);
+        sim.addLoad(Duration.ofMillis(100));
+        sim.start();
+    }
+
+    private static void setPolicy(Simulation sim, String name, String value) {
+        String id = sim.state().clusters().findByMember(sim.key("db2")).orElseThrow().id();
+        sim.commit(new ClusterChange.SetPolicy(id, false, new TreeMap<>(Map.of(name, value))));
+    }
+
+    private static Acknowledgers record(Simulation sim, String primary) {
+        return Optional.ofNullable(sim.state().metadata().tags().get(sim.key(primary)))
+                .flatMap(Acknowledgers::inTags)
+                .orElse(Acknowledgers.NONE);
+    }
+
+    private static void awaitRecord(Simulation sim, String primary, int count, String... replicas) {
+        sim.await(
+                count + " of " + List.of(replicas),
+                () -> record(sim, primary).count() == count
+                        && record(sim, primary).servers().stream().map(InstanceKey::host).toList().equals(List.of(replicas)));
+    }
+
+    private static SemiSync semiSync(Simulation sim, String host) {
+        return sim.server(host).instance().semiSync();
+    }
+
+    private static void startLossless(Simulation sim, String... replicas) {
+        start(sim, replicas);
+        setPolicy(sim, "durability", "lossless");
+        awaitRecord(sim, "db1", 1, "db2", "db3");
+    }
+
+    private static Write write(Simulation sim) {
+        return sim.network().addClient("single" + sim.network().writes().size()).write(sim.server("db1"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aSpareReplacesAFailedAcknowledgerAndNoCommitWaitsLong(Flavor flavor) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            sim.configure(RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS, true);
+            startLossless(sim, "db3", "db2", "db4");
+            assertThat(semiSync(sim, "db4").replicaEnabled()).isFalse();
+
+            sim.faults().kill("db2");
+            awaitRecord(sim, "db1", 1, "db3", "db4");
+
+            assertThat(sim.recoveries()).isEmpty();
+            assertThat(sim.network().writes())
+                    .filteredOn(Write::isAcknowledged)
+                    .isNotEmpty()
+                    .allMatch(write -> write.acknowledgedAtNanos() - write.loggedAtNanos() < 1_000_000_000L);
+        });
+    }
+
+    @Test
+    void semiSyncIsNotEnabledWithoutARunningReplica() {
+        Simulation.run(sim -> {
+            start(sim, "db2");
+            sim.faults().stopReplica("db2");
+            setPolicy(sim, "durability", "lossless");
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(semiSync(sim, "db1").sourceEnabled()).isFalse();
+            assertThat(record(sim, "db1").count()).isZero();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"KILL", "HANG"})
+    void withoutReplicasCommitsWaitUntilThePolicyLetsThemContinue(Outage outage) {
+        Simulation.run(sim -> {
+            startLossless(sim, "db2", "db3");
+            sim.faults().beginOutage("db2", outage);
+            sim.faults().beginOutage("db3", outage);
+            sim.sleep(Duration.ofSeconds(1));
+            Write write = write(sim);
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(write.isAcknowledged()).isFalse();
+
+            setPolicy(sim, "onTooFewReplicas", "continue");
+            sim.await("the commit", write::isAcknowledged);
+            assertThat(record(sim, "db1").count()).isZero();
+
+            sim.faults().endOutage("db3");
+            sim.await("the guarantee", () -> record(sim, "db1").isGuaranteed());
+        });
+    }
+
+    @Test
+    void replicasThatOnlyQuorateCannotReachKeepTheGuarantee() {
+        Simulation.run(sim -> {
+            sim.configure(DurabilityKeys.ON_TOO_FEW_REPLICAS, "continue");
+            startLossless(sim, "db2", "db3");
+            Acknowledgers before = record(sim, "db1");
+            sim.faults().beginOutage("db2", Outage.CUT_FROM_NODES);
+            sim.faults().beginOutage("db3", Outage.CUT_FROM_NODES);
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(record(sim, "db1")).isEqualTo(before);
+            assertThat(sim.server("db1").isSemiSyncActive()).isTrue();
+        });
+    }
+
+    @Test
+    void onlyReplicasInAnotherDataCenterAcknowledge() {
+        Simulation.run(sim -> {
+            sim.addCluster("db1", "db2", "db3", "db4");
+            sim.servers().forEach(server -> server.setLocation(
+                    new ServerLocation(server.name().equals("db4") ? "west" : "east", "", "")));
+            sim.addLoad(Duration.ofMillis(100));
+            sim.start();
+            setPolicy(sim, "durability", "lossless");
+            awaitRecord(sim, "db1", 1, "db2", "db3");
+
+            setPolicy(sim, "durability", "lossless-cross-dc");
+            awaitRecord(sim, "db1", 1, "db4");
+            assertThat(semiSync(sim, "db1").sourceClients()).isOne();
+        });
+    }
+
+    @Test
+    void asyncDisablesSemiSyncAndUnmanagedOnlyDropsTheRecord() {
+        Simulation.run(sim -> {
+            startLossless(sim, "db2", "db3");
+            setPolicy(sim, "durability", "unmanaged");
+            awaitRecord(sim, "db1", 0);
+            assertThat(sim.server("db1").isSemiSyncActive()).isTrue();
+
+            setPolicy(sim, "durability", "async");
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(sim.servers())
+                    .map(server -> server.instance().semiSync())
+                    .noneMatch(semiSync -> semiSync.sourceEnabled() || semiSync.replicaActive());
+        });
+    }
+
+    @Test
+    void disabledRecoveriesStopTheChangesButNotTheRecord() {
+        Simulation.run(sim -> {
+            startLossless(sim, "db2", "db3", "db4");
+            sim.commit(new RecoveryChange.SetRecoveriesDisabled(true));
+            sim.server("db4").enableSemiSyncReplica();
+            awaitRecord(sim, "db1", 1, "db2", "db3", "db4");
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(semiSync(sim, "db4").replicaEnabled()).isTrue();
+        });
+    }
+
+    @Test
+    void aRestartedPrimaryGetsItsSettingsBack() {
+        Simulation.run(sim -> {
+            sim.configure(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS, List.of());
+            startLossless(sim, "db2", "db3");
+            sim.faults().kill("db1");
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+
+            sim.await("the loss of the guarantee", () -> !record(sim, "db1").isGuaranteed());
+            awaitRecord(sim, "db1", 1, "db2", "db3");
+            assertThat(DurabilityPolicy.enforcedCount(sim.server("db1").instance())).isOne();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void theGuaranteeReturnsAfterAFailoverAndATakeover(Flavor flavor) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
+            startLossless(sim, "db2", "db3");
+
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+            sim.awaitRecovery();
+            awaitRecord(sim, "db2", 1, "db1", "db3");
+            awaitRecord(sim, "db1", 0);
+
+            sim.await(sim.forceFailover("db2", Optional.of("db3")));
+            sim.await("the guarantee", () -> record(sim, "db3").isGuaranteed());
+            assertThat(DurabilityPolicy.enforcedCount(sim.server("db3").instance())).isOne();
+            sim.settle();
+        });
+    }
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Long.getLong("durability.seeds", 20));
+    }
+
+    /** Replicas, statements and nodes fail at random, while the operator changes the policy. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void everyAcknowledgedCommitIsOnEnoughRecordedReplicas(long seed) {
+        Simulation.run(seed, sim -> {
+            SplittableRandom random = new SplittableRandom(seed);
+            sim.setFlavor(random.nextInt(3) == 0 ? Flavor.MARIADB : Flavor.MYSQL);
+            sim.configure(DurabilityKeys.DURABILITY, "lossless");
+            sim.configure(DurabilityKeys.ON_TOO_FEW_REPLICAS, random.nextBoolean() ? "block" : "continue");
+            start(sim, "db2", "db3", "db4", "db5");
+            for (int i = 0; i < 8; i++) {
+                injectFault(sim, random);
+                sim.waitUntil(() -> !isRecordTrue(sim), Duration.ofMillis(random.nextInt(100, 9_000)));
+                assertThat(isRecordTrue(sim)).as("%s", record(sim, "db1")).isTrue();
+            }
+            sim.servers().forEach(server -> sim.faults().endOutage(server.name()));
+            sim.await("the guarantee", () -> record(sim, "db1").isGuaranteed() && sim.server("db1").waitingCommits() == 0);
+            assertThat(isRecordTrue(sim)).isTrue();
+        });
+    }
+
+    private static void injectFault(Simulation sim, SplittableRandom random) {
+        Faults faults = sim.faults();
+        String replica = "db" + random.nextInt(2, 6);
+        Duration duration = Duration.ofMillis(random.nextInt(500, 25_000));
+        switch (random.nextInt(8)) {
+            case 0 -> faults.atStep(random.nextInt(1, 10), () -> faults.crashLeader(Duration.ofSeconds(2)));
+            case 1 -> faults.onStatement(statement -> true, StatementOutcome.FAIL);
+            case 2 -> {
+                if (sim.waitUntil(() -> sim.leader().isPresent(), Duration.ZERO)) {
+                    faults.cancelPendingFaults();
+                    setPolicy(sim, "acknowledgements", Integer.toString(random.nextInt(1, 3)));
+                }
+            }
+            case 3 -> faults.delayReceiver(replica, Duration.ofSeconds(2));
+            default -> {
+                faults.beginOutage(replica, List.of(Outage.KILL, Outage.CUT_FROM_NODES).get(random.nextInt(2)));
+                faults.runAfter(duration, () -> faults.endOutage(replica));
+            }
+        }
+    }
+
+    /** Checks the newest acknowledged commit. A replica that has received it has received all earlier commits. */
+    private static boolean isRecordTrue(Simulation sim) {
+        Acknowledgers record = record(sim, "db1");
+        SimServer primary = sim.server("db1");
+        return sim.network().writes().stream()
+                .filter(write -> write.isAcknowledged() && write.server().equals(primary))
+                .reduce((first, second) -> second)
+                .filter(write -> record.servers().stream()
+                                .filter(key -> sim.server(key.host()).hasReceived(write) || write.receivers().contains(key.host()))
+                                .count()
+                        < record.count())
+                .isEmpty();
+    }
+}
