@@ -51,7 +51,16 @@ final class CommandArguments implements PathTemplate.Resolver {
     /** Whether the variable can be set only by an option, never by a positional argument. */
     private boolean isOptionOnly(String name) {
         return switch (name) {
-            case "owner", "duration", "length", "reason", "pattern", "clone", "force" -> true;
+            case "owner",
+                    "duration",
+                    "length",
+                    "reason",
+                    "pattern",
+                    "clone",
+                    "force",
+                    "erase",
+                    "discard-errant",
+                    "bandwidth" -> true;
             default -> false;
         };
     }
@@ -140,6 +149,14 @@ final class CommandArguments implements PathTemplate.Resolver {
         return cluster.or(() -> get(Option.ALIAS)).or(this::instanceText);
     }
 
+    /** A value is an error, so that {@code --erase=false} cannot count as a confirmation. */
+    private Optional<List<String>> confirmation(Option option) {
+        if (get(option).isPresent()) {
+            throw new UsageError("--" + option.longName() + " takes no value; nothing was done");
+        }
+        return has(option) ? Optional.of(List.of("true")) : Optional.empty();
+    }
+
     @Override
     public Optional<List<String>> apply(String name) {
         return switch (name) {
@@ -153,6 +170,8 @@ final class CommandArguments implements PathTemplate.Resolver {
             case "owner" -> Optional.of(List.of(get(Option.OWNER).orElseGet(environment::user)));
             case "clone" -> has(Option.CLONE) ? Optional.of(List.of("true")) : Optional.empty();
             case "force" -> has(Option.FORCE) ? Optional.of(List.of("true")) : Optional.empty();
+            case "erase" -> confirmation(Option.ERASE);
+            case "discard-errant" -> confirmation(Option.DISCARD_ERRANT);
             case "length" -> get(Option.DURATION).map(List::of);
             case "duration" -> Optional.of(List.of(get(Option.DURATION).orElse("10m")));
             default -> Option.ofLongName(name).flatMap(this::get).map(List::of);

@@ -194,7 +194,16 @@ final class HelpText {
 
     private static boolean isPositional(String name) {
         return switch (name) {
-            case "owner", "duration", "length", "reason", "pattern", "clone", "force" -> false;
+            case "owner",
+                    "duration",
+                    "length",
+                    "reason",
+                    "pattern",
+                    "clone",
+                    "force",
+                    "erase",
+                    "discard-errant",
+                    "bandwidth" -> false;
             default -> true;
         };
     }

@@ -29,6 +29,10 @@ final class EventJson {
         } else if (values instanceof RoleSwap swap) {
             event.set("promoted", key(swap.promoted()));
             event.set("demoted", key(swap.demoted()));
+        } else if (values instanceof DataCopy copy) {
+            event.set("target", key(copy.target()));
+            event.set("donor", key(copy.donor()));
+            event.put("bandwidth", copy.maxBandwidth());
         }
         return event.toString();
     }

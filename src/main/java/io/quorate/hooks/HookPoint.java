@@ -19,7 +19,9 @@ public enum HookPoint {
     POST_FAILOVER("PostFailoverProcesses", false),
     /** After every recovery without a successor. */
     POST_UNSUCCESSFUL_FAILOVER("PostUnsuccessfulFailoverProcesses", false),
-    POST_GRACEFUL_TAKEOVER("PostGracefulTakeoverProcesses", false);
+    POST_GRACEFUL_TAKEOVER("PostGracefulTakeoverProcesses", false),
+    /** Replaces the data of a server that has no clone plugin; see {@link DataCopy}. */
+    COPY("CopyProcesses", true);
 
     private final String key;
     private final boolean canVeto;

@@ -20,6 +20,9 @@ public final class HookRunner {
 
     private static final Duration ASYNCHRONOUS_HOOK_TIMEOUT = Duration.ofDays(1);
 
+    /** Copying terabytes takes hours. */
+    private static final Duration COPY_TIMEOUT = Duration.ofDays(2);
+
     private final HookSettings settings;
     private final Executor backgroundExecutor;
 
@@ -50,7 +53,8 @@ public final class HookRunner {
     /**
      * Runs the hooks of a hook point.
      *
-     * @param values a {@link RoleSwap} for {@link HookPoint#POST_TAKE_PRIMARY}, otherwise a {@link HookContext}
+     * @param values a {@link RoleSwap} for {@link HookPoint#POST_TAKE_PRIMARY}, a {@link DataCopy} for
+     *     {@link HookPoint#COPY}, otherwise a {@link HookContext}
      * @param afterFailure whether the remaining hooks run after a veto
      * @param listener receives each event immediately; must be fast and must not throw
      */
@@ -99,7 +103,8 @@ public final class HookRunner {
                     hook.point(), runWithRetries(hook, values, hook.timeout(ASYNCHRONOUS_HOOK_TIMEOUT), listener))));
             return new HookOutcome(hook, new HookOutcome.Detached(), Duration.ZERO, "");
         }
-        HookOutcome outcome = runWithRetries(hook, values, hook.timeout(settings.timeout()), listener);
+        Duration defaultTimeout = hook.point() == HookPoint.COPY ? COPY_TIMEOUT : settings.timeout();
+        HookOutcome outcome = runWithRetries(hook, values, hook.timeout(defaultTimeout), listener);
         listener.accept(new HookEvent.Finished(hook.point(), outcome));
         return outcome;
     }

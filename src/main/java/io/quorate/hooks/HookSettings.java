@@ -127,7 +127,9 @@ public final class HookSettings {
     public Optional<String> missingShellWarning() {
         boolean hasVetoingCommand = hooks.values().stream()
                 .flatMap(List::stream)
-                .filter(hook -> hook.point().canVeto() && hook.point() != HookPoint.PRE_GRACEFUL_TAKEOVER)
+                .filter(hook -> hook.point().canVeto()
+                        && hook.point() != HookPoint.PRE_GRACEFUL_TAKEOVER
+                        && hook.point() != HookPoint.COPY)
                 .anyMatch(hook -> hook.action() instanceof Hook.Program
                         && hook.onFailure() == OnFailure.VETO
                         && !hook.isAsynchronous());

@@ -30,6 +30,10 @@ public record SampleEvent(InstanceKey failedServer, InstanceKey successor, Strin
             "localhost");
 
     public HookValues values(HookPoint point) {
+        if (point == HookPoint.COPY) {
+            // Never the servers that the user named, because this hook erases its target.
+            return new DataCopy(UID, DEFAULT.failedServer(), DEFAULT.successor(), 0);
+        }
         if (point.isRoleSwap()) {
             return new RoleSwap(UID, successor, failedServer);
         }
@@ -53,7 +57,7 @@ public record SampleEvent(InstanceKey failedServer, InstanceKey successor, Strin
 
     private static boolean hasSuccessor(HookPoint point) {
         return switch (point) {
-            case ON_FAILURE_DETECTION, PRE_FAILOVER, POST_UNSUCCESSFUL_FAILOVER -> false;
+            case ON_FAILURE_DETECTION, PRE_FAILOVER, POST_UNSUCCESSFUL_FAILOVER, COPY -> false;
             case PRE_GRACEFUL_TAKEOVER,
                     FENCING,
                     POST_TAKE_PRIMARY,

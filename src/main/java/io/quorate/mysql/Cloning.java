@@ -20,6 +20,15 @@ public interface Cloning {
      */
     Optional<List<String>> tablesNotCloned() throws ServerException;
 
+    /**
+     * The databases other than MySQL's own. An empty {@code Optional} means that none were found but the account cannot
+     * see all databases.
+     */
+    Optional<List<String>> userDatabases() throws ServerException;
+
+    /** Limits clones onto this server until it restarts. Installs the plugin if it is missing. */
+    void limitBandwidth(int mebibytesPerSecond) throws ServerException;
+
     /** Installs the plugin if it is missing. Deletes no data. */
     void prepareRecipient() throws ServerException;
 

@@ -50,5 +50,10 @@ public final class HookKeys {
                     + " The hook receives the promoted and the demoted server as arguments; placeholders are not"
                     + " expanded.");
 
+    public static final Key<List<?>> COPY_PROCESSES = AREA.commands("CopyProcesses")
+            .from(Origin.QUORATE)
+            .doc("[Copy a donor's data](replicas.md#copy-hooks) to a server that has no clone plugin, for"
+                    + " `add-replica` and `rebuild`. The default timeout is two days.");
+
     private HookKeys() {}
 }

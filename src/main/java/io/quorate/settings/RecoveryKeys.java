@@ -164,14 +164,21 @@ public final class RecoveryKeys {
                     + " value 0 is special: Quorate then sets the old primary read-only just once, and only if that"
                     + " server returns within a minute of the failover.");
     public static final Key<String> AUTOMATIC_REJOIN = AREA.choice(
-                    "AutomaticRejoin", "never", "never", "attach", "clone")
+                    "AutomaticRejoin", "never", "never", "attach", "clone", "rebuild")
             .from(Origin.QUORATE)
             .perCluster("onReturn")
             .doc("What to do when a replaced primary or a lost replica returns. With `\"never\"`, Quorate"
                     + " waits for an operator. With `\"attach\"`, Quorate makes the server a replica if the"
                     + " server has no errant transactions. With `\"clone\"`, Quorate attaches the server if"
                     + " possible. If that is not possible, Quorate DELETES ALL DATA on the server, including its"
-                    + " errant transactions, and copies the new primary's data with MySQL's clone plugin.");
+                    + " errant transactions, and copies the new primary's data with MySQL's clone plugin."
+                    + " With `\"rebuild\"`, Quorate first exports the errant transactions, and then"
+                    + " [rebuilds](replicas.md) the server with a clone or with `CopyProcesses`.");
+    public static final Key<String> ERRANT_TRANSACTIONS_DIRECTORY = AREA.text("ErrantTransactionsDirectory")
+            .from(Origin.QUORATE)
+            .doc("Directory in which the leader saves a server's errant transactions before a"
+                    + " [rebuild](../operations/replicas.md). If it is not set, a server with errant transactions"
+                    + " is rebuilt only with `--discard-errant`.");
     public static final Key<Integer> MASTER_FAILOVER_LOST_INSTANCES_DOWNTIME_MINUTES = AREA.nonNegativeInteger(
                     "MasterFailoverLostInstancesDowntimeMinutes", 525_600)
             .doc("How long the dead primary and the lost replicas stay in downtime after a failover. If the key is"

@@ -52,6 +52,13 @@ export function rejoin(cluster, server) {
     return operation(server, "rejoin", "Rejoin", { fields: [field] });
 }
 
+/** @type {(cluster: Cluster, server: Server) => Command} */
+function rebuild(cluster, server) {
+    const field = { ...targetField("New source", others(cluster, server)), value: cluster.primary ?? "" };
+    const more = destructive("Exports this server's errant transactions, deletes all its data and clones a donor.");
+    return operation(server, "rebuild", "Rebuild", { ...more, fields: [field] }, { erase: "true" });
+}
+
 /** @param {Server} server */
 export function startReplication(server) {
     return operation(server, "start-replica", "Start replication");
@@ -81,6 +88,7 @@ export function topologyCommands(cluster, server) {
         const clone = destructive("Deletes all data on this server and copies it from a donor.");
         const more = { ...clone, id: "rejoin-clone", fields: plain.fields };
         commands.push(plain, operation(server, "rejoin", "Rejoin by clone", more, { isCloned: "true" }));
+        commands.push(rebuild(cluster, server));
     } else if (server.key === cluster.primary) {
         commands.push(takeover(cluster), forceFailover(cluster));
     } else {
@@ -91,6 +99,7 @@ export function topologyCommands(cluster, server) {
             server.above === cluster.primary
                 ? operation(server, "make-co-primary", "Make co-primary", destructive("Creates circular replication."))
                 : takeSource(server),
+            rebuild(cluster, server),
         );
     }
     if (cluster.servers.some((other) => other.above === server.key)) {

@@ -11,6 +11,7 @@ import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.recovery.plan.failover.FailoverRanking;
 import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.settings.RecoveryKeys;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -54,7 +55,10 @@ final class OperationSetup {
                                 .withRanking(ranking)
                                 .withMovesScheduledEvents(movesScheduledEvents)),
                         services.tasks())
-                .withRoleSwapListener(takeMasterHooks(services));
+                .withRoleSwapListener(takeMasterHooks(services))
+                .withProvisioning(
+                        new ConfiguredCopyHooks(services, liveConfiguration, readModel),
+                        liveConfiguration.derive(c -> c.get(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY)));
     }
 
     /**
@@ -72,7 +76,7 @@ final class OperationSetup {
                 services.hookExecutor());
     }
 
-    private static String newUid(RandomGenerator random) {
+    static String newUid(RandomGenerator random) {
         return new UUID(random.nextLong(), random.nextLong()).toString();
     }
 }

@@ -1,5 +1,7 @@
 package io.quorate.mysql.binlog;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +21,7 @@ public final class RawEvent {
     private static final int FLAGS_OFFSET = 17;
     private static final int SUPPRESS_USE_FLAG = 8;
 
+    private static final int ARTIFICIAL_FLAG = 0x20;
     private static final int CHECKSUM_BYTES = 4;
 
     private final byte[] bytes;
@@ -82,6 +85,13 @@ public final class RawEvent {
                 .limit(bytes.length - (hasChecksum ? CHECKSUM_BYTES : 0))
                 .slice()
                 .order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    /** Writes the event as it is stored in its file. */
+    public void writeUnlessArtificial(OutputStream out) throws IOException {
+        if ((buffer().getShort(FLAGS_OFFSET) & ARTIFICIAL_FLAG) == 0) {
+            out.write(bytes);
+        }
     }
 
     /** The encoding that the {@code BINLOG} statement expects. */

@@ -83,7 +83,9 @@ final class JdbcBinaryLogs implements BinaryLogs {
     public void replay(BinlogCoordinates from, Predicate<RawEvent> reader) throws ServerException {
         calls.call(session -> {
             // Declares, under the old and the new variable name, that this client handles checksums itself.
-            session.query("SET @master_binlog_checksum = 'NONE', @source_binlog_checksum = 'NONE'");
+            // Without the capability, MariaDB replaces its GTID events with BEGIN statements.
+            session.query(
+                    "SET @master_binlog_checksum = 'NONE', @source_binlog_checksum = 'NONE', @mariadb_slave_capability = 4");
             session.streamBinlogEvents(from.file(), from.position(), reader);
             return true;
         });

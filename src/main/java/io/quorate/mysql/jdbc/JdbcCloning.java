@@ -78,12 +78,31 @@ final class JdbcCloning implements Cloning {
 
     @Override
     public Optional<List<String>> tablesNotCloned() throws ServerException {
+        return listNames(TABLES_NOT_CLONED_QUERY);
+    }
+
+    @Override
+    public Optional<List<String>> userDatabases() throws ServerException {
+        return listNames("SELECT schema_name FROM information_schema.schemata"
+                + " WHERE schema_name NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') ORDER BY 1");
+    }
+
+    @Override
+    public void limitBandwidth(int mebibytesPerSecond) throws ServerException {
+        calls.call(session -> {
+            installPlugin(session);
+            return session.query("SET GLOBAL clone_max_data_bandwidth = " + mebibytesPerSecond);
+        });
+    }
+
+    /** Empty if the query finds nothing and the account may be unable to see everything. */
+    private Optional<List<String>> listNames(String query) throws ServerException {
         return calls.call(session -> {
-            List<String> tables = firstColumn(session.query(TABLES_NOT_CLONED_QUERY));
-            boolean isConclusive = !tables.isEmpty()
+            List<String> names = firstColumn(session.query(query));
+            boolean isConclusive = !names.isEmpty()
                     || firstColumn(session.query("SHOW GRANTS")).stream()
                             .anyMatch(GRANT_ON_ALL_TABLES.asMatchPredicate());
-            return isConclusive ? Optional.of(tables) : Optional.empty();
+            return isConclusive ? Optional.of(names) : Optional.empty();
         });
     }
 

@@ -7,7 +7,6 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.OracleGtidSet;
-import io.quorate.mysql.BinaryLogFile;
 import io.quorate.mysql.BinaryLogs;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
@@ -20,8 +19,8 @@ import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
-import io.quorate.operations.plan.gtid.GtidLogLocator;
 import io.quorate.operations.plan.gtid.LocateErrantGtids;
+import io.quorate.operations.run.ErrantExport;
 import io.quorate.operations.run.OperationServices;
 import io.quorate.operations.run.TopologyProbe;
 import java.time.Duration;
@@ -72,13 +71,7 @@ public final class LiveServerQueries implements ServerQueries {
 
     private static Checked<List<String>> findFilesContaining(BinaryLogs logs, InstanceKey key, OracleGtidSet gtids) {
         try {
-            List<GtidLogLocator.LogStart> logStarts = new ArrayList<>();
-            for (BinaryLogFile file : logs.list()) {
-                Optional<OracleGtidSet> previousGtids = logs.previousGtids(file.name())
-                        .flatMap(set -> set.fold(Optional::of, mariaDbSet -> Optional.empty()));
-                previousGtids.ifPresent(set -> logStarts.add(new GtidLogLocator.LogStart(file.name(), set)));
-            }
-            return Checked.of(GtidLogLocator.locate(logStarts, gtids));
+            return Checked.of(new ErrantExport(key, logs).filesContaining(gtids));
         } catch (ServerException e) {
             return Checked.refused(
                     RefusalCode.UNREACHABLE, "The binary logs of " + key + " cannot be searched: " + e.getMessage());

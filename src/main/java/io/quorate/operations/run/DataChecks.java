@@ -36,12 +36,13 @@ final class DataChecks {
         this.tasks = tasks;
     }
 
-    Optional<Refusal> refusal(Plan plan) {
+    /** @param hookDonors the donor of each server whose data hooks replace before the plan runs */
+    Optional<Refusal> refusal(Plan plan, Map<InstanceKey, InstanceKey> hookDonors) {
         List<Step> steps = plan.stages().stream()
                 .flatMap(stage -> stage.stepsPerServer().stream())
                 .flatMap(serverSteps -> serverSteps.steps().stream())
                 .toList();
-        Map<InstanceKey, InstanceKey> donors = new HashMap<>();
+        Map<InstanceKey, InstanceKey> donors = new HashMap<>(hookDonors);
         for (Step step : steps) {
             Optional<Refusal> refusal = Optional.empty();
             if (step instanceof CloneStep.CloneInstance clone) {

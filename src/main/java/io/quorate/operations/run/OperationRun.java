@@ -22,11 +22,14 @@ import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.SingleServerPlans;
+import io.quorate.operations.plan.move.AttachAfterCopy;
 import io.quorate.operations.plan.move.Compatibility;
+import io.quorate.operations.plan.move.Provisioning;
 import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
@@ -117,6 +120,12 @@ final class OperationRun {
             Optional<Refusal> lockRefusal = request.isDryRun() ? Optional.empty() : lock(knownTopology, scope);
             if (lockRefusal.isPresent()) {
                 return refused(lockRefusal.get());
+            }
+            Optional<Refusal> incompleteCopy = operation instanceof AttachAfterCopy attach
+                    ? pendingCopies().checkComplete(attach)
+                    : Optional.empty();
+            if (incompleteCopy.isPresent()) {
+                return refused(incompleteCopy.get());
             }
             Topology probedTopology = probe(knownTopology, scope);
             return plan(probedTopology, scope)
@@ -222,8 +231,28 @@ final class OperationRun {
     }
 
     private PlanningResult checkData(PlanningResult.Ready ready, Topology probedTopology) {
-        Optional<Refusal> refusal = new DataChecks(probedTopology, connections, tasks).refusal(ready.plan());
+        Optional<CopyPreparation> copy = copyPreparation(probedTopology);
+        Map<InstanceKey, InstanceKey> hookDonors =
+                copy.map(CopyPreparation::hookDonors).orElse(Map.of());
+        Optional<Refusal> refusal = copy.flatMap(CopyPreparation::check)
+                .or(() -> new DataChecks(probedTopology, connections, tasks).refusal(ready.plan(), hookDonors));
         return refusal.isPresent() ? refusal.get() : ready;
+    }
+
+    private PendingCopies pendingCopies() {
+        return new PendingCopies(services, connections);
+    }
+
+    private Optional<CopyPreparation> copyPreparation(Topology probedTopology) {
+        return operation instanceof Provisioning provisioning
+                ? Optional.of(new CopyPreparation(
+                        provisioning,
+                        provisioning.donorForHooks(probedTopology),
+                        connections,
+                        pendingCopies(),
+                        services.copyHooks(),
+                        services.exportDirectory().get()))
+                : Optional.empty();
     }
 
     private OperationReport preview(PlanningResult.Ready ready, Topology probedTopology, OperationScope scope) {
@@ -262,9 +291,18 @@ final class OperationRun {
                         "repeat the dry run"));
             }
         }
+        Optional<CopyPreparation> copy = copyPreparation(probedTopology);
+        Optional<Refusal> unprepared = copy.flatMap(CopyPreparation::run);
+        if (unprepared.isPresent()) {
+            return refused(unprepared.get());
+        }
         LOG.info("operation begins [operation={}]", operation.describe());
         StepGuard guard =
                 leaderAndShutdownGuard.and(locks).and(new RunningRecoveryGuard(services.log(), probedTopology));
+        Optional<String> copyFailure = copy.flatMap(preparation -> preparation.runHooks(guard));
+        if (copyFailure.isPresent()) {
+            return new OperationReport.InterruptedRun(operation, operation.describe() + ": " + copyFailure.get());
+        }
         ReturnToService returnToService = new ReturnToService(services.log(), tasks);
         returnToService.releaseFences(ready.plan(), operation);
         PlanReport report = new PlanExecutor(connections, tasks, new TagStateStore(services, probedTopology))
@@ -272,6 +310,7 @@ final class OperationRun {
         OperationReport.FinishedRun finishedRun =
                 new OperationReport.FinishedRun(operation, ready.prediction(), report);
         new ClusterAliasMover(services).moveAliasIfJoined(finishedRun);
+        pendingCopies().removeIfSettled(ready.plan(), finishedRun);
         returnToService.recordRejoinIfSuccessful(finishedRun);
         notifyRoleSwap(finishedRun, probedTopology);
         return finishedRun;

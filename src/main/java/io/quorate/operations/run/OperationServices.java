@@ -21,6 +21,7 @@ import java.util.function.Supplier;
  * @param tasks runs operations and their calls to servers
  * @param equivalences the equivalent coordinates that this node's operations have verified
  * @param roleSwapListener notified when two servers have swapped roles
+ * @param exportDirectory supplies {@code ErrantTransactionsDirectory}
  */
 public record OperationServices(
         String node,
@@ -31,7 +32,9 @@ public record OperationServices(
         Supplier<OperationPolicy> policySupplier,
         Tasks tasks,
         EquivalenceRegistry equivalences,
-        RoleSwapListener roleSwapListener) {
+        RoleSwapListener roleSwapListener,
+        CopyHooks copyHooks,
+        Supplier<String> exportDirectory) {
 
     /** Creates services with no known equivalent coordinates and no listener for role swaps. */
     public OperationServices(
@@ -51,7 +54,9 @@ public record OperationServices(
                 policySupplier,
                 tasks,
                 new EquivalenceRegistry(),
-                RoleSwapListener.NONE);
+                RoleSwapListener.NONE,
+                CopyHooks.NONE,
+                () -> "");
     }
 
     /** The current policy. */
@@ -62,7 +67,32 @@ public record OperationServices(
     /** A copy with this listener for role swaps. */
     public OperationServices withRoleSwapListener(RoleSwapListener listener) {
         return new OperationServices(
-                node, log, gateways, view, refresher, policySupplier, tasks, equivalences, listener);
+                node,
+                log,
+                gateways,
+                view,
+                refresher,
+                policySupplier,
+                tasks,
+                equivalences,
+                listener,
+                copyHooks,
+                exportDirectory);
+    }
+
+    public OperationServices withProvisioning(CopyHooks hooks, Supplier<String> directory) {
+        return new OperationServices(
+                node,
+                log,
+                gateways,
+                view,
+                refresher,
+                policySupplier,
+                tasks,
+                equivalences,
+                roleSwapListener,
+                hooks,
+                directory);
     }
 
     /** A listener for a replica that swaps roles with its source. Called on any thread; must not block. */

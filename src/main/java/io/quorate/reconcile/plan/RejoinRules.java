@@ -8,6 +8,7 @@ import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
+import io.quorate.operations.plan.move.PendingCopy;
 import io.quorate.recovery.plan.RecoveryPolicy.RejoinMode;
 import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
@@ -24,6 +25,11 @@ final class RejoinRules {
     private RejoinRules() {}
 
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
+        // A server with an unfinished copy may have lost its data but not its GTIDs, so it must not simply rejoin.
+        Optional<String> pendingCopy = facts.tag(PendingCopy.TAG);
+        if (pendingCopy.isPresent()) {
+            return isDowntimedByOperator(facts) ? Optional.empty() : FinishCopy.nextRepair(facts, pendingCopy.get());
+        }
         return facts.status()
                 .flatMap(status -> recoveryAwaitingRejoin(
                                 status, facts.state().recoveries(), facts.failedPrimaryWaitPeriod(), facts.now())

@@ -15,6 +15,8 @@ import io.quorate.operations.plan.gtid.EnableGtid;
 import io.quorate.operations.plan.gtid.ForgetErrant;
 import io.quorate.operations.plan.gtid.InjectErrant;
 import io.quorate.operations.plan.gtid.RestoreHistory;
+import io.quorate.operations.plan.move.AddReplica;
+import io.quorate.operations.plan.move.CopyOptions;
 import io.quorate.operations.plan.move.Detach;
 import io.quorate.operations.plan.move.MakeCoPrimary;
 import io.quorate.operations.plan.move.MakeLocalSource;
@@ -30,6 +32,7 @@ import io.quorate.operations.plan.move.MoveReplicasByGtid;
 import io.quorate.operations.plan.move.MoveReplicasUp;
 import io.quorate.operations.plan.move.MoveUp;
 import io.quorate.operations.plan.move.Reattach;
+import io.quorate.operations.plan.move.Rebuild;
 import io.quorate.operations.plan.move.Regroup;
 import io.quorate.operations.plan.move.RegroupBinlogServers;
 import io.quorate.operations.plan.move.RegroupByMatching;
@@ -73,6 +76,11 @@ public final class OperationCatalog {
 
     private static final OperationOption<String> PATTERN = text("pattern").withDefault("");
     private static final OperationOption<Boolean> CLONED = flag("isCloned").withDefault(false);
+    private static final OperationOption<Boolean> ERASE = flag("erase").withDefault(false);
+    private static final OperationOption<Boolean> DISCARD_ERRANT =
+            flag("discardErrant").withDefault(false);
+    private static final OperationOption<Integer> BANDWIDTH =
+            number("bandwidth").withDefault(0);
     private static final OperationOption<Boolean> RESTART = flag("isRestart").withDefault(false);
     private static final OperationOption<Boolean> FORCED = flag("isForced").withDefault(false);
     private static final OperationOption<Boolean> READ_ONLY = flag("readOnly");
@@ -104,6 +112,23 @@ public final class OperationCatalog {
                             CLONED)
                     .withV1Command("rejoin", "Instance %s rejoined below %s")
                     .withV1Command("rejoin/", "Instance %s rejoined"),
+            kind(
+                            "add-replica server below",
+                            "Fills a new server with a clone and makes it a replica",
+                            args -> new AddReplica(args.key(), args.target(), copyOptions(args)),
+                            ERASE,
+                            DISCARD_ERRANT,
+                            BANDWIDTH)
+                    .withV1Command("add-replica", "Instance %s added as a replica of %s"),
+            kind(
+                            "rebuild server below",
+                            "Replaces a server's data with a clone and makes it replicate again",
+                            args -> new Rebuild(args.key(), args.target(), copyOptions(args)),
+                            ERASE,
+                            DISCARD_ERRANT,
+                            BANDWIDTH)
+                    .withV1Command("rebuild", "Instance %s rebuilt below %s")
+                    .withV1Command("rebuild/", "Instance %s rebuilt"),
             kind(
                             "move-by-gtid replica below",
                             "Moves a replica below another server by GTID",
@@ -346,6 +371,10 @@ public final class OperationCatalog {
                     .withV1Command("kill-query/:process", "Query killed on: %s"));
 
     private OperationCatalog() {}
+
+    private static CopyOptions copyOptions(OperationKind.Arguments args) {
+        return new CopyOptions(args.get(ERASE), args.get(DISCARD_ERRANT), args.get(BANDWIDTH));
+    }
 
     public static OperationKind named(String name) {
         return ALL.stream()

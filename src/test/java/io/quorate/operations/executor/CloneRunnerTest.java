@@ -106,6 +106,16 @@ class CloneRunnerTest {
         }
 
         @Override
+        public Optional<List<String>> userDatabases() {
+            throw new UnsupportedOperationException("the databases are checked before the plan runs");
+        }
+
+        @Override
+        public void limitBandwidth(int mebibytesPerSecond) {
+            throw new UnsupportedOperationException("the bandwidth is set before the plan runs");
+        }
+
+        @Override
         public void prepareRecipient() {}
 
         @Override

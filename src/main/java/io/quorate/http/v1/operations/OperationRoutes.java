@@ -11,6 +11,8 @@ import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.PathLookup;
 import io.quorate.http.v1.TopologyRenderer;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Observation;
 import io.quorate.model.gtid.GtidSyntaxException;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.operations.plan.Operation;
@@ -37,6 +39,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
@@ -50,6 +53,7 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
     private static final int MAX_INJECTED_TRANSACTIONS = 100_000;
 
     public void addTo(EndpointTable table) {
+        table.changeWithDryRun("add-replica/:clusterHint/:host/:port", this::addToCluster);
         for (OperationKind kind : OperationCatalog.ALL) {
             String targetPath = kind.targetRole()
                     .map(role -> "/:" + role + "Host/:" + role + "Port")
@@ -66,12 +70,62 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
     }
 
     private CompletionStage<ApiResponse> run(ApiRequest request, OperationKind kind, Command command) {
+        return lookup.instanceAndTarget(request).thenCompose(keys -> run(request, kind, command, keys));
+    }
+
+    private CompletionStage<ApiResponse> run(
+            ApiRequest request, OperationKind kind, Command command, PathLookup.InstanceAndTarget keys) {
+        return services.run(request, parse(request, kind, command, keys), request.planId())
+                .thenApply(report -> {
+                    request.setOperation(report.operation().describe());
+                    return toResponse(report, command, keys);
+                });
+    }
+
+    /** Adds a replica below the cluster's primary. */
+    private CompletionStage<ApiResponse> addToCluster(ApiRequest request) {
+        OperationKind kind = OperationCatalog.named("add-replica");
+        InstanceKey primary = services.fleet().cluster(request.path("clusterHint")).topology().members().stream()
+                .filter(member ->
+                        member.instance().filter(server -> !server.isReadOnly()).isPresent())
+                .filter(member -> member.depth() == 0)
+                .map(Member::key)
+                .findFirst()
+                .orElseThrow(() -> new BadRequest("Cannot add a replica: the cluster has no writable primary"));
         return lookup.instanceAndTarget(request)
-                .thenCompose(keys -> services.run(request, parse(request, kind, command, keys), request.planId())
-                        .thenApply(report -> {
-                            request.setOperation(report.operation().describe());
-                            return toResponse(report, command, keys);
-                        }));
+                .thenCompose(keys -> discoverIfUnknown(request, keys.instance()))
+                .thenCompose(key -> run(
+                        request,
+                        kind,
+                        kind.commands().get(0),
+                        new PathLookup.InstanceAndTarget(key, Optional.of(primary))));
+    }
+
+    /** Completes with the name under which the server is monitored. A dry run discovers nothing. */
+    private CompletionStage<InstanceKey> discoverIfUnknown(ApiRequest request, InstanceKey key) {
+        services.authorizer().requireOperator(request, key);
+        return lookup.view().clusterOf(key).isPresent()
+                ? CompletableFuture.completedFuture(key)
+                : services.discovery()
+                        .discover(request, key)
+                        .thenApply(probe -> probe.map(Observation::key).orElse(key));
+    }
+
+    /** The source of a replica, or the current primary for a server that a failover left behind. */
+    private InstanceKey sourceAfterRebuild(InstanceKey key) {
+        boolean isLeftBehind = services.fleet()
+                .state()
+                .recoveries()
+                .serverStatuses()
+                .of(key)
+                .filter(status -> status.isUnresolved())
+                .isPresent();
+        return lookup.view()
+                .clusterOf(key)
+                .filter(cluster -> !isLeftBehind)
+                .flatMap(cluster -> cluster.topology().sourceOf(key))
+                .map(Member::key)
+                .orElseGet(() -> services.recoveries().successorOf(key));
     }
 
     /**
@@ -112,13 +166,20 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
                         Optional.of(request.path("logFile").strip()).filter(file -> !file.equals("latest")),
                         request.query("force").equals("true"));
             case "end-query" -> new EndQuery(key, request.integerPathParameter("process"));
-            default -> {
-                Map<String, String> options = new HashMap<>(command.impliedOptions());
-                kind.options().forEach(option -> options.putIfAbsent(option.name(), request.query(option.name())));
-                options.values().removeIf(String::isEmpty);
-                yield kind.createOperation(key, keys.optionalTarget(), options);
-            }
+            case "rebuild" ->
+                kind.createOperation(
+                        key,
+                        keys.optionalTarget().or(() -> Optional.of(sourceAfterRebuild(key))),
+                        options(request, kind, command));
+            default -> kind.createOperation(key, keys.optionalTarget(), options(request, kind, command));
         };
+    }
+
+    private static Map<String, String> options(ApiRequest request, OperationKind kind, Command command) {
+        Map<String, String> options = new HashMap<>(command.impliedOptions());
+        kind.options().forEach(option -> options.putIfAbsent(option.name(), request.query(option.name())));
+        options.values().removeIf(String::isEmpty);
+        return options;
     }
 
     private static Duration delay(ApiRequest request) {

@@ -34,12 +34,34 @@ import java.util.stream.Stream;
  * is the rejoining server's new source. The preferred donor is a replica of the successor, because a replica
  * serves no writes; the fallback is the successor itself. Everything that can be checked is checked before the clone,
  * because a clone cannot be undone.
+ *
+ * @param options present for a {@link Provisioning}
  */
-record CloneRejoin(Rejoin rejoin) {
+record CloneRejoin(Rejoin rejoin, Optional<CopyOptions> options) {
 
     private static final String RESTORE_REMEDY = "restore it from a backup";
 
-    private Optional<Instance> donor(Topology topology) {
+    /** Whether hooks copy the data, because the server has no clone plugin. */
+    boolean usesHooks(Topology topology) {
+        return options.isPresent()
+                && topology.member(rejoin.server())
+                        .flatMap(Member::instance)
+                        .map(Instance::version)
+                        .filter(version -> version.isMariaDb() || !version.isAtLeast(8, 0, 17))
+                        .isPresent();
+    }
+
+    /** A physical backup can be restored only to the same release series. */
+    private Optional<String> mismatch(Topology topology, ServerVersion recipient, ServerVersion donor) {
+        if (!usesHooks(topology)) {
+            return versionMismatch(recipient, donor);
+        }
+        return recipient.series().equals(donor.series())
+                ? Optional.empty()
+                : Optional.of(recipient + " cannot use a backup of " + donor + ", which is another release series");
+    }
+
+    Optional<Instance> donor(Topology topology) {
         Optional<ServerVersion> version =
                 topology.member(rejoin.server()).flatMap(Member::instance).map(Instance::version);
         return Stream.concat(
@@ -49,7 +71,7 @@ record CloneRejoin(Rejoin rejoin) {
                 .flatMap(member -> member.instance().stream())
                 .filter(instance -> !instance.key().equals(rejoin.server()))
                 .filter(instance -> version.filter(
-                                recipientVersion -> versionMismatch(recipientVersion, instance.version())
+                                recipientVersion -> mismatch(topology, recipientVersion, instance.version())
                                         .isEmpty())
                         .isPresent())
                 .findFirst();
@@ -88,14 +110,31 @@ record CloneRejoin(Rejoin rejoin) {
     }
 
     PlanningResult plan(Checked<RejoinServers> pair, PlanContext planContext) {
-        return pair.check(CloneRejoin::checkCloneSupported)
+        return pair.check(
+                        servers -> usesHooks(planContext.topology()) ? Optional.empty() : checkCloneSupported(servers))
                 .check(this::checkReadOnly)
+                .check(this::checkRelayLogs)
                 .check(servers -> checkNoReplicas(planContext))
                 .check(servers -> checkSingleSource(servers, planContext))
                 .check(this::checkSuccessorUpToDate)
                 .check(servers -> checkDonorAvailable(servers, planContext))
                 .check(servers -> checkReplicationAccountKnown(servers, planContext))
                 .plan(servers -> buildPlan(servers, planContext));
+    }
+
+    /**
+     * Plans the steps that follow a finished copy. The server may already replicate, through the donor's channel. A
+     * server that has been put to another use since the copy is refused.
+     */
+    PlanningResult planAttachOnly(PlanContext planContext) {
+        return rejoin.checkPair(planContext.requireReachable(rejoin.server()), planContext)
+                .check(servers -> checkNoReplicas(planContext))
+                .check(this::checkSuccessorUpToDate)
+                .check(Rejoin::checkNoErrantTransactions)
+                .check(servers -> checkReplicationAccountKnown(servers, planContext))
+                .plan(servers -> new PlanningResult.Ready(
+                        new Plan(attachStages(servers, servers.rejoiningServer(), planContext)),
+                        Prediction.of(rejoin.server(), rejoin.below())));
     }
 
     private static Optional<Refusal> checkCloneSupported(RejoinServers pair) {
@@ -108,8 +147,15 @@ record CloneRejoin(Rejoin rejoin) {
                         RESTORE_REMEDY));
     }
 
+    /** An export reads only binary logs, so it cannot save transactions that are only in the relay logs. */
+    private Optional<Refusal> checkRelayLogs(RejoinServers pair) {
+        return options.filter(given -> !given.isExportOptional()).flatMap(given -> Rejoin.checkNoRelayLogLoss(pair));
+    }
+
+    /** A server that must be empty may be writable, as a new installation is. */
     private Optional<Refusal> checkReadOnly(RejoinServers pair) {
         return pair.rejoiningServer().isReadOnly()
+                        || options.filter(given -> !given.mayErase()).isPresent()
                 ? Optional.empty()
                 : Optional.of(new Refusal(
                         RefusalCode.WRONG_STATE,
@@ -161,7 +207,8 @@ record CloneRejoin(Rejoin rejoin) {
                 : Optional.of(new Refusal(
                         RefusalCode.NO_SUITABLE_SERVER,
                         "no clone donor is available for " + rejoin.server() + ": "
-                                + versionMismatch(
+                                + mismatch(
+                                                planContext.topology(),
                                                 pair.rejoiningServer().version(),
                                                 pair.successor().version())
                                         .orElse("no server with this data is reachable"),
@@ -191,7 +238,19 @@ record CloneRejoin(Rejoin rejoin) {
         Replica.of(pair.rejoiningServer()).value().map(Replica::stopStep).ifPresent(steps::add);
         steps.add(new CloneStep.CloneInstance(server, donor.key()));
         List<Stage> stages = new ArrayList<>();
-        stages.add(Stage.of("Replace all data of " + server, new ServerSteps(server, FailurePolicy.ABORT, steps)));
+        List<String> risks = risks(pair);
+        if (usesHooks(planContext.topology())) {
+            risks.add(0, "before these steps, the CopyProcesses hooks replace its data with a copy of " + donor.key());
+        } else {
+            stages.add(Stage.of("Replace all data of " + server, new ServerSteps(server, FailurePolicy.ABORT, steps)));
+            risks.add("if mysqld has no supervisor process, start " + server + " manually after the clone");
+        }
+        stages.addAll(attachStages(pair, donor, planContext));
+        return new PlanningResult.Ready(
+                new Plan(stages), Prediction.of(server, rejoin.below()).withRisks(risks));
+    }
+
+    private List<Stage> attachStages(RejoinServers pair, Instance donor, PlanContext planContext) {
         // After the clone, the server has the donor's channel and the same credentials as the successor. The remaining
         // stages are therefore planned with the successor's probed state in place of the cloned server's.
         Optional<Replica> accountSource = rejoin.replicaWithAccount(planContext);
@@ -201,9 +260,7 @@ record CloneRejoin(Rejoin rejoin) {
                 .map(replica -> replica.channel().name())
                 .orElse("");
         RejoinServers afterClone = new RejoinServers(pair.successor(), pair.successor(), pair.positioning());
-        stages.addAll(rejoin.stages(afterClone, channel, accountSource, planContext));
-        return new PlanningResult.Ready(
-                new Plan(stages), Prediction.of(server, rejoin.below()).withRisks(risks(pair)));
+        return rejoin.stages(afterClone, channel, accountSource, planContext);
     }
 
     private List<String> risks(RejoinServers pair) {
@@ -212,7 +269,12 @@ record CloneRejoin(Rejoin rejoin) {
         risks.add("ALL DATA on " + server + " is permanently deleted");
         Optional<GtidSet> serverExecuted = pair.rejoiningServer().gtid().executed();
         Optional<GtidSet> successorExecuted = pair.successor().gtid().executed();
-        if (serverExecuted.isPresent() && successorExecuted.isPresent()) {
+        if (options.isPresent()) {
+            risks.add(
+                    options.get().mayErase()
+                            ? "its errant transactions, if any, are first exported to ErrantTransactionsDirectory"
+                            : "it has no databases; its accounts are replaced by the donor's");
+        } else if (serverExecuted.isPresent() && successorExecuted.isPresent()) {
             GtidSet errant = UnreplicatedTransactions.of(serverExecuted.get(), successorExecuted.get());
             risks.add(
                     errant.isEmpty()
@@ -220,7 +282,6 @@ record CloneRejoin(Rejoin rejoin) {
                             : "no other server has its transactions " + errant.toLine() + "; export-transactions "
                                     + server + " saves them");
         }
-        risks.add("if mysqld has no supervisor process, start " + server + " manually after the clone");
         risks.add("it restarts writable unless its configuration file sets read_only = ON, and is set read-only as"
                 + " soon as it is reachable");
         return risks;

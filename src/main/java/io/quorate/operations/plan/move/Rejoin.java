@@ -94,10 +94,24 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
 
     @Override
     public PlanningResult plan(PlanContext planContext) {
-        Checked<RejoinServers> pair = planContext
-                .requireReachable(server)
-                .check(Replica::checkNotGroupSecondary)
-                .check(this::checkNotReplicating)
+        Checked<RejoinServers> pair = checkServers(planContext, "use relocate to move a running replica");
+        return isCloned
+                ? new CloneRejoin(this, Optional.empty()).plan(pair, planContext)
+                : planWithoutClone(pair, planContext);
+    }
+
+    /** The checks that apply with and without a clone. */
+    Checked<RejoinServers> checkServers(PlanContext planContext, String remedyIfReplicating) {
+        return checkPair(
+                planContext
+                        .requireReachable(server)
+                        .check(Replica::checkNotGroupSecondary)
+                        .check(rejoiningServer -> checkNotReplicating(rejoiningServer, remedyIfReplicating)),
+                planContext);
+    }
+
+    Checked<RejoinServers> checkPair(Checked<Instance> checkedServer, PlanContext planContext) {
+        return checkedServer
                 .then(rejoiningServer -> planContext
                         .requireReachable(below)
                         .then(successor -> requireCompatibleGtids(rejoiningServer, successor)))
@@ -107,7 +121,6 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
                         MoveChecks.checkCompatible(planContext, servers.rejoiningServer(), servers.successor()))
                 .check(servers ->
                         MoveChecks.checkUniqueIdentity(planContext, servers.rejoiningServer(), servers.successor()));
-        return isCloned ? new CloneRejoin(this).plan(pair, planContext) : planWithoutClone(pair, planContext);
     }
 
     private PlanningResult planWithoutClone(Checked<RejoinServers> pair, PlanContext planContext) {
@@ -124,14 +137,12 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
      * Refuses a server that is already replicating. A server whose channel is stopped, detached or unable to connect
      * may rejoin.
      */
-    private Optional<Refusal> checkNotReplicating(Instance rejoiningServer) {
+    private Optional<Refusal> checkNotReplicating(Instance rejoiningServer, String remedy) {
         return rejoiningServer
                 .channel()
                 .filter(ReplicationChannel::isReplicating)
-                .map(channel -> new Refusal(
-                        RefusalCode.WRONG_STATE,
-                        server + " replicates from " + channel.source(),
-                        "use relocate to move a running replica"));
+                .map(channel ->
+                        new Refusal(RefusalCode.WRONG_STATE, server + " replicates from " + channel.source(), remedy));
     }
 
     private static Checked<RejoinServers> requireCompatibleGtids(Instance rejoiningServer, Instance successor) {
@@ -147,7 +158,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
                 "their transactions cannot be compared; restore it from a backup"));
     }
 
-    private static Optional<Refusal> checkNoErrantTransactions(RejoinServers pair) {
+    static Optional<Refusal> checkNoErrantTransactions(RejoinServers pair) {
         Optional<GtidSet> successorExecuted = pair.successor().gtid().executed();
         Optional<GtidSet> serverExecuted = pair.rejoiningServer().gtid().executed();
         if (successorExecuted.isEmpty() || serverExecuted.isEmpty()) {
@@ -182,7 +193,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
      * Refuses if the relay logs of a delayed or broken replica hold transactions that the successor lacks. Changing the
      * source would discard the relay logs, which may be the only copy.
      */
-    private static Optional<Refusal> checkNoRelayLogLoss(RejoinServers pair) {
+    static Optional<Refusal> checkNoRelayLogLoss(RejoinServers pair) {
         return pair.rejoiningServer()
                 .channel()
                 .filter(channel -> !channel.configuredDelay().isZero()

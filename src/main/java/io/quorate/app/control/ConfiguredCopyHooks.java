@@ -1,0 +1,63 @@
+package io.quorate.app.control;
+
+import io.quorate.config.Configuration;
+import io.quorate.config.LiveConfiguration;
+import io.quorate.hooks.DataCopy;
+import io.quorate.hooks.HookOutcome;
+import io.quorate.hooks.HookPoint;
+import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.move.Provisioning;
+import io.quorate.operations.run.CopyHooks;
+import io.quorate.readmodel.ReadModel;
+import io.quorate.recovery.run.RecoveryServices;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the copy hooks of the cluster that the server joins. */
+record ConfiguredCopyHooks(RecoveryServices services, LiveConfiguration configuration, ReadModel readModel)
+        implements CopyHooks {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ConfiguredCopyHooks.class);
+
+    @Override
+    public boolean areConfigured(Provisioning operation) {
+        Configuration current = configuration.current();
+        return !current.hookSets()
+                .getOrDefault(hookSet(operation), Map.of())
+                .getOrDefault(HookPoint.COPY, current.hooks(HookPoint.COPY))
+                .isEmpty();
+    }
+
+    @Override
+    public Optional<String> run(Provisioning operation, InstanceKey donor) {
+        DataCopy copy = new DataCopy(
+                OperationSetup.newUid(services.tasks().random()),
+                operation.server(),
+                donor,
+                operation.options().maxBandwidth());
+        List<HookOutcome> outcomes = services.hooks()
+                .forHookSet(hookSet(operation))
+                .run(HookPoint.COPY, copy, event -> LOG.info("{}", event.describe()))
+                .outcomes();
+        // A hook that is still running, or whose failure is to be ignored, has not produced a usable copy either.
+        return outcomes.isEmpty()
+                ? Optional.of("CopyProcesses is empty")
+                : outcomes.stream()
+                        .filter(outcome ->
+                                !outcome.isSuccess() || outcome.hook().isAsynchronous())
+                        .findFirst()
+                        .map(HookOutcome::describe);
+    }
+
+    private String hookSet(Provisioning operation) {
+        String cluster = readModel
+                .view()
+                .clusterOf(operation.below())
+                .map(view -> view.topology().name())
+                .orElse(operation.below().toString());
+        return services.policies().of(cluster).hookSet();
+    }
+}

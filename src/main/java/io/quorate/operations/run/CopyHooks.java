@@ -1,0 +1,26 @@
+package io.quorate.operations.run;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.move.Provisioning;
+import java.util.Optional;
+
+/** The {@code CopyProcesses} hooks, which copy data to a server that has no clone plugin. */
+public interface CopyHooks {
+
+    CopyHooks NONE = new CopyHooks() {
+        @Override
+        public boolean areConfigured(Provisioning operation) {
+            return false;
+        }
+
+        @Override
+        public Optional<String> run(Provisioning operation, InstanceKey donor) {
+            return Optional.of("CopyProcesses is empty");
+        }
+    };
+
+    boolean areConfigured(Provisioning operation);
+
+    /** Blocks until the hooks have ended. Returns why they failed; empty on success. */
+    Optional<String> run(Provisioning operation, InstanceKey donor);
+}
