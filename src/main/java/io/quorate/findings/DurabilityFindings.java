@@ -19,18 +19,22 @@ final class DurabilityFindings {
 
     /** Reports nothing about an unreachable primary, or about a read-only server without replicas. */
     static List<DraftFinding> evaluate(ClusterFacts facts) {
-        Member primary = facts.durability().isLossless() ? facts.topology().primary().orElse(null) : null;
+        Member primary =
+                facts.durability().isLossless() ? facts.topology().primary().orElse(null) : null;
         if (primary == null
                 || !primary.isLastCheckValid()
                 || facts.isLeftBehind(primary.key())
-                || (facts.cluster().size() == 1 && primary.instance().filter(Instance::isReadOnly).isPresent())) {
+                || (facts.cluster().size() == 1
+                        && primary.instance().filter(Instance::isReadOnly).isPresent())) {
             return List.of();
         }
-        SemiSyncCluster cluster = SemiSyncCluster.of(facts.topology(), facts.durability()).orElse(null);
+        SemiSyncCluster cluster =
+                SemiSyncCluster.of(facts.topology(), facts.durability()).orElse(null);
         if (cluster == null) {
             return List.of(degraded(
                     facts,
-                    "Quorate does not manage semi-sync on " + primary.key() + ", which has a source or belongs to a replication group",
+                    "Quorate does not manage semi-sync on " + primary.key()
+                            + ", which has a source or belongs to a replication group",
                     "Set the cluster's durability to unmanaged."));
         }
         List<DraftFinding> findings = new ArrayList<>();
@@ -42,13 +46,15 @@ final class DurabilityFindings {
                             FindingCode.DURABILITY_AT_RISK,
                             replica,
                             replica.key() + " acknowledges commits, but can lose them because of " + setting,
-                            Actions.showServer("Change the setting in the server's option file, and restart the server."))));
+                            Actions.showServer(
+                                    "Change the setting in the server's option file, and restart the server."))));
         }
         if (cluster.hasUnknownClients()) {
             findings.add(facts.finding(
                     FindingCode.DURABILITY_AT_RISK,
                     primary,
-                    primary.key() + " has a semi-sync client that Quorate does not monitor, which may hold the only copy of a commit",
+                    primary.key()
+                            + " has a semi-sync client that Quorate does not monitor, which may hold the only copy of a commit",
                     Actions.showServer("Discover that client, or disable semi-sync on it.")));
         }
         return findings;
@@ -81,18 +87,25 @@ final class DurabilityFindings {
         return wanted < policy.acknowledgements()
                 ? Optional.of(degraded(
                         facts,
-                        "The policy asks for " + policy.acknowledgements() + " acknowledgements, but MariaDB waits for only one",
+                        "The policy asks for " + policy.acknowledgements()
+                                + " acknowledgements, but MariaDB waits for only one",
                         "Set acknowledgements=1 in the cluster's policy."))
                 : Optional.empty();
     }
 
     /** Names one reason for the lack of replicas that no other finding shows; empty if there is none. */
     private static String obstacle(SemiSyncCluster cluster) {
-        if (!cluster.primary().semiSync().isAvailable() && !cluster.directReplicas().isEmpty()) {
+        if (!cluster.primary().semiSync().isAvailable()
+                && !cluster.directReplicas().isEmpty()) {
             return "; its semi-sync plugins are not loaded, for which Quorate needs INSERT on mysql.plugin";
         }
         return cluster.directReplicas().stream()
-                .flatMap(replica -> cluster.choice().unsuitability(replica).map(reason -> "; " + replica.key() + " " + reason).stream())
+                .flatMap(replica ->
+                        cluster
+                                .choice()
+                                .unsuitability(replica)
+                                .map(reason -> "; " + replica.key() + " " + reason)
+                                .stream())
                 .findFirst()
                 .orElse("");
     }
@@ -104,6 +117,7 @@ final class DurabilityFindings {
     }
 
     private static DraftFinding degraded(ClusterFacts facts, String message, String advice) {
-        return facts.finding(FindingCode.DURABILITY_DEGRADED, message, Actions.instruction(Kind.SHOW_READINESS, advice));
+        return facts.finding(
+                FindingCode.DURABILITY_DEGRADED, message, Actions.instruction(Kind.SHOW_READINESS, advice));
     }
 }

@@ -22,7 +22,8 @@ enum FindingCode {
     MULTIPLE_PRIMARIES(CRITICAL, "Several primaries of one cluster are writable."),
     TOO_MANY_CONNECTIONS(CRITICAL, "A server is at its connection limit. A warning while Quorate can still connect."),
     SEMI_SYNC_MISMATCH(CRITICAL, "The number of semi-sync replicas is wrong. Critical only while commits are blocked."),
-    DURABILITY_DEGRADED(CRITICAL, "Commits lack the acknowledgements that the cluster's policy asks for, or wait for them."),
+    DURABILITY_DEGRADED(
+            CRITICAL, "Commits lack the acknowledgements that the cluster's policy asks for, or wait for them."),
     SOURCE_UNREACHABLE(CRITICAL, "An intermediate source or co-primary is unreachable. A warning if unconfirmed."),
     REPLICAS_NOT_REPLICATING(CRITICAL, "No replica of a source replicates. Can be a warning below the primary."),
     REPLICA_INCOMPLETE(CRITICAL, "A replica lacks transactions that it will not get by replicating."),

@@ -31,7 +31,8 @@ public record Acknowledgers(SortedSet<InstanceKey> servers, int count, int requi
 
     public static final Acknowledgers NONE = new Acknowledgers(new TreeSet<>(), 0, 0);
 
-    private static final Pattern TAG_VALUE_PATTERN = Pattern.compile("count:(\\d{1,9});required:(\\d{1,9});servers:(.*)");
+    private static final Pattern TAG_VALUE_PATTERN =
+            Pattern.compile("count:(\\d{1,9});required:(\\d{1,9});servers:(.*)");
 
     public Acknowledgers {
         servers = Collections.unmodifiableSortedSet(new TreeSet<>(servers));
@@ -58,8 +59,9 @@ public record Acknowledgers(SortedSet<InstanceKey> servers, int count, int requi
         if (!matcher.matches()) {
             return Optional.empty();
         }
-        List<String> names =
-                matcher.group(3).isEmpty() ? List.of() : List.of(matcher.group(3).split(",", -1));
+        List<String> names = matcher.group(3).isEmpty()
+                ? List.of()
+                : List.of(matcher.group(3).split(",", -1));
         SortedSet<InstanceKey> servers = names.stream()
                 .flatMap(name -> InstanceKey.parse(name).stream())
                 .collect(Collectors.toCollection(TreeSet::new));

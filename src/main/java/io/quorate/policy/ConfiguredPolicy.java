@@ -77,9 +77,11 @@ public final class ConfiguredPolicy {
                     overriddenValues.put(key.name(), value);
                     settingLabelsByKey.put(key.name(), label);
                 }));
-        if (DurabilityKeys.policyIn(new Overlay(values, overriddenValues, Map.of())).isManaged()) {
+        if (DurabilityKeys.policyIn(new Overlay(values, overriddenValues, Map.of()))
+                .isManaged()) {
             // The reconciler chooses the acknowledging replicas, and a semi-sync recovery would undo its choice.
-            for (Key<Boolean> key : List.of(RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS, RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER)) {
+            for (Key<Boolean> key : List.of(
+                    RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS, RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER)) {
                 overriddenValues.put(key.name(), false);
             }
         }

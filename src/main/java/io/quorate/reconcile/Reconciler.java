@@ -134,10 +134,17 @@ public final class Reconciler {
     /** Any node may become the leader, so each must notice at once when the leader has loaded the plugins. */
     private void expectSemiSyncPlugins(Observation observation) {
         boolean lacksPlugins = observation.isLastCheckValid()
-                && observation.instance().filter(server -> !server.semiSync().isAvailable()).isPresent();
+                && observation
+                        .instance()
+                        .filter(server -> !server.semiSync().isAvailable())
+                        .isPresent();
         if (lacksPlugins
                 && clusters.topologyOf(observation.key())
-                        .filter(cluster -> services.policies().of(cluster.name()).recovery().durability().isLossless())
+                        .filter(cluster -> services.policies()
+                                .of(cluster.name())
+                                .recovery()
+                                .durability()
+                                .isLossless())
                         .isPresent()) {
             services.gateways().rereadVariableNames(observation.key());
         }

@@ -5,6 +5,8 @@ import io.quorate.model.ServerStatus;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.move.CopyOptions;
+import io.quorate.operations.plan.move.Rebuild;
 import io.quorate.operations.plan.move.Rejoin;
 import io.quorate.operations.plan.server.StopReplica;
 import io.quorate.operations.run.OperationReport;
@@ -104,29 +106,38 @@ final class RejoinAction {
 
     private void rejoin() {
         OperationReport report = runOperation(new Rejoin(key, status.primary()));
+        Optional<Operation> copy = allowedCopy();
         if (report instanceof OperationReport.Refused refused
                 && REFUSALS_FIXED_BY_CLONE.contains(refused.refusal().code())
-                && isCloneAllowed()) {
+                && copy.isPresent()) {
             announceClone(refused.refusal());
             if (!now().isBefore(repair.deadline())) {
                 return;
             }
-            report = runOperation(new Rejoin(key, status.primary(), /* isCloned= */ true));
+            report = runOperation(copy.get());
         }
         handleReport(report);
     }
 
     /**
-     * Whether the policy allows overwriting the server with a clone. The policy is read at the last moment, so that no
+     * The operation that overwrites the server, if the policy allows one. The policy is read at the last moment, so that no
      * data is deleted if an operator has just turned cloning off.
      */
-    private boolean isCloneAllowed() {
-        return services.policies()
-                        .of(status.primary().toString())
-                        .recovery()
-                        .lostServers()
-                        .rejoinMode()
-                == RecoveryPolicy.RejoinMode.CLONE;
+    private Optional<Operation> allowedCopy() {
+        RecoveryPolicy.RejoinMode mode = services.policies()
+                .of(status.primary().toString())
+                .recovery()
+                .lostServers()
+                .rejoinMode();
+        return switch (mode) {
+            case NEVER, ATTACH -> Optional.empty();
+            case CLONE -> Optional.of(new Rejoin(key, status.primary(), /* isCloned= */ true));
+            case REBUILD ->
+                Optional.of(new Rebuild(
+                        key,
+                        status.primary(),
+                        new CopyOptions(/* mayErase= */ true, /* isExportOptional= */ false, 0)));
+        };
     }
 
     /**

@@ -32,14 +32,22 @@ class DurabilityIT {
             }
             awaitGuarantee(fixture, primary, List.of(first, second));
             fixture.awaitMoreRows(20);
-            assertThat(ServerInspector.of(first).executedGtids().subtract(ServerInspector.of(primary).executedGtids()).isEmpty())
+            assertThat(ServerInspector.of(first)
+                            .executedGtids()
+                            .subtract(ServerInspector.of(primary).executedGtids())
+                            .isEmpty())
                     .as("loading the plugins wrote no errant transaction")
                     .isTrue();
 
             first.kill();
             second.kill();
             awaitThat("a commit waits")
-                    .until(() -> fixture.member(primary).instance().orElseThrow().semiSync().waitingCommits() > 0
+                    .until(() -> fixture.member(primary)
+                                            .instance()
+                                            .orElseThrow()
+                                            .semiSync()
+                                            .waitingCommits()
+                                    > 0
                             && isDegraded(fixture));
             first.start();
             fixture.awaitMoreRows(20);
@@ -68,8 +76,10 @@ class DurabilityIT {
     private static void awaitGuarantee(FailoverFixture fixture, SandboxServer primary, List<SandboxServer> replicas) {
         awaitThat(replicas + " acknowledge the commits of " + primary).untilAsserted(() -> {
             assertThat(record(fixture, primary))
-                    .isEqualTo(Acknowledgers.of(replicas.stream().map(SandboxServer::key).toList(), 1));
-            assertThat(fixture.member(primary).instance().map(DurabilityPolicy::enforcedCount)).contains(1);
+                    .isEqualTo(Acknowledgers.of(
+                            replicas.stream().map(SandboxServer::key).toList(), 1));
+            assertThat(fixture.member(primary).instance().map(DurabilityPolicy::enforcedCount))
+                    .contains(1);
             assertThat(isDegraded(fixture)).isFalse();
         });
     }

@@ -110,8 +110,15 @@ public final class TestFleet {
     }
 
     void setDurability(DurabilityPolicy durability) {
-        policy = new RecoveryPolicy(policy.scope(), policy.constraints(), policy.promotion(), policy.lostServers(),
-                policy.compatibility(), policy.otherFailures(), policy.failsOnHookFailure(), durability);
+        policy = new RecoveryPolicy(
+                policy.scope(),
+                policy.constraints(),
+                policy.promotion(),
+                policy.lostServers(),
+                policy.compatibility(),
+                policy.otherFailures(),
+                policy.failsOnHookFailure(),
+                durability);
     }
 
     public Instant now() {

@@ -40,7 +40,11 @@ class DurabilityTest {
     }
 
     private static void setPolicy(Simulation sim, String name, String value) {
-        String id = sim.state().clusters().findByMember(sim.key("db2")).orElseThrow().id();
+        String id = sim.state()
+                .clusters()
+                .findByMember(sim.key("db2"))
+                .orElseThrow()
+                .id();
         sim.commit(new ClusterChange.SetPolicy(id, false, new TreeMap<>(Map.of(name, value))));
     }
 
@@ -54,7 +58,10 @@ class DurabilityTest {
         sim.await(
                 count + " of " + List.of(replicas),
                 () -> record(sim, primary).count() == count
-                        && record(sim, primary).servers().stream().map(InstanceKey::host).toList().equals(List.of(replicas)));
+                        && record(sim, primary).servers().stream()
+                                .map(InstanceKey::host)
+                                .toList()
+                                .equals(List.of(replicas)));
     }
 
     private static SemiSync semiSync(Simulation sim, String host) {
@@ -144,8 +151,9 @@ class DurabilityTest {
     void onlyReplicasInAnotherDataCenterAcknowledge() {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3", "db4");
-            sim.servers().forEach(server -> server.setLocation(
-                    new ServerLocation(server.name().equals("db4") ? "west" : "east", "", "")));
+            sim.servers()
+                    .forEach(server -> server.setLocation(
+                            new ServerLocation(server.name().equals("db4") ? "west" : "east", "", "")));
             sim.addLoad(Duration.ofMillis(100));
             sim.start();
             setPolicy(sim, "durability", "lossless");
@@ -195,7 +203,8 @@ class DurabilityTest {
 
             sim.await("the loss of the guarantee", () -> !record(sim, "db1").isGuaranteed());
             awaitRecord(sim, "db1", 1, "db2", "db3");
-            assertThat(DurabilityPolicy.enforcedCount(sim.server("db1").instance())).isOne();
+            assertThat(DurabilityPolicy.enforcedCount(sim.server("db1").instance()))
+                    .isOne();
         });
     }
 
@@ -214,7 +223,8 @@ class DurabilityTest {
 
             sim.await(sim.forceFailover("db2", Optional.of("db3")));
             sim.await("the guarantee", () -> record(sim, "db3").isGuaranteed());
-            assertThat(DurabilityPolicy.enforcedCount(sim.server("db3").instance())).isOne();
+            assertThat(DurabilityPolicy.enforcedCount(sim.server("db3").instance()))
+                    .isOne();
             sim.settle();
         });
     }
@@ -239,7 +249,9 @@ class DurabilityTest {
                 assertThat(isRecordTrue(sim)).as("%s", record(sim, "db1")).isTrue();
             }
             sim.servers().forEach(server -> sim.faults().endOutage(server.name()));
-            sim.await("the guarantee", () -> record(sim, "db1").isGuaranteed() && sim.server("db1").waitingCommits() == 0);
+            sim.await(
+                    "the guarantee",
+                    () -> record(sim, "db1").isGuaranteed() && sim.server("db1").waitingCommits() == 0);
             assertThat(isRecordTrue(sim)).isTrue();
         });
     }
@@ -259,7 +271,8 @@ class DurabilityTest {
             }
             case 3 -> faults.delayReceiver(replica, Duration.ofSeconds(2));
             default -> {
-                faults.beginOutage(replica, List.of(Outage.KILL, Outage.CUT_FROM_NODES).get(random.nextInt(2)));
+                faults.beginOutage(
+                        replica, List.of(Outage.KILL, Outage.CUT_FROM_NODES).get(random.nextInt(2)));
                 faults.runAfter(duration, () -> faults.endOutage(replica));
             }
         }
@@ -273,7 +286,8 @@ class DurabilityTest {
                 .filter(write -> write.isAcknowledged() && write.server().equals(primary))
                 .reduce((first, second) -> second)
                 .filter(write -> record.servers().stream()
-                                .filter(key -> sim.server(key.host()).hasReceived(write) || write.receivers().contains(key.host()))
+                                .filter(key -> sim.server(key.host()).hasReceived(write)
+                                        || write.receivers().contains(key.host()))
                                 .count()
                         < record.count())
                 .isEmpty();

@@ -108,7 +108,8 @@ public final class JdbcServerGateways implements ServerGateways {
 
     @Override
     public ServerGateway forProbing(InstanceKey key) {
-        JdbcServerGateway gateway = gateway(key, () -> settings, limits -> new Limits(limits.probeRead(), limits.probe()));
+        JdbcServerGateway gateway =
+                gateway(key, () -> settings, limits -> new Limits(limits.probeRead(), limits.probe()));
         gateway.rereadVariableNamesIf(() -> serversWithOutdatedVariableNames.remove(key));
         return gateway;
     }

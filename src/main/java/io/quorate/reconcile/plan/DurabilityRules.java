@@ -37,7 +37,8 @@ public final class DurabilityRules {
                 || facts.state().recoveries().running().stream().anyMatch(recovery -> involves(recovery, topology))) {
             return Optional.empty();
         }
-        if (!durability.isManaged() || topology.member(facts.key()).filter(Member::isCoPrimary).isPresent()) {
+        if (!durability.isManaged()
+                || topology.member(facts.key()).filter(Member::isCoPrimary).isPresent()) {
             // A record that is no longer maintained would mislead a failover.
             return hasRecord && !isPrimaryInDoubt(facts.state(), facts.key())
                     ? Optional.of(new ServerRepair.RemoveTag(facts.key(), Acknowledgers.TAG))
@@ -46,7 +47,8 @@ public final class DurabilityRules {
         return SemiSyncCluster.of(withLatestObservation(facts, topology), durability)
                 .filter(cluster ->
                         !isPrimaryInDoubt(facts.state(), cluster.primary().key()))
-                .filter(cluster -> new DurabilityPlanner(cluster, Optional.empty(), facts.state(), Set.of(), facts.now())
+                .filter(cluster -> new DurabilityPlanner(
+                                cluster, Optional.empty(), facts.state(), Set.of(), facts.now())
                         .nextStep()
                         .isPresent())
                 .map(ServerRepair.MaintainDurability::new);

@@ -51,9 +51,23 @@ public record RecoveryPolicy(
             false);
 
     /** Creates a policy that leaves semi-sync to the operator. */
-    public RecoveryPolicy(Scope scope, Constraints constraints, Promotion promotion, LostServers lostServers,
-            ReplicationCompatibility compatibility, OtherFailures otherFailures, boolean failsOnHookFailure) {
-        this(scope, constraints, promotion, lostServers, compatibility, otherFailures, failsOnHookFailure, DurabilityPolicy.UNMANAGED);
+    public RecoveryPolicy(
+            Scope scope,
+            Constraints constraints,
+            Promotion promotion,
+            LostServers lostServers,
+            ReplicationCompatibility compatibility,
+            OtherFailures otherFailures,
+            boolean failsOnHookFailure) {
+        this(
+                scope,
+                constraints,
+                promotion,
+                lostServers,
+                compatibility,
+                otherFailures,
+                failsOnHookFailure,
+                DurabilityPolicy.UNMANAGED);
     }
 
     /**
@@ -71,7 +85,7 @@ public record RecoveryPolicy(
                 otherFailures.operationPolicy().compatibility(),
                 otherFailures,
                 values.get(RecoveryKeys.FAIL_RECOVERY_ON_FAILED_POST_FAILOVER_PROCESSES),
- DurabilityKeys.policyIn(values));
+                DurabilityKeys.policyIn(values));
     }
 
     private static Scope scope(Values values) {
@@ -144,12 +158,26 @@ public record RecoveryPolicy(
 
     public RecoveryPolicy with(Constraints newConstraints) {
         return new RecoveryPolicy(
-                scope, newConstraints, promotion, lostServers, compatibility, otherFailures, failsOnHookFailure, durability);
+                scope,
+                newConstraints,
+                promotion,
+                lostServers,
+                compatibility,
+                otherFailures,
+                failsOnHookFailure,
+                durability);
     }
 
     public RecoveryPolicy with(Promotion newPromotion) {
         return new RecoveryPolicy(
-                scope, constraints, newPromotion, lostServers, compatibility, otherFailures, failsOnHookFailure, durability);
+                scope,
+                constraints,
+                newPromotion,
+                lostServers,
+                compatibility,
+                otherFailures,
+                failsOnHookFailure,
+                durability);
     }
 
     /**
@@ -376,7 +404,9 @@ public record RecoveryPolicy(
         /** The server becomes a replica of the current primary, if it has no errant transactions. */
         ATTACH,
         /** As {@link #ATTACH}, but a server that cannot be attached is first overwritten with a clone. */
-        CLONE;
+        CLONE,
+        /** As {@link #CLONE}, but the server is overwritten only after its errant transactions have been exported. */
+        REBUILD;
 
         /**
          * Parses a configuration value, ignoring case.
