@@ -48,7 +48,7 @@ class LayersTest {
             readmodel: analysis statemachine log
             reconcile.plan: analysis operations.plan recovery.plan policy statemachine
             reconcile: reconcile.plan analysis operations.plan recovery.plan policy statemachine mysql operations recovery.run \
-            readmodel log
+            readmodel log audit
             supervision: analysis operations.plan recovery.plan policy statemachine mysql hooks probing recovery.run \
             operations readmodel audit log reconcile reconcile.plan
             discovery: statemachine log readmodel supervision

@@ -22,6 +22,7 @@ public final class Catalogue {
             ClassificationKeys.AREA,
             RecoveryKeys.AREA,
             DurabilityKeys.AREA,
+            RepairKeys.AREA,
             HookKeys.AREA,
             AlertKeys.AREA,
             RaftKeys.AREA,

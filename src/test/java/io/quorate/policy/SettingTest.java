@@ -54,6 +54,8 @@ class SettingTest {
             Map.entry("confirmationReplicas", "2"),
             Map.entry("stallSeconds", "3"),
             Map.entry("onReturn", "attach"),
+            Map.entry("repairReplication", "true"),
+            Map.entry("repairGraceSeconds", "5"),
             Map.entry("hookSet", "payments"),
             Map.entry("credentialSet", "payments"));
 

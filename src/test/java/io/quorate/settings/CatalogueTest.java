@@ -174,6 +174,8 @@ class CatalogueTest {
                         "Durability=unmanaged",
                         "DurabilityAcknowledgements=1",
                         "DurabilityOnTooFewReplicas=block",
+                        "RepairReplication=false",
+                        "RepairGraceSeconds=30",
                         "FailMasterPromotionOnKnownLoss=false",
                         "PreventLastResortPromotion=false",
                         "AllowFilteredPromotion=false",

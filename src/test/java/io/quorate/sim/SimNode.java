@@ -6,8 +6,10 @@ import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.app.control.ControlPlane;
 import io.quorate.audit.Audit;
+import io.quorate.audit.AuditTrail;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
+import io.quorate.config.mapping.AuditSettingsMapper;
 import io.quorate.config.mapping.PeerSettingsMapper;
 import io.quorate.config.mapping.ProbeSettingsMapper;
 import io.quorate.log.Leadership;
@@ -80,7 +82,8 @@ public final class SimNode {
                 tasks,
                 tasks,
                 new RecoveryActivity((phase, duration) -> {}),
-                failure -> peers.flatMap(votingPeers -> votingPeers.objectionToFailure(failure)));
+                failure -> peers.flatMap(votingPeers -> votingPeers.objectionToFailure(failure)),
+                AuditTrail.of(AuditSettingsMapper.settings(configuration), log, server -> "", tasks, tasks));
         this.controlPlane = new ControlPlane(new ControlPlane.Dependencies(
                 services,
                 LiveConfiguration.fixed(configuration),

@@ -336,7 +336,8 @@ public final class MonitoringComponents {
                 new ThreadTasks(executor("quorate.procedures"), clock),
                 executor("quorate.hook-io"),
                 new RecoveryActivity(metrics::recordPhase),
-                peerWiring.peers()::objectionToFailure);
+                peerWiring.peers()::objectionToFailure,
+                audit);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.quorate.recovery.run;
 
+import io.quorate.audit.Audit;
 import io.quorate.concurrent.Tasks;
 import io.quorate.hooks.HookEvent;
 import io.quorate.hooks.HookPoint;
@@ -24,6 +25,7 @@ import java.util.function.Function;
  * @param hookExecutor a bounded pool for hooks that no running recovery waits for
  * @param votesAgainstFailure returns a description of the Quorate nodes' votes if the votes show that the failed
  *     server is reachable after all; returns empty otherwise
+ * @param audit records background repairs; a recovery has its own record
  */
 public record RecoveryServices(
         String node,
@@ -35,7 +37,34 @@ public record RecoveryServices(
         Tasks tasks,
         Executor hookExecutor,
         RecoveryActivity activity,
-        Function<FailureSummary, Optional<String>> votesAgainstFailure) {
+        Function<FailureSummary, Optional<String>> votesAgainstFailure,
+        Audit audit) {
+
+    /** Creates services that write no audit records. */
+    public RecoveryServices(
+            String node,
+            ReplicatedLog log,
+            ServerGateways gateways,
+            Hooks hooks,
+            Policies policies,
+            String keyValuePrefix,
+            Tasks tasks,
+            Executor hookExecutor,
+            RecoveryActivity activity,
+            Function<FailureSummary, Optional<String>> votesAgainstFailure) {
+        this(
+                node,
+                log,
+                gateways,
+                hooks,
+                policies,
+                keyValuePrefix,
+                tasks,
+                hookExecutor,
+                activity,
+                votesAgainstFailure,
+                Audit.NONE);
+    }
 
     public InstantSource clock() {
         return tasks;

@@ -1,0 +1,29 @@
+package io.quorate.reconcile;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.recovery.run.RecoveryServices;
+import java.util.Optional;
+
+/** Records background repairs in the audit log, and so in the timeline of the server's cluster. */
+final class RepairAudit {
+
+    /** Shown in place of a user's name. */
+    private static final String REQUESTER = "quorate";
+
+    private RepairAudit() {}
+
+    /**
+     * Does not block.
+     *
+     * @param type the kind of repair, such as {@code repair-replication}
+     * @param message one sentence, which the timeline shows unchanged; no secrets and no text of a replication error
+     */
+    static void record(RecoveryServices services, String type, InstanceKey server, String message) {
+        services.audit().record(type, Optional.of(server), REQUESTER, message);
+    }
+
+    /** Records a repair that failed. The timeline marks the entry, and names the type before the reason. */
+    static void recordFailure(RecoveryServices services, String type, InstanceKey server, String reason) {
+        record(services, type, server, "failed: " + reason);
+    }
+}
