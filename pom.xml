@@ -36,6 +36,7 @@
     <netty.version>4.1.142.Final</netty.version>
     <pcollections.version>5.0.0</pcollections.version>
     <re2j.version>1.8</re2j.version>
+    <snakeyaml.engine.version>3.0.1</snakeyaml.engine.version>
     <lanterna.version>3.1.5</lanterna.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <nimbus.version>11.39</nimbus.version>
@@ -227,6 +228,11 @@
           <artifactId>amqp-client</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.snakeyaml</groupId>
+      <artifactId>snakeyaml-engine</artifactId>
+      <version>${snakeyaml.engine.version}</version>
     </dependency>
     <dependency>
       <groupId>com.googlecode.lanterna</groupId>

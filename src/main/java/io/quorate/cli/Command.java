@@ -52,6 +52,6 @@ record Command(
     }
 
     boolean supportsDryRun() {
-        return kind == Kind.PREVIEWABLE || kind == Kind.PLANNED;
+        return kind == Kind.PREVIEWABLE || kind == Kind.PLANNED || name().equals("apply");
     }
 }

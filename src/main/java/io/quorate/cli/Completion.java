@@ -30,7 +30,7 @@ final class Completion {
             --color) words='auto always never' ;;
             -R|--promotion-rule) words='prefer neutral prefer_not must_not' ;;
             --role) words='viewer operator admin' ;;
-            --token-file) compopt -o default 2>/dev/null ;;
+            --token-file|--file) compopt -o default 2>/dev/null ;;
             --user|--since|--limit|--expires) ;;
             -a|--alias|--clusters) listing=clusters-alias ;;
             -i|-d|-s|--instance|--destination|--server) listing=all-instances ;;
@@ -44,6 +44,7 @@ final class Completion {
                   completion) words='bash zsh' ;;
                   tokens) [[ $previous != tokens ]] || words='create list revoke' ;;
                   alerts) words='test' ;;
+                  apply) compopt -o default 2>/dev/null ;;
                   %4$s) listing=clusters-alias ;;
                   *) listing=all-instances ;;
                 esac
@@ -82,7 +83,7 @@ final class Completion {
             --color) compadd auto always never; return ;;
             -R|--promotion-rule) compadd prefer neutral prefer_not must_not; return ;;
             --role) compadd viewer operator admin; return ;;
-            --token-file) _files; return ;;
+            --token-file|--file) _files; return ;;
             --user|--since|--limit|--expires) return ;;
             --server) compadd -- ${(f)"$("${words[1]}" all-instances --output text --timeout 1 2>/dev/null)"}; return ;;
           esac
@@ -95,6 +96,7 @@ final class Completion {
               completion) compadd bash zsh ;;
               tokens) (( CURRENT == 3 )) && compadd create list revoke ;;
               alerts) compadd test ;;
+              apply) _files ;;
               %4$s)
                 compadd -- ${(f)"$("${words[1]}" clusters-alias --output text --timeout 1 2>/dev/null |
                   sed $'s/,/\\\\\\n/')"} ;;

@@ -29,6 +29,7 @@ enum Option {
     NAME("NAME", "a new alias"),
     PROCESS("NUMBER", "process list ID"),
     UID("UID", "recovery number or UID"),
+    FILE("FILE", "YAML or JSON file to apply; - for standard input"),
     TOPIC("COMMAND", "command to describe"),
     SHELL("bash|zsh", "shell to generate completion for"),
     OUTPUT("text|table|json", "default: table on a terminal, otherwise text"),

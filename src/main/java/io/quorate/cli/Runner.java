@@ -86,6 +86,8 @@ final class Runner {
             case "status" -> run(command, new StatusCommand(commandArguments, outputMode(), style)::run);
             case "timeline" ->
                 run(command, () -> new TimelineCommand(commandArguments, outputMode(), style).run(client()));
+            case "apply" -> run(command, () -> declarationCommands().apply(client()));
+            case "export" -> run(command, () -> declarationCommands().export(client()));
             case "whoami" -> run(command, () -> new WhoamiCommand(outputMode()).run(client()));
             case "tokens" ->
                 run(
@@ -147,6 +149,10 @@ final class Runner {
         } catch (IOException e) {
             throw new CommandFailedException("Cannot control the terminal (" + e.getMessage() + "); use top --once");
         }
+    }
+
+    private DeclarationCommands declarationCommands() {
+        return new DeclarationCommands(commandArguments, outputMode(), style, terminal);
     }
 
     private QuorateClient client() {

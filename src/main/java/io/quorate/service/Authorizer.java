@@ -88,6 +88,9 @@ public record Authorizer(FleetLookup fleet) {
             requireOperatorOfRecoveries(requester, acknowledge);
         } else if (change instanceof ClusterChange.SetDowntime downtime) {
             requireOnClusterId(requester, Role.OPERATOR, downtime.id());
+        } else if (change instanceof ClusterChange.ApplyDeclaration declaration) {
+            // The rules for the parts do not depend on the cluster's name.
+            declaration.clusters().forEach(edit -> edit.parts("").forEach(part -> require(requester, part)));
         } else if (change instanceof ClusterChange.SetPolicy policy) {
             requireOnClusterId(requester, Role.ADMIN, policy.id());
             if (selectsOtherHooksOrAccount(policy)) {
@@ -111,6 +114,8 @@ public record Authorizer(FleetLookup fleet) {
             return Optional.of(register.key());
         } else if (change instanceof MetadataChange.WithdrawCandidate withdraw) {
             return Optional.of(withdraw.key());
+        } else if (change instanceof MetadataChange.SetPermanentRule set) {
+            return Optional.of(set.key());
         } else if (change instanceof MetadataChange.PutTag put) {
             return Optional.of(put.key());
         } else if (change instanceof MetadataChange.DeleteTag delete) {

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 public record Changes(ReplicatedLog log, Authorizer authorizer) {
 
     /** Completes with the resulting state, or fails with {@link Rejected}. Takes effect once per request ID. */
-    CompletionStage<ReplicatedState> propose(Requester requester, Change change) {
+    public CompletionStage<ReplicatedState> propose(Requester requester, Change change) {
         return apply(requester, change).thenApply(Changes::stateOrThrow);
     }
 

@@ -31,16 +31,21 @@ public record Clusters(FleetLookup fleet, Changes changes, String keyPrefix, Con
     /** Sets the cluster's manual alias; an empty alias removes it. The cluster need not be known yet. */
     public CompletionStage<ReplicatedState> setAlias(Requester requester, String clusterName, String alias) {
         if (!alias.isEmpty()) {
-            requirePublishable(alias);
-            String aliasOwner =
-                    fleet.view().clusterByAlias(alias).map(ClusterView::name).orElse(clusterName);
-            if (!aliasOwner.equals(clusterName)) {
-                throw new Rejected(
-                        ProblemCode.REFUSED_BY_STATE,
-                        "The alias '" + alias + "' belongs to " + aliasOwner + "; change that cluster's alias first");
-            }
+            requireUsableAlias(clusterName, alias);
         }
         return changes.propose(requester, new MetadataChange.SetAliasOverride(clusterName, alias));
+    }
+
+    /** @throws Rejected if the alias is too long or belongs to another cluster */
+    public void requireUsableAlias(String clusterName, String alias) {
+        requirePublishable(alias);
+        String aliasOwner =
+                fleet.view().clusterByAlias(alias).map(ClusterView::name).orElse(clusterName);
+        if (!aliasOwner.equals(clusterName)) {
+            throw new Rejected(
+                    ProblemCode.REFUSED_BY_STATE,
+                    "The alias '" + alias + "' belongs to " + aliasOwner + "; change that cluster's alias first");
+        }
     }
 
     /**

@@ -11,9 +11,22 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /** Manages the tags of servers. A tag can also be set on a server that has not been discovered yet. */
 public record Tags(FleetLookup fleet, Changes changes) {
+
+    /** Describes a valid name; follows the word "expected" in an error message. */
+    public static final String NAME_RULE = "1 to 128 characters, excluding whitespace and = , ~ !";
+
+    public static final int MAX_VALUE_LENGTH = 1_024;
+
+    /** Excludes the characters that have a meaning in tag filters. */
+    private static final Pattern NAME = Pattern.compile("[^\\s=,~!]{1,128}");
+
+    public static boolean isValidName(String name) {
+        return NAME.matcher(name).matches();
+    }
 
     public SortedMap<String, String> of(InstanceKey key) {
         return fleet.state().metadata().tags().getOrDefault(key, Collections.emptySortedMap());

@@ -3,6 +3,8 @@ package io.quorate.statemachine;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.InstanceKey;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -134,6 +136,86 @@ public sealed interface ClusterChange extends Change {
         @Override
         public Transition applyTo(ReplicatedState state) {
             return updateCluster(state, id, entry -> entry.with(downtime));
+        }
+    }
+
+    /**
+     * Changes the aliases, policies, promotion rules and tags of several clusters, all or none. Refused if a cluster no
+     * longer exists, or if another cluster has got one of the aliases in the meantime.
+     */
+    record ApplyDeclaration(List<ClusterEdit> clusters) implements ClusterChange {
+
+        /**
+         * @param id identifies the cluster even if a failover is committed first
+         * @param alias empty to keep the alias
+         * @param settings as in {@link SetPolicy}; other settings are kept
+         */
+        public record ClusterEdit(
+                String id,
+                Optional<String> alias,
+                SortedMap<String, String> settings,
+                List<MetadataChange.SetPermanentRule> rules,
+                List<MetadataChange.WithdrawCandidate> withdrawnRules,
+                List<MetadataChange.PutTag> putTags,
+                List<MetadataChange.DeleteTag> deletedTags) {
+
+            public ClusterEdit {
+                settings = PersistentCollections.map(settings);
+                rules = List.copyOf(rules);
+                withdrawnRules = List.copyOf(withdrawnRules);
+                putTags = List.copyOf(putTags);
+                deletedTags = List.copyOf(deletedTags);
+            }
+
+            /** The single changes that make up this edit, for the cluster's current name. */
+            public List<Change> parts(String clusterName) {
+                List<Change> parts = new ArrayList<>();
+                alias.ifPresent(newAlias -> parts.add(new MetadataChange.SetAliasOverride(clusterName, newAlias)));
+                if (!settings.isEmpty()) {
+                    parts.add(new SetPolicy(id, /* replacesAll= */ false, settings));
+                }
+                parts.addAll(rules);
+                parts.addAll(withdrawnRules);
+                parts.addAll(putTags);
+                parts.addAll(deletedTags);
+                return parts;
+            }
+        }
+
+        public ApplyDeclaration {
+            clusters = List.copyOf(clusters);
+        }
+
+        @Override
+        public int format() {
+            return Formats.V5;
+        }
+
+        @Override
+        public Transition applyTo(ReplicatedState state) {
+            ReplicatedState result = state;
+            for (ClusterEdit edit : clusters) {
+                Optional<String> name = state.clusters().nameOf(edit.id());
+                if (name.isEmpty()) {
+                    return Transition.refused(state, "cluster ID " + edit.id() + " no longer exists");
+                }
+                if (edit.alias().isPresent()
+                        && isAliasOfAnother(result, edit.alias().get(), name.get())) {
+                    return Transition.refused(
+                            state, "the alias '" + edit.alias().get() + "' belongs to another cluster");
+                }
+                for (Change part : edit.parts(name.get())) {
+                    result = part.applyTo(result).state();
+                }
+            }
+            return Transition.done(result);
+        }
+
+        private static boolean isAliasOfAnother(ReplicatedState state, String alias, String clusterName) {
+            return state.metadata().aliasOverrides().entrySet().stream()
+                    .anyMatch(override -> override.getValue().equals(alias)
+                            && !override.getKey().equals(clusterName)
+                            && state.clusters().findByName(override.getKey()).isPresent());
         }
     }
 

@@ -18,8 +18,10 @@ public final class Formats {
 
     public static final int V4 = 4;
 
+    public static final int V5 = 5;
+
     /** The newest format that this build reads and writes. */
-    public static final int CURRENT = V4;
+    public static final int CURRENT = V5;
 
     private Formats() {}
 

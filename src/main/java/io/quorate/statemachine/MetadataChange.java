@@ -185,6 +185,26 @@ public sealed interface MetadataChange extends Change {
         }
     }
 
+    /**
+     * Sets a promotion rule that does not expire.
+     *
+     * @param rule empty to remove the rule
+     */
+    record SetPermanentRule(InstanceKey key, Optional<PromotionRule> rule) implements MetadataChange {
+        @Override
+        public int format() {
+            return Formats.V5;
+        }
+
+        @Override
+        public Transition applyTo(ReplicatedState state) {
+            SortedMap<InstanceKey, PromotionRule> rules = state.metadata().permanentRules();
+            return Transition.done(state.with(state.metadata()
+                    .withPermanentRules(rule.map(newRule -> ServerMetadata.plus(rules, key, newRule))
+                            .orElseGet(() -> ServerMetadata.minus(rules, key)))));
+        }
+    }
+
     /** Sets or replaces one tag; the value may be empty. */
     record PutTag(InstanceKey key, String name, String value) implements MetadataChange {
         @Override

@@ -1,5 +1,6 @@
 package io.quorate.statemachine;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.Annotations;
 import io.quorate.model.ClusterDowntime;
@@ -10,6 +11,7 @@ import io.quorate.model.PromotionRule;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -23,6 +25,8 @@ import org.pcollections.TreePMap;
  * @param nextMaintenanceId the ID of the next maintenance
  * @param hostnameOverrides the host name that replicas use for a server instead of its own name
  * @param aliasOverrides manual aliases by cluster name
+ * @param permanentRules promotion rules that do not expire. A rule in {@code candidates} overrides them until it
+ *     expires. Absent while empty, so that nodes without log format 5 can read the snapshot
  */
 public record ServerMetadata(
         SortedMap<InstanceKey, Downtime> downtimes,
@@ -31,7 +35,8 @@ public record ServerMetadata(
         SortedMap<InstanceKey, SortedMap<String, String>> tags,
         @JsonProperty("unresolved") SortedMap<InstanceKey, String> hostnameOverrides,
         SortedMap<String, String> aliasOverrides,
-        long nextMaintenanceId) {
+        long nextMaintenanceId,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) SortedMap<InstanceKey, PromotionRule> permanentRules) {
 
     /** A registered promotion rule and when it was last registered. */
     public record Candidate(PromotionRule rule, Instant registeredAt) {}
@@ -43,7 +48,8 @@ public record ServerMetadata(
             TreePMap.empty(),
             TreePMap.empty(),
             TreePMap.empty(),
-            1);
+            1,
+            TreePMap.empty());
 
     public ServerMetadata {
         downtimes = PersistentCollections.map(downtimes);
@@ -52,6 +58,7 @@ public record ServerMetadata(
         tags = PersistentCollections.map(tags);
         hostnameOverrides = PersistentCollections.map(hostnameOverrides);
         aliasOverrides = PersistentCollections.map(aliasOverrides);
+        permanentRules = PersistentCollections.map(Objects.requireNonNullElse(permanentRules, TreePMap.empty()));
     }
 
     static <K, V> SortedMap<K, V> plus(SortedMap<K, V> map, K key, V value) {
@@ -68,7 +75,9 @@ public record ServerMetadata(
                 Optional.ofNullable(downtimes.get(key)),
                 clusterDowntime,
                 Optional.ofNullable(maintenances.get(key)),
-                Optional.ofNullable(candidates.get(key)).map(Candidate::rule),
+                Optional.ofNullable(candidates.get(key))
+                        .map(Candidate::rule)
+                        .or(() -> Optional.ofNullable(permanentRules.get(key))),
                 tags.getOrDefault(key, TreePMap.empty()),
                 hostnameOverrides.getOrDefault(key, ""));
     }
@@ -79,6 +88,7 @@ public record ServerMetadata(
         MapDifference.collectChangedKeys(changedServers, before.downtimes, downtimes);
         MapDifference.collectChangedKeys(changedServers, before.maintenances, maintenances);
         MapDifference.collectChangedKeys(changedServers, before.candidates, candidates);
+        MapDifference.collectChangedKeys(changedServers, before.permanentRules, permanentRules);
         MapDifference.collectChangedKeys(changedServers, before.tags, tags);
         MapDifference.collectChangedKeys(changedServers, before.hostnameOverrides, hostnameOverrides);
         return changedServers;
@@ -86,32 +96,86 @@ public record ServerMetadata(
 
     ServerMetadata withDowntimes(SortedMap<InstanceKey, Downtime> newDowntimes) {
         return new ServerMetadata(
-                newDowntimes, maintenances, candidates, tags, hostnameOverrides, aliasOverrides, nextMaintenanceId);
+                newDowntimes,
+                maintenances,
+                candidates,
+                tags,
+                hostnameOverrides,
+                aliasOverrides,
+                nextMaintenanceId,
+                permanentRules);
     }
 
     ServerMetadata withMaintenances(SortedMap<InstanceKey, Maintenance> newMaintenances, long nextId) {
         return new ServerMetadata(
-                downtimes, newMaintenances, candidates, tags, hostnameOverrides, aliasOverrides, nextId);
+                downtimes,
+                newMaintenances,
+                candidates,
+                tags,
+                hostnameOverrides,
+                aliasOverrides,
+                nextId,
+                permanentRules);
     }
 
     ServerMetadata withCandidates(SortedMap<InstanceKey, Candidate> newCandidates) {
         return new ServerMetadata(
-                downtimes, maintenances, newCandidates, tags, hostnameOverrides, aliasOverrides, nextMaintenanceId);
+                downtimes,
+                maintenances,
+                newCandidates,
+                tags,
+                hostnameOverrides,
+                aliasOverrides,
+                nextMaintenanceId,
+                permanentRules);
+    }
+
+    ServerMetadata withPermanentRules(SortedMap<InstanceKey, PromotionRule> newRules) {
+        return new ServerMetadata(
+                downtimes,
+                maintenances,
+                candidates,
+                tags,
+                hostnameOverrides,
+                aliasOverrides,
+                nextMaintenanceId,
+                newRules);
     }
 
     ServerMetadata withTags(SortedMap<InstanceKey, SortedMap<String, String>> newTags) {
         return new ServerMetadata(
-                downtimes, maintenances, candidates, newTags, hostnameOverrides, aliasOverrides, nextMaintenanceId);
+                downtimes,
+                maintenances,
+                candidates,
+                newTags,
+                hostnameOverrides,
+                aliasOverrides,
+                nextMaintenanceId,
+                permanentRules);
     }
 
     ServerMetadata withHostnameOverrides(SortedMap<InstanceKey, String> newOverrides) {
         return new ServerMetadata(
-                downtimes, maintenances, candidates, tags, newOverrides, aliasOverrides, nextMaintenanceId);
+                downtimes,
+                maintenances,
+                candidates,
+                tags,
+                newOverrides,
+                aliasOverrides,
+                nextMaintenanceId,
+                permanentRules);
     }
 
     ServerMetadata withAliasOverrides(SortedMap<String, String> newOverrides) {
         return new ServerMetadata(
-                downtimes, maintenances, candidates, tags, hostnameOverrides, newOverrides, nextMaintenanceId);
+                downtimes,
+                maintenances,
+                candidates,
+                tags,
+                hostnameOverrides,
+                newOverrides,
+                nextMaintenanceId,
+                permanentRules);
     }
 
     /** Removes expired downtimes, maintenance locks and promotion rules. */
@@ -123,7 +187,8 @@ public record ServerMetadata(
                 tags,
                 hostnameOverrides,
                 aliasOverrides,
-                nextMaintenanceId);
+                nextMaintenanceId,
+                permanentRules);
     }
 
     private static <K, V> SortedMap<K, V> filtered(SortedMap<K, V> map, java.util.function.Predicate<V> shouldKeep) {

@@ -73,6 +73,7 @@ public final class StateCodec {
         names.put("unlock-servers", MetadataChange.UnlockServers.class);
         names.put("register-candidate", MetadataChange.RegisterCandidate.class);
         names.put("withdraw-candidate", MetadataChange.WithdrawCandidate.class);
+        names.put("set-permanent-rule", MetadataChange.SetPermanentRule.class);
         names.put("put-instance-tag", MetadataChange.PutTag.class);
         names.put("delete-instance-tag", MetadataChange.DeleteTag.class);
         names.put("register-hostname-unresolve", MetadataChange.SetHostnameOverride.class);
@@ -116,6 +117,7 @@ public final class StateCodec {
         names.put("review-cluster", ClusterChange.UpdateCluster.class);
         names.put("follow-cluster", ClusterChange.RenameCluster.class);
         names.put("retire-cluster", ClusterChange.RemoveCluster.class);
+        names.put("apply-declaration", ClusterChange.ApplyDeclaration.class);
         names.put("set-cluster-policy", ClusterChange.SetPolicy.class);
         names.put("set-cluster-downtime", ClusterChange.SetDowntime.class);
         return Collections.unmodifiableMap(names);

@@ -47,6 +47,7 @@ enum AuditAction {
             "remove the advertised host name", "deregister-hostname-unresolve", "DELETE v2/instances/advertised-host"),
     SET_POLICY("change the cluster's policy", "PUT v2/clusters/policy", "PATCH v2/clusters/policy"),
     REMOVE_POLICY("remove the cluster's policy", "DELETE v2/clusters/policy"),
+    APPLY_FILE("apply a file", "POST v2/declaration"),
     SET_POOL("set the members of the pool", "submit-pool-instances", "PUT v2/pools"),
     REMOVE_POOL("remove the pool", "DELETE v2/pools"),
     SET_HOST_ATTRIBUTE("set a host attribute", "host-attribute", "PUT v2/hosts/attributes"),

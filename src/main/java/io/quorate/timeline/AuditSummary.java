@@ -84,6 +84,9 @@ final class AuditSummary {
         if (request.isFailure()) {
             return failure(phrase, request.message());
         }
+        if (action == AuditAction.APPLY_FILE) {
+            return request.message();
+        }
         if (request.argument("count").equals(Optional.of("0"))) {
             return "Found no recovery to acknowledge";
         }

@@ -78,6 +78,8 @@ class RolesOnEveryRouteTest {
             Map.entry("PUT:instances/tags", "{'value':'v'}"),
             Map.entry("PUT:clusters/policy", "{'settings':{}}"),
             Map.entry("PATCH:clusters/policy", "{'settings':{}}"),
+            Map.entry(
+                    "POST:declaration", "{'file':'f','text':'clusters: [servers: {$FIRST: {promotionRule: prefer}}]'}"),
             Map.entry("PUT:clusters/alias", "{'alias':'shop2'}"),
             Map.entry("PUT:recoveries/acknowledgement", "{'comment':'c'}"),
             Map.entry("POST:acknowledgements", "{'comment':'c','cluster':'$FIRST'}"),

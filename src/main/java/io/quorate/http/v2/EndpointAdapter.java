@@ -7,6 +7,7 @@ import akka.http.javadsl.model.HttpMethod;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
+import io.quorate.api.v2.DeclarationDocuments.DeclarationRequest;
 import io.quorate.api.v2.DocumentCodec;
 import io.quorate.api.v2.ImportRequest;
 import io.quorate.http.ApiRequest;
@@ -24,6 +25,8 @@ import java.util.concurrent.CompletionStage;
 public final class EndpointAdapter {
 
     private static final int MAX_BODY_BYTES = 64 * 1024;
+    private static final Map<Class<?>, Integer> LARGER_BODY_LIMITS = Map.of(
+            ImportRequest.class, ImportRequest.MAX_BYTES, DeclarationRequest.class, DeclarationRequest.MAX_BYTES);
     private static final byte[] NO_BODY = new byte[0];
     private static final HttpHeader NO_CACHE_HEADER = RawHeader.create("Cache-Control", "no-cache");
 
@@ -113,7 +116,7 @@ public final class EndpointAdapter {
             RequestBodies.discard(request.http(), system);
             return CompletableFuture.completedFuture(NO_BODY);
         }
-        int limit = endpoint.requestType().get() == ImportRequest.class ? ImportRequest.MAX_BYTES : MAX_BODY_BYTES;
+        int limit = LARGER_BODY_LIMITS.getOrDefault(endpoint.requestType().get(), MAX_BODY_BYTES);
         return RequestBodies.read(request.http(), limit, system).thenApply(bytes -> bytes.toArray());
     }
 

@@ -5,6 +5,7 @@ import static io.quorate.service.backup.RestorePlan.filterEntries;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
+import io.quorate.model.PromotionRule;
 import io.quorate.operations.plan.gtid.ForgetErrant;
 import io.quorate.recovery.plan.IncompleteData;
 import io.quorate.statemachine.FleetChange;
@@ -17,6 +18,7 @@ import io.quorate.statemachine.ServerMetadata;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -82,6 +84,22 @@ record MetadataRestore(RestorePlan plan) {
                         maintenance.ends()));
                 plan.countRestored("maintenances", 1);
             }
+        }
+    }
+
+    /** @param isSupported whether every node supports log format 5 */
+    void addPermanentRules(boolean isSupported) {
+        Map<InstanceKey, PromotionRule> savedRules = plan.savedState.metadata().permanentRules();
+        if (isSupported) {
+            plan.reconcile(
+                    "permanentPromotionRules",
+                    savedRules,
+                    plan.currentState.metadata().permanentRules(),
+                    (key, rule) -> new MetadataChange.SetPermanentRule(key, Optional.of(rule)),
+                    key -> new MetadataChange.SetPermanentRule(key, Optional.empty()));
+        } else if (!savedRules.isEmpty()) {
+            plan.warn("Permanent promotion rules are not restored, because not every node supports log format 5;"
+                    + " finish the upgrade and restore again");
         }
     }
 

@@ -98,6 +98,7 @@ public record Restore(
             plan.warn("Automatic recoveries are disabled, as in the backup; enable-global-recoveries enables them");
         }
         metadata.addServerMetadata();
+        metadata.addPermanentRules(log.supports(Formats.V5));
         history.addLostServerDowntimes();
         if (log.supports(Formats.V3)) {
             history.addFences();

@@ -273,6 +273,16 @@ class RestoreTest {
     }
 
     @Test
+    void restoresPermanentRulesOnlyAfterTheFormatUpgradeIsComplete() {
+        apply(originalLog, new MetadataChange.SetPermanentRule(key("db2"), Optional.of(PromotionRule.PREFER)));
+        restoredLog.limitFormat(Formats.V4);
+        assertThat(restore(/* replaceExisting= */ false).restored()).doesNotContainKey("permanentPromotionRules");
+        restoredLog.limitFormat(Formats.V5);
+        restore(/* replaceExisting= */ false);
+        assertThat(restoredLog.state().metadata().permanentRules()).isEqualTo(Map.of(key("db2"), PromotionRule.PREFER));
+    }
+
+    @Test
     void aLargeStateIsSplitIntoChangesWithinTheLimit() {
         for (int i = 0; i < 8; i++) {
             apply(

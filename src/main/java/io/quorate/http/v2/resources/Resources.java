@@ -7,6 +7,7 @@ import io.quorate.http.v2.LiveEndpoints;
 import io.quorate.http.v2.SelfDescription;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Services;
+import io.quorate.service.declaration.Declarations;
 import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.Ports;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ public final class Resources {
                 .endpoints());
         endpoints.addAll(new ClusterDowntimeResource(fleet, services.downtimes()).endpoints());
         endpoints.addAll(new PolicyResource(fleet, services.clusters()).endpoints());
+        endpoints.addAll(new DeclarationResource(new Declarations(services)).endpoints());
         endpoints.addAll(new TagResource(fleet, services.tags()).endpoints());
         // Must precede RecoveryResource, whose recoveries/:uid would also match recoveries/settings.
         endpoints.addAll(

@@ -19,15 +19,11 @@ import io.quorate.service.Tags;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.regex.Pattern;
 
 /** Tags on servers. A tag can be set before its server is discovered. */
 record TagResource(FleetLookup fleet, Tags tags) {
 
     private static final QueryParameter VALUE = QueryParameter.text("value", "Only tags with this value.");
-
-    /** Excludes the characters that have a meaning in tag filters. */
-    private static final Pattern NAME = Pattern.compile("[^\\s=,~!]{1,128}");
 
     List<Endpoint> endpoints() {
         String path = "instances/:instance/tags";
@@ -83,12 +79,13 @@ record TagResource(FleetLookup fleet, Tags tags) {
 
     private CompletionStage<Reply> put(Call call) {
         String name = call.path("tag");
-        if (!NAME.matcher(name).matches()) {
-            throw Rejected.invalidParameter("tag", name, "1 to 128 characters, excluding whitespace and = , ~ !");
+        if (!Tags.isValidName(name)) {
+            throw Rejected.invalidParameter("tag", name, Tags.NAME_RULE);
         }
         String value = call.body(TagRequest.class).value().strip();
-        if (value.length() > 1_024) {
-            throw Rejected.invalidField("value", "has " + value.length() + " characters; expected at most 1024");
+        if (value.length() > Tags.MAX_VALUE_LENGTH) {
+            throw Rejected.invalidField(
+                    "value", "has " + value.length() + " characters; expected at most " + Tags.MAX_VALUE_LENGTH);
         }
         return fleet.resolveKey(call.path("instance")).thenCompose(key -> {
             call.requireUnchanged(tag(key, name));

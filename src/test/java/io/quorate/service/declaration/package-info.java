@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.service.declaration;
+
+import org.jspecify.annotations.NullMarked;
