@@ -9,6 +9,7 @@ import java.util.TreeMap;
 /**
  * The input of the hooks that replace a server's data with a donor's. It is passed in environment variables.
  *
+ * @param uid the same for every attempt of one copy
  * @param maxBandwidth in MiB per second; 0 for no limit
  */
 public record DataCopy(String uid, InstanceKey target, InstanceKey donor, int maxBandwidth) implements HookValues {
@@ -21,6 +22,7 @@ public record DataCopy(String uid, InstanceKey target, InstanceKey donor, int ma
     @Override
     public SortedMap<String, String> environment() {
         return new TreeMap<>(Map.of(
+                "QUORATE_COPY_ID", uid,
                 "QUORATE_TARGET_HOST", target.host(),
                 "QUORATE_TARGET_PORT", String.valueOf(target.port()),
                 "QUORATE_DONOR_HOST", donor.host(),

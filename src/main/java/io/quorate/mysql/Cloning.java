@@ -48,6 +48,9 @@ public interface Cloning {
      */
     Optional<CloneStatus> status() throws ServerException;
 
+    /** How much of the running or most recent clone has arrived, from 0 to 100. The server estimates the total. */
+    int percentCopied() throws ServerException;
+
     /**
      * A row of {@code performance_schema.clone_status}.
      *

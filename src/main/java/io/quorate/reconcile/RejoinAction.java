@@ -1,5 +1,6 @@
 package io.quorate.reconcile;
 
+import io.quorate.policy.ClusterPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerStatus;
 import io.quorate.operations.plan.Operation;
@@ -56,6 +57,9 @@ final class RejoinAction {
      */
     private static final Duration STARTUP_PERIOD = Duration.ofSeconds(30);
 
+    /** For this long after the server's status changed, such a rejoin is also retried if durability is managed. */
+    private static final Duration RECONNECT_PERIOD = Duration.ofMinutes(1);
+
     private final RecoveryServices services;
     private final ServerRepair.RejoinServer repair;
     private final ServerStatus status;
@@ -110,7 +114,7 @@ final class RejoinAction {
         if (report instanceof OperationReport.Refused refused
                 && REFUSALS_FIXED_BY_CLONE.contains(refused.refusal().code())
                 && copy.isPresent()) {
-            announceClone(refused.refusal());
+            announceClone(copy.get(), refused.refusal());
             if (!now().isBefore(repair.deadline())) {
                 return;
             }
@@ -124,32 +128,30 @@ final class RejoinAction {
      * data is deleted if an operator has just turned cloning off.
      */
     private Optional<Operation> allowedCopy() {
-        RecoveryPolicy.RejoinMode mode = services.policies()
-                .of(status.primary().toString())
-                .recovery()
-                .lostServers()
-                .rejoinMode();
-        return switch (mode) {
+        return switch (policy().recovery().lostServers().rejoinMode()) {
             case NEVER, ATTACH -> Optional.empty();
             case CLONE -> Optional.of(new Rejoin(key, status.primary(), /* isCloned= */ true));
-            case REBUILD ->
-                Optional.of(new Rebuild(
-                        key,
-                        status.primary(),
-                        new CopyOptions(/* mayErase= */ true, /* isExportOptional= */ false, 0)));
+            case REBUILD -> Optional.of(new Rebuild(key, status.primary(), CopyOptions.automatic(0)));
         };
+    }
+
+    private ClusterPolicy policy() {
+        return services.policies().of(status.primary().toString());
     }
 
     /**
      * Records in the recovery's timeline that the server will be overwritten by a clone. No data is deleted before that
      * entry is committed. The entry also warns operators in time that mysqld may need a manual start.
      */
-    private void announceClone(Refusal refusal) {
+    private void announceClone(Operation copy, Refusal refusal) {
         if (memory.cloneAnnouncedRecoveryUid.equals(status.recoveryUid())) {
             return;
         }
-        String message = "All data on " + key + " will be replaced by a clone, because " + refusal.reason()
-                + ". If mysqld has no supervisor process, start it after it shuts down";
+        String message = copy instanceof Rebuild
+                ? key + " will be erased and rebuilt once its errant transactions are exported, because "
+                        + refusal.reason()
+                : "All data on " + key + " will be replaced by a clone, because " + refusal.reason()
+                        + ". If mysqld has no supervisor process, start it after it shuts down";
         LOG.warn("{}", message);
         recordSteps(List.of(new RecordSteps.Step(now(), message)));
         memory.cloneAnnouncedRecoveryUid = status.recoveryUid();
@@ -175,7 +177,11 @@ final class RejoinAction {
 
     private boolean isTemporary(RefusalCode code) {
         boolean isStarting = now().isBefore(nodeStartedAt.plus(STARTUP_PERIOD));
-        return TEMPORARY_REFUSALS.contains(code) || (code == RefusalCode.NO_SUITABLE_SERVER && isStarting);
+        // Managed durability restarts I/O threads, so the only other replica may have been stopped for a moment.
+        boolean mayBeReconnecting = policy().recovery().durability().isManaged()
+                && now().isBefore(status.since().plus(RECONNECT_PERIOD));
+        return TEMPORARY_REFUSALS.contains(code)
+                || (code == RefusalCode.NO_SUITABLE_SERVER && (isStarting || mayBeReconnecting));
     }
 
     private void storeOutcome(List<RecordSteps.Step> steps, Optional<String> failureReason) {

@@ -1,159 +1,238 @@
 package io.quorate.app;
 
+import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.model.Acknowledgers;
+import io.quorate.model.DurabilityPolicy;
 import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.operations.plan.move.PendingCopy.Phase;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
-import io.quorate.sandbox.TestServers;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Adds and rebuilds replicas with the clone plugin of MySQL 8.4. */
+/** Adds and rebuilds replicas with the clone plugin of MySQL 8.4, and with the shipped hook for MariaDB. */
 class ProvisioningIT {
 
-    private static final String[] GRANTS = {
-        "GRANT BACKUP_ADMIN, CLONE_ADMIN, REFERENCES ON *.* TO quorate@'%'",
-        "GRANT INSERT ON mysql.plugin TO quorate@'%'"
-    };
+    private static final Map<String, ?> LOSSLESS =
+            Map.of("InstancePollSeconds", 1, "Durability", "lossless", "AutomaticRejoin", "rebuild");
 
     @TempDir
-    Path exports;
+    Path folder;
 
-    private FailoverFixture start(int replicaCount, String onReturn) {
+    private Optional<CopyHosts> openHosts = Optional.empty();
+    private Optional<FailoverFixture> openFixture = Optional.empty();
+
+    private FailoverFixture start(ServerDistribution distribution, int replicaCount, Map<String, ?> settings) {
+        openHosts = Optional.of(new CopyHosts(distribution, folder));
         FailoverFixture fixture = FailoverFixture.start(
-                ServerDistribution.MYSQL_8_4,
-                builder -> builder.replicas(replicaCount),
-                Map.of("ErrantTransactionsDirectory", exports.toString(), "AutomaticRejoin", onReturn));
-        fixture.primary().execute(GRANTS);
+                distribution, builder -> builder.replicas(replicaCount), hosts().settings(settings));
+        openFixture = Optional.of(fixture);
+        CopyHosts.grant(fixture.primary());
         fixture.awaitMoreRows(1);
         fixture.servers().awaitCaughtUp(Duration.ofMinutes(1));
+        hosts().supervise(fixture.servers().servers());
         return fixture;
     }
 
-    @Test
-    void anEmptyServerBecomesAReplicaButAServerWithDataIsLeftAlone() {
-        try (FailoverFixture fixture = start(1, "never");
-                SandboxServer added =
-                        TestServers.sandbox(ServerDistribution.MYSQL_8_4).start(ServerDistribution.MYSQL_8_4)) {
-            String path = "add-replica/" + fixture.primary().key() + "/127.0.0.1/" + added.port() + "?bandwidth=50";
-            assertRefused(fixture, path, "GRANT REFERENCES");
-            added.execute(GRANTS);
-            added.execute("CREATE DATABASE precious");
-            assertRefused(fixture, path, "precious");
-            added.execute("DROP DATABASE precious");
-            assertThat(fixture.operator().command(path + "&dryRun=true").toString())
-                    .contains("clone " + fixture.server("replica1").key());
+    private CopyHosts hosts() {
+        return openHosts.orElseThrow();
+    }
 
-            copy(fixture, path, added);
-
-            assertThat(added.replication().source()).contains(fixture.primary().key());
-            assertThat(added.reportsReadOnly()).isTrue();
-            fixture.awaitHealthy(fixture.primary(), 2);
+    @AfterEach
+    void stop() {
+        try {
+            openHosts.ifPresent(CopyHosts::close);
+        } finally {
+            openFixture.ifPresent(FailoverFixture::close);
         }
     }
 
-    @Test
-    void aRebuildNeedsAConfirmationAndACompleteExportOrAnOverride() throws IOException {
-        try (FailoverFixture fixture = start(2, "never")) {
-            SandboxServer broken = fixture.server("replica2");
-            String path = "rebuild/127.0.0.1/" + broken.port();
-            assertRefused(fixture, path + "?erase=true", "stop-replica");
-            broken.replication().stop();
-            broken.execute("SET GLOBAL super_read_only = 0", "CREATE DATABASE purged_db", "FLUSH BINARY LOGS");
-            String currentLog = broken.queryOne("SHOW BINARY LOG STATUS").orElseThrow();
-            broken.execute("PURGE BINARY LOGS TO '" + currentLog + "'", "CREATE DATABASE errant_db");
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MARIADB_10_11"})
+    void anEmptyServerJoinsALosslessClusterButAServerWithDataIsLeftAlone(ServerDistribution distribution) {
+        FailoverFixture fixture = start(distribution, 1, LOSSLESS);
+        SandboxServer donor = fixture.server("replica1");
+        SandboxServer added = hosts().startEmptyServer();
+        awaitAcknowledgers(fixture, fixture.primary(), List.of(donor));
+        String path = "add-replica/" + fixture.primary().key() + "/127.0.0.1/" + added.port();
+        added.execute("CREATE DATABASE precious");
+        assertRefused(fixture, path, "precious");
+        added.execute("DROP DATABASE precious");
 
-            assertRefused(fixture, path, "--erase");
-            assertRefused(fixture, path + "?erase=true", "--discard-errant");
-            assertThat(broken.queryOne("SHOW DATABASES LIKE 'purged_db'")).isPresent();
+        fixture.operator().command(path);
 
-            copy(fixture, path + "?erase=true&discardErrant=true", broken);
+        assertThat(lastCopy(fixture, added).donor()).isEqualTo(donor.key());
+        assertThat(added.reportsReadOnly()).isTrue();
+        awaitAcknowledgers(fixture, fixture.primary(), List.of(donor, added));
+        assertSameRows(fixture, added, fixture.primary());
+    }
 
-            assertThat(broken.queryOne("SHOW DATABASES LIKE '%\\_db'")).isEmpty();
-            assertThat(exportedScripts())
-                    .isNotEmpty()
-                    .allSatisfy(script -> assertThat(script).contains("CREATE DATABASE errant_db", "NOT EXPORTED"));
-            fixture.awaitHealthy(fixture.primary(), 2);
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MARIADB_10_11"})
+    @Tag("long")
+    void aRebuildNeedsAConfirmationAndACompleteExportOrAnOverride(ServerDistribution distribution) throws IOException {
+        FailoverFixture fixture = start(distribution, 2, Map.of());
+        SandboxServer broken = fixture.server("replica2");
+        String path = "rebuild/127.0.0.1/" + broken.port();
+        assertRefused(fixture, path + "?erase=true", "stop-replica");
+        broken.replication().stop();
+        if (!distribution.isMariaDb()) {
+            broken.execute("SET GLOBAL super_read_only = 0");
         }
+        broken.execute("CREATE DATABASE purged_db", "FLUSH BINARY LOGS");
+        String currentLog = broken.queryOne(distribution.isMariaDb() ? "SHOW MASTER STATUS" : "SHOW BINARY LOG STATUS")
+                .orElseThrow();
+        awaitThat("the first binary log is purged").untilAsserted(() -> {
+            broken.execute("PURGE BINARY LOGS TO '" + currentLog + "'");
+            assertThat(broken.queryOne("SHOW BINARY LOGS")).contains(currentLog);
+        });
+        broken.execute("CREATE DATABASE errant_db");
+
+        assertRefused(fixture, path, "--erase");
+        assertRefused(fixture, path + "?erase=true", "--discard-errant");
+        assertThat(broken.queryOne("SHOW DATABASES LIKE 'purged_db'")).isPresent();
+
+        fixture.operator().command(path + "?erase=true&discardErrant=true");
+
+        assertThat(broken.queryOne("SHOW DATABASES LIKE '%\\_db'")).isEmpty();
+        assertThat(hosts().exports())
+                .isNotEmpty()
+                .allSatisfy(file -> assertThat(readExport(file)).contains("CREATE DATABASE errant_db"));
+        assertSameRows(fixture, broken, fixture.primary());
     }
 
     @Test
     @Tag("long")
-    void aFormerPrimaryWithErrantTransactionsIsExportedAndRebuiltAutomatically() throws IOException {
-        try (FailoverFixture fixture = start(2, "rebuild")) {
-            SandboxServer former = fixture.primary();
-            fixture.load().stop();
+    void aServerIsNotAttachedIfTheHookCopiesNothing() {
+        FailoverFixture fixture = start(ServerDistribution.MARIADB_10_11, 1, Map.of("CopyProcesses", List.of("true")));
+        SandboxServer added = hosts().startEmptyServer();
+
+        assertRefused(
+                fixture, "add-replica/" + fixture.primary().key() + "/127.0.0.1/" + added.port(), "lacks transactions");
+
+        assertThat(added.replication().source()).isEmpty();
+        assertThat(pendingCopy(fixture, added).map(PendingCopy::phase)).contains(Phase.FAILED);
+    }
+
+    /** With its replicas disconnected, the primary logs a commit that no other server receives. */
+    @ParameterizedTest
+    @CsvSource({"MYSQL_8_4,false", "MYSQL_8_4,true", "MARIADB_10_11,false", "MARIADB_10_11,true"})
+    @Tag("long")
+    void aFormerPrimaryWithAnUnacknowledgedCommitIsExportedAndRebuilt(ServerDistribution distribution, boolean hangs)
+            throws IOException {
+        FailoverFixture fixture = start(distribution, 2, LOSSLESS);
+        SandboxServer former = fixture.primary();
+        List<SandboxServer> replicas = fixture.servers().replicas();
+        awaitAcknowledgers(fixture, former, replicas);
+        fixture.load().stop();
+        former.execute("CREATE TABLE app.notes (text VARCHAR(20) PRIMARY KEY)");
+        fixture.servers().awaitCaughtUp(Duration.ofMinutes(1));
+        replicas.forEach(FailoverFixture::stopIoThread);
+        CompletableFuture<Void> commit =
+                CompletableFuture.runAsync(() -> former.execute("INSERT INTO app.notes VALUES ('unacknowledged')"));
+        awaitThat("the commit waits").until(() -> fixture.member(former)
+                .instance()
+                .filter(server -> server.semiSync().waitingCommits() > 0)
+                .isPresent());
+        if (hangs) {
+            former.pause();
+        } else {
             former.kill();
-            SandboxServer promoted =
-                    fixture.server(fixture.awaitRecovery().successor().orElseThrow());
-            fixture.operator().command("begin-maintenance/127.0.0.1/" + former.port() + "/test/test");
-            former.start();
-            FailoverFixture.awaitThat("the former primary is read-only").until(former::reportsReadOnly);
-            FailoverFixture.awaitThat("the fence lets root write an errant transaction")
-                    .ignoreExceptions()
-                    .untilAsserted(() -> former.execute(
-                            "SET GLOBAL super_read_only = 0", "CREATE DATABASE IF NOT EXISTS errant_db"));
-            fixture.operator().command("end-maintenance/127.0.0.1/" + former.port());
-
-            FailoverFixture.awaitThat("the clone has shut the server down").until(() -> !former.isRunning());
-            former.start();
-
-            fixture.awaitHealthy(promoted, 2);
-            assertThat(former.queryOne("SHOW DATABASES LIKE 'errant_db'")).isEmpty();
-            assertThat(exportedScripts())
-                    .singleElement()
-                    .asString()
-                    .contains("errant_db")
-                    .doesNotContain("NOT EXPORTED");
         }
+        replicas.forEach(replica -> replica.replication().start());
+        SandboxServer promoted =
+                fixture.server(fixture.awaitRecovery().successor().orElseThrow());
+
+        if (hangs) {
+            former.resume();
+        } else {
+            former.start();
+        }
+
+        awaitThat("the rebuild has ended").until(() -> tags(fixture, former).containsKey(PendingCopy.FINISHED_TAG));
+        assertThat(commit).isCompletedExceptionally();
+        assertThat(former.queryOne("SELECT text FROM app.notes")).isEmpty();
+        assertThat(hosts().exports()).singleElement().satisfies(file -> {
+            assertThat(lastCopy(fixture, former).export()).startsWith(file.toString());
+            assertThat(readExport(file)).contains("notes").doesNotContain("NOT EXPORTED");
+        });
+        awaitAcknowledgers(
+                fixture,
+                promoted,
+                fixture.servers().servers().stream()
+                        .filter(server -> !server.equals(promoted))
+                        .toList());
+        assertSameRows(fixture, former, promoted);
     }
 
-    @Test
+    /** The bandwidth limit makes the copy last long enough for the node to be stopped in its middle. */
+    @ParameterizedTest
+    @CsvSource({"MYSQL_8_4,8", "MARIADB_10_11,4"})
     @Tag("long")
-    void aRestartedNodeFinishesTheRebuild() {
-        try (FailoverFixture fixture = start(2, "never")) {
-            SandboxServer broken = fixture.server("replica2");
-            broken.replication().stop();
-            var unused = CompletableFuture.supplyAsync(
-                    () -> fixture.operator().read("rebuild/127.0.0.1/" + broken.port() + "?erase=true"));
-            FailoverFixture.awaitThat("the clone has shut the server down").until(() -> !broken.isRunning());
+    void aRestartedNodeFinishesTheRebuild(ServerDistribution distribution, int bandwidth) {
+        FailoverFixture fixture = start(distribution, 2, Map.of("InstancePollSeconds", 1));
+        SandboxServer broken = fixture.server("replica2");
+        broken.replication().stop();
+        var unused = CompletableFuture.supplyAsync(() ->
+                fixture.operator().read("rebuild/127.0.0.1/" + broken.port() + "?erase=true&bandwidth=" + bandwidth));
+        awaitThat("the copy is under way").until(() -> pendingCopy(fixture, broken)
+                .filter(copy -> copy.phase() == Phase.HOOKS || copy.percent() > 0)
+                .isPresent());
 
-            fixture.node().restart();
-            assertThat(tags(fixture, broken)).containsKey(PendingCopy.TAG);
-            broken.start();
+        fixture.node().restart();
 
-            fixture.awaitLogged(broken.key() + " has its copy and replicates");
-            assertThat(tags(fixture, broken)).doesNotContainKey(PendingCopy.TAG);
-            fixture.awaitHealthy(fixture.primary(), 2);
-        }
+        assertThat(pendingCopy(fixture, broken)).isPresent();
+        awaitThat("the rebuild has ended").untilAsserted(() -> assertThat(pendingCopy(fixture, broken))
+                .isEmpty());
+        assertThat(lastCopy(fixture, broken).request().options().maxBandwidth()).isEqualTo(bandwidth);
+        fixture.awaitHealthy(fixture.primary(), 2);
+        assertSameRows(fixture, broken, fixture.primary());
     }
 
     private static Map<String, String> tags(FailoverFixture fixture, SandboxServer server) {
         return fixture.node().readModel().state().metadata().tags().getOrDefault(server.key(), new TreeMap<>());
     }
 
-    /** No supervisor process restarts a sandbox server after the clone, so the test does. */
-    private static void copy(FailoverFixture fixture, String path, SandboxServer server) {
-        CompletableFuture<JsonNode> response =
-                CompletableFuture.supplyAsync(() -> fixture.operator().command(path));
-        FailoverFixture.awaitThat("the clone has shut the server down")
-                .until(() -> response.isDone() || !server.isRunning());
-        assertThat(response).isNotDone();
-        server.start();
-        response.join();
+    private static Optional<PendingCopy> pendingCopy(FailoverFixture fixture, SandboxServer server) {
+        return PendingCopy.inTags(tags(fixture, server));
+    }
+
+    private static PendingCopy lastCopy(FailoverFixture fixture, SandboxServer server) {
+        return PendingCopy.parse(tags(fixture, server).getOrDefault(PendingCopy.FINISHED_TAG, ""))
+                .orElseThrow();
+    }
+
+    private static void awaitAcknowledgers(
+            FailoverFixture fixture, SandboxServer primary, List<SandboxServer> replicas) {
+        awaitThat(replicas + " acknowledge the commits of " + primary).untilAsserted(() -> {
+            assertThat(Acknowledgers.inTags(tags(fixture, primary)))
+                    .contains(Acknowledgers.of(
+                            replicas.stream().map(SandboxServer::key).toList(), 1));
+            assertThat(fixture.member(primary).instance().map(DurabilityPolicy::enforcedCount))
+                    .contains(1);
+            assertThat(replicas).allSatisfy(replica -> assertThat(fixture.member(replica)
+                            .instance()
+                            .map(server -> server.semiSync().replicaActive()))
+                    .contains(true));
+        });
     }
 
     private static void assertRefused(FailoverFixture fixture, String path, String expectedText) {
@@ -162,13 +241,21 @@ class ProvisioningIT {
         assertThat(response.path("Message").asText()).contains(expectedText);
     }
 
-    private List<String> exportedScripts() throws IOException {
-        List<String> scripts = new ArrayList<>();
-        try (Stream<Path> files = Files.list(exports)) {
-            for (Path file : files.toList()) {
-                scripts.add(Files.readString(file));
-            }
-        }
-        return scripts;
+    private static void assertSameRows(FailoverFixture fixture, SandboxServer replica, SandboxServer source) {
+        fixture.load().stop();
+        assertThat(replica.replication().source()).contains(source.key());
+        String table = source.queryOne("SELECT table_name FROM information_schema.tables"
+                        + " WHERE table_schema = 'app' AND table_name <> 'notes'")
+                .orElseThrow();
+        String checksum = "CHECKSUM TABLE app." + table;
+        awaitThat("the replica has the source's rows")
+                .untilAsserted(() -> assertThat(replica.queryColumn(checksum, "Checksum"))
+                        .isPresent()
+                        .isEqualTo(source.queryColumn(checksum, "Checksum")));
+    }
+
+    /** MariaDB's export is a binary log, in which statements and table names are plain text. */
+    private static String readExport(Path file) throws IOException {
+        return Files.readString(file, StandardCharsets.ISO_8859_1);
     }
 }

@@ -32,9 +32,9 @@ record ConfiguredCopyHooks(RecoveryServices services, LiveConfiguration configur
     }
 
     @Override
-    public Optional<String> run(Provisioning operation, InstanceKey donor) {
+    public Optional<String> run(Provisioning operation, InstanceKey donor, String copyId) {
         DataCopy copy = new DataCopy(
-                OperationSetup.newUid(services.tasks().random()),
+                copyId,
                 operation.server(),
                 donor,
                 operation.options().maxBandwidth());

@@ -76,7 +76,7 @@ final class OperationSetup {
                 services.hookExecutor());
     }
 
-    static String newUid(RandomGenerator random) {
+    private static String newUid(RandomGenerator random) {
         return new UUID(random.nextLong(), random.nextLong()).toString();
     }
 }

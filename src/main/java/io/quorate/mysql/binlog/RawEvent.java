@@ -1,5 +1,7 @@
 package io.quorate.mysql.binlog;
 
+import io.quorate.model.gtid.MariaDbGtid;
+import java.util.Optional;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -16,12 +18,14 @@ public final class RawEvent {
 
     private static final int HEADER_BYTES = 19;
     private static final int TYPE_OFFSET = 4;
+    private static final int SERVER_ID_OFFSET = 5;
     private static final int SIZE_OFFSET = 9;
     private static final int END_POSITION_OFFSET = 13;
     private static final int FLAGS_OFFSET = 17;
     private static final int SUPPRESS_USE_FLAG = 8;
 
     private static final int ARTIFICIAL_FLAG = 0x20;
+    private static final int MARIADB_GTID_TYPE = 162;
     private static final int CHECKSUM_BYTES = 4;
 
     private final byte[] bytes;
@@ -85,6 +89,17 @@ public final class RawEvent {
                 .limit(bytes.length - (hasChecksum ? CHECKSUM_BYTES : 0))
                 .slice()
                 .order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    /** Empty unless this is MariaDB's GTID event, whose body starts with the sequence number and the domain. */
+    public Optional<MariaDbGtid> mariaDbGtid() {
+        if (type() != MARIADB_GTID_TYPE) {
+            return Optional.empty();
+        }
+        return Optional.of(new MariaDbGtid(
+                Integer.toUnsignedLong(body().getInt(Long.BYTES)),
+                Integer.toUnsignedLong(buffer().getInt(SERVER_ID_OFFSET)),
+                body().getLong(0)));
     }
 
     /** Writes the event as it is stored in its file. */

@@ -33,6 +33,10 @@ final class JdbcCloning implements Cloning {
             + " begin_time < NOW() - INTERVAL (SELECT variable_value FROM performance_schema.global_status"
             + " WHERE variable_name = 'Uptime') SECOND AS is_older_than_server FROM performance_schema.clone_status";
 
+    /** NULL until the server has an estimate. */
+    private static final String PERCENT_COPIED =
+            "SELECT LEAST(100, 100 * SUM(data) DIV NULLIF(SUM(estimate), 0)) FROM performance_schema.clone_progress";
+
     /**
      * Lists the tables whose rows a clone omits. InnoDB is excluded because it is cloned, and the other excluded
      * engines keep no rows on the server's disk.
@@ -194,6 +198,14 @@ final class JdbcCloning implements Cloning {
                 throw e;
             }
         });
+    }
+
+    @Override
+    public int percentCopied() throws ServerException {
+        return calls.call(session -> firstColumn(session.query(PERCENT_COPIED)).stream()
+                .findFirst()
+                .map(Integer::parseInt)
+                .orElse(0));
     }
 
     private static CloneStatus toStatus(Row row) {

@@ -50,8 +50,13 @@ public final class PlanExecutor {
      * @param listener receives each step as it ends, on any thread; must not block or throw
      */
     public PlanReport run(Plan plan, StepGuard guard, Consumer<StepReport> listener) {
+        return run(plan, guard, listener, HookCopier.NONE);
+    }
+
+    /** Runs a plan that may replace a server's data with hooks. */
+    public PlanReport run(Plan plan, StepGuard guard, Consumer<StepReport> listener, HookCopier hookCopier) {
         ServerStepsRun.Context context = new ServerStepsRun.Context(
-                connections, tasks, timeouts, guard, listener, results.forNextPlan(), stateStore);
+                connections, tasks, timeouts, guard, listener, results.forNextPlan(), stateStore, hookCopier);
         PlanReport report = runStages(plan, context);
         List<ServerSteps> remainingSteps = plan.finallySteps().stream()
                 .filter(steps -> !haveAllStepsSucceeded(steps, report))

@@ -41,7 +41,8 @@ final class ServerStepsRun {
             StepGuard guard,
             Consumer<StepReport> listener,
             StepResults results,
-            StepStateStore stateStore) {}
+            StepStateStore stateStore,
+            HookCopier hookCopier) {}
 
     ServerStepsRun(ServerSteps serverSteps, Context context) {
         this.serverSteps = serverSteps;

@@ -40,6 +40,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     private final Tasks tasks;
     private final StepResults results;
     private final StepStateStore stateStore;
+    private final HookCopier hookCopier;
     private final Supplier<Optional<String>> guard;
     private final Supplier<Optional<String>> reasonToStopWaiting;
     private boolean wasRejectedByGuard;
@@ -61,6 +62,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
         this.tasks = context.tasks();
         this.results = context.results();
         this.stateStore = context.stateStore();
+        this.hookCopier = context.hookCopier();
     }
 
     /** Whether the guard stopped the call. */
@@ -474,6 +476,11 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     public Call cloneInstance(CloneStep.CloneInstance step) {
         return () ->
                 new CloneRunner(connection, tasks, CloneRunner.RESTART_TIMEOUT).cloneFrom(step.donor(), step.timeout());
+    }
+
+    @Override
+    public Call runCopyHooks(CloneStep.RunCopyHooks step) {
+        return () -> hookCopier.copy(step.donor());
     }
 
     @Override

@@ -252,6 +252,11 @@ final class StepSql implements Step.Visitor<List<String>> {
     }
 
     @Override
+    public List<String> runCopyHooks(CloneStep.RunCopyHooks step) {
+        return List.of();
+    }
+
+    @Override
     public List<String> setSlavePosFromBinlog(BinlogStep.SetSlavePosFromBinlog step) {
         return List.of(Statements.setReplicaPosition("<per domain, the later of gtid_slave_pos and gtid_binlog_pos>"));
     }

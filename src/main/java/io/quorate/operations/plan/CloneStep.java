@@ -3,7 +3,7 @@ package io.quorate.operations.plan;
 import io.quorate.model.InstanceKey;
 import java.time.Duration;
 
-/** A step in using the clone plugin to replace a server's data. */
+/** A step in replacing a server's data with a copy of a donor. */
 public sealed interface CloneStep extends Step {
 
     /**
@@ -23,20 +23,39 @@ public sealed interface CloneStep extends Step {
         }
     }
 
+    /** The step that deletes the server's data. */
+    sealed interface ReplaceData extends CloneStep {
+
+        InstanceKey donor();
+
+        /** Copying terabytes takes hours. */
+        @Override
+        default Duration timeout() {
+            return Duration.ofDays(2);
+        }
+    }
+
+    /** Runs the {@code CopyProcesses} hooks, and checks that the server then has the donor's transactions. */
+    record RunCopyHooks(InstanceKey key, InstanceKey donor) implements ReplaceData {
+        @Override
+        public String describe() {
+            return "DELETE ALL ITS DATA and copy " + donor + " with the CopyProcesses hooks";
+        }
+
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.runCopyHooks(this);
+        }
+    }
+
     /**
      * Replaces all data of the server with a clone of the donor. Completes when the server has restarted and is
      * read-only. If no supervisor process restarts mysqld after the clone, an operator must start it.
      */
-    record CloneInstance(InstanceKey key, InstanceKey donor) implements CloneStep {
+    record CloneInstance(InstanceKey key, InstanceKey donor) implements ReplaceData {
         @Override
         public String describe() {
             return "DELETE ALL ITS DATA, clone " + donor + ", and restart";
-        }
-
-        /** Cloning terabytes takes hours. */
-        @Override
-        public Duration timeout() {
-            return Duration.ofDays(2);
         }
 
         @Override

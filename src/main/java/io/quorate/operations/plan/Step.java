@@ -129,6 +129,8 @@ public sealed interface Step
         T prepareCloneDonor(CloneStep.PrepareCloneDonor step);
 
         T cloneInstance(CloneStep.CloneInstance step);
+
+        T runCopyHooks(CloneStep.RunCopyHooks step);
     }
 
     /** The steps used to move a replica by Pseudo-GTID. */

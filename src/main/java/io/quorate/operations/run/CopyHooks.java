@@ -14,13 +14,17 @@ public interface CopyHooks {
         }
 
         @Override
-        public Optional<String> run(Provisioning operation, InstanceKey donor) {
+        public Optional<String> run(Provisioning operation, InstanceKey donor, String copyId) {
             return Optional.of("CopyProcesses is empty");
         }
     };
 
     boolean areConfigured(Provisioning operation);
 
-    /** Blocks until the hooks have ended. Returns why they failed; empty on success. */
-    Optional<String> run(Provisioning operation, InstanceKey donor);
+    /**
+     * Blocks until the hooks have ended. Returns why they failed; empty on success.
+     *
+     * @param copyId the same for every attempt of one copy
+     */
+    Optional<String> run(Provisioning operation, InstanceKey donor, String copyId);
 }

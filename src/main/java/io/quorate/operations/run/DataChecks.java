@@ -36,18 +36,17 @@ final class DataChecks {
         this.tasks = tasks;
     }
 
-    /** @param hookDonors the donor of each server whose data hooks replace before the plan runs */
-    Optional<Refusal> refusal(Plan plan, Map<InstanceKey, InstanceKey> hookDonors) {
+    Optional<Refusal> refusal(Plan plan) {
         List<Step> steps = plan.stages().stream()
                 .flatMap(stage -> stage.stepsPerServer().stream())
                 .flatMap(serverSteps -> serverSteps.steps().stream())
                 .toList();
-        Map<InstanceKey, InstanceKey> donors = new HashMap<>(hookDonors);
+        Map<InstanceKey, InstanceKey> donors = new HashMap<>();
         for (Step step : steps) {
             Optional<Refusal> refusal = Optional.empty();
-            if (step instanceof CloneStep.CloneInstance clone) {
-                donors.put(step.key(), clone.donor());
-                refusal = checkEngines(clone.donor());
+            if (step instanceof CloneStep.ReplaceData copy) {
+                donors.put(step.key(), copy.donor());
+                refusal = step instanceof CloneStep.CloneInstance ? checkEngines(copy.donor()) : Optional.empty();
             } else if (step instanceof Step.ChangeSource change
                     && change.position().isEmpty()) {
                 refusal = checkSameServerId(change, donors.getOrDefault(step.key(), step.key()));

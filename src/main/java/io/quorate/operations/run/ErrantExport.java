@@ -1,5 +1,7 @@
 package io.quorate.operations.run;
 
+import io.quorate.model.gtid.MariaDbGtid;
+import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.TransactionScript;
@@ -52,25 +54,31 @@ public record ErrantExport(InstanceKey server, BinaryLogs logs) {
     /**
      * For MariaDB: copies the binary logs, from the last file that starts with no errant transaction, to one file for
      * {@code mariadb-binlog}.
+     *
+     * @param errant the last errant transaction of each domain and server ID
      */
-    Result writeBinaryLog(Path directory, GtidSet sourceExecuted) throws IOException, ServerException {
+    Result writeBinaryLog(Path directory, MariaDbGtidSet errant, GtidSet sourceExecuted)
+            throws IOException, ServerException {
         List<BinaryLogFile> files = logs.list();
         if (files.isEmpty()) {
             throw new IOException(server + " has no binary logs");
         }
         int first = files.size();
-        GtidSet missing;
+        GtidSet purged;
         do {
             String name = files.get(--first).name();
             GtidSet previous = logs.previousGtids(name).orElseThrow(() -> new IOException(name + " has no GTID list"));
-            missing = UnreplicatedTransactions.of(previous, sourceExecuted);
-        } while (first > 0 && !missing.isEmpty());
+            purged = UnreplicatedTransactions.of(previous, sourceExecuted);
+        } while (first > 0 && !purged.isEmpty());
+        // Without log_slave_updates, a replicated transaction is in the GTID position but in no binary log.
+        List<MariaDbGtid> unseen = new ArrayList<>(errant.lastGtids());
         Path file = createFile(directory, ".binlog");
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
             out.write(MAGIC);
-            logs.replay(BinlogCoordinates.binary(files.get(first).name(), 4), event -> {
+            logs.replay(BinlogCoordinates.binary(files.get(first).name(), MAGIC.length), event -> {
                 try {
                     event.writeUnlessArtificial(out);
+                    event.mariaDbGtid().ifPresent(unseen::remove);
                     return true;
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
@@ -81,7 +89,7 @@ public record ErrantExport(InstanceKey server, BinaryLogs logs) {
         }
         sync(file);
         sync(directory);
-        return new Result(file, missing);
+        return new Result(file, MariaDbGtidSet.of(unseen).union(purged));
     }
 
     private Path createFile(Path directory, String suffix) throws IOException {

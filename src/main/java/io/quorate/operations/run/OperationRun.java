@@ -1,5 +1,6 @@
 package io.quorate.operations.run;
 
+import io.quorate.operations.executor.HookCopier;
 import io.quorate.concurrent.Deadline;
 import io.quorate.concurrent.Tasks;
 import io.quorate.model.ClusterScope;
@@ -60,6 +61,7 @@ final class OperationRun {
     private final ServerLocks locks;
     private final ServerConnections connections;
     private final RequestDeduplicator deduplicator;
+    private final CopyTracker copyTracker;
     private volatile boolean hasEnded;
 
     /**
@@ -83,6 +85,7 @@ final class OperationRun {
         this.connections = new ServerConnections(services.gateways());
         this.deduplicator =
                 new RequestDeduplicator(new RequestRegistry(services.log(), tasks, services.node()), request, tasks);
+        this.copyTracker = new CopyTracker(operation, services, leaderAndShutdownGuard.and(locks));
     }
 
     /** Blocks until the operation has ended and its locks are released. */
@@ -94,6 +97,7 @@ final class OperationRun {
             return report;
         } finally {
             hasEnded = true;
+            copyTracker.stop();
         }
     }
 
@@ -121,19 +125,19 @@ final class OperationRun {
             if (lockRefusal.isPresent()) {
                 return refused(lockRefusal.get());
             }
-            Optional<Refusal> incompleteCopy = operation instanceof AttachAfterCopy attach
-                    ? pendingCopies().checkComplete(attach)
-                    : Optional.empty();
-            if (incompleteCopy.isPresent()) {
-                return refused(incompleteCopy.get());
+            Optional<Refusal> resumptionRefusal = copyTracker.checkResumption();
+            if (resumptionRefusal.isPresent()) {
+                return refused(resumptionRefusal.get());
             }
             Topology probedTopology = probe(knownTopology, scope);
-            return plan(probedTopology, scope)
+            OperationReport report = plan(probedTopology, scope)
                     .fold(
                             ready -> request.isDryRun()
                                     ? preview(ready, probedTopology, scope)
                                     : execute(ready, probedTopology, scope),
                             this::refused);
+            copyTracker.recordOutcome(report);
+            return report;
         } catch (RuntimeException e) {
             LOG.error("operation failed [operation={}]", operation.describe(), e);
             return new OperationReport.InterruptedRun(
@@ -231,27 +235,22 @@ final class OperationRun {
     }
 
     private PlanningResult checkData(PlanningResult.Ready ready, Topology probedTopology) {
-        Optional<CopyPreparation> copy = copyPreparation(probedTopology);
-        Map<InstanceKey, InstanceKey> hookDonors =
-                copy.map(CopyPreparation::hookDonors).orElse(Map.of());
-        Optional<Refusal> refusal = copy.flatMap(CopyPreparation::check)
-                .or(() -> new DataChecks(probedTopology, connections, tasks).refusal(ready.plan(), hookDonors));
+        Optional<Refusal> refusal = copyPreparation(ready, probedTopology)
+                .flatMap(CopyPreparation::check)
+                .or(() -> new DataChecks(probedTopology, connections, tasks).refusal(ready.plan()));
         return refusal.isPresent() ? refusal.get() : ready;
     }
 
-    private PendingCopies pendingCopies() {
-        return new PendingCopies(services, connections);
-    }
-
-    private Optional<CopyPreparation> copyPreparation(Topology probedTopology) {
+    private Optional<CopyPreparation> copyPreparation(PlanningResult.Ready ready, Topology probedTopology) {
         return operation instanceof Provisioning provisioning
                 ? Optional.of(new CopyPreparation(
                         provisioning,
-                        provisioning.donorForHooks(probedTopology),
+                        CopyPreparation.copyStep(ready.plan()),
+                        probedTopology,
+                        new DataProtection(provisioning, probedTopology, failoverStartTime(), services, connections),
+                        services,
                         connections,
-                        pendingCopies(),
-                        services.copyHooks(),
-                        services.exportDirectory().get()))
+                        copyTracker))
                 : Optional.empty();
     }
 
@@ -291,7 +290,7 @@ final class OperationRun {
                         "repeat the dry run"));
             }
         }
-        Optional<CopyPreparation> copy = copyPreparation(probedTopology);
+        Optional<CopyPreparation> copy = copyPreparation(ready, probedTopology);
         Optional<Refusal> unprepared = copy.flatMap(CopyPreparation::run);
         if (unprepared.isPresent()) {
             return refused(unprepared.get());
@@ -299,18 +298,13 @@ final class OperationRun {
         LOG.info("operation begins [operation={}]", operation.describe());
         StepGuard guard =
                 leaderAndShutdownGuard.and(locks).and(new RunningRecoveryGuard(services.log(), probedTopology));
-        Optional<String> copyFailure = copy.flatMap(preparation -> preparation.runHooks(guard));
-        if (copyFailure.isPresent()) {
-            return new OperationReport.InterruptedRun(operation, operation.describe() + ": " + copyFailure.get());
-        }
         ReturnToService returnToService = new ReturnToService(services.log(), tasks);
         returnToService.releaseFences(ready.plan(), operation);
         PlanReport report = new PlanExecutor(connections, tasks, new TagStateStore(services, probedTopology))
-                .run(ready.plan(), guard, this::onStep);
+                .run(ready.plan(), guard, this::onStep, copy.isPresent() ? copy.get()::runHooks : HookCopier.NONE);
         OperationReport.FinishedRun finishedRun =
                 new OperationReport.FinishedRun(operation, ready.prediction(), report);
         new ClusterAliasMover(services).moveAliasIfJoined(finishedRun);
-        pendingCopies().removeIfSettled(ready.plan(), finishedRun);
         returnToService.recordRejoinIfSuccessful(finishedRun);
         notifyRoleSwap(finishedRun, probedTopology);
         return finishedRun;
@@ -319,6 +313,7 @@ final class OperationRun {
     private void onStep(StepReport step) {
         LOG.info("operation [{}] {}", operation.name(), step.describe());
         request.requestId().ifPresent(id -> shared.progress().add(id, step));
+        copyTracker.onStep(step);
     }
 
     /**

@@ -1,42 +1,78 @@
 package io.quorate.reconcile.plan;
 
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.Topology;
+import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.move.AttachAfterCopy;
 import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.operations.plan.move.RepeatCopy;
+import io.quorate.recovery.plan.RecoveryPolicy.RejoinMode;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Finishes an {@code add-replica} or {@code rebuild} that an earlier leader began. */
-record FinishCopy(InstanceKey server, PendingCopy copy) implements AttachAfterCopy {
+/** Finishes an {@code add-replica} or {@code rebuild} that a change of leader or a recovery has interrupted. */
+final class FinishCopy {
 
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+
+    private FinishCopy() {}
 
     /** The operation that began the copy holds the server's lock for as long as that operation runs. */
     static Optional<ServerRepair> nextRepair(ServerFacts facts, String tag) {
+        if (facts.isInMaintenance() || facts.latestValidObservation().isEmpty()) {
+            return Optional.empty();
+        }
         InstanceKey key = facts.key();
         return PendingCopy.parse(tag)
-                .filter(copy -> copy.phase() != PendingCopy.Phase.HOOKS)
-                .filter(copy -> !facts.isInMaintenance()
-                        && facts.latestValidObservation().isPresent())
-                .map(copy -> new ServerRepair.RunOperation(
-                        new FinishCopy(key, copy),
+                .flatMap(copy -> source(facts, copy.request()).flatMap(source -> nextOperation(facts, copy, source)))
+                .map(operation -> new ServerRepair.RunOperation(
+                        operation,
                         "interrupted copy",
                         RETRY_DELAY,
                         new ServerRepair.LogMessages(
-                                key + " has its copy and replicates from " + copy.below(),
+                                key + " has its copy and replicates",
                                 /* logsSuccessAsWarning= */ false,
-                                "The copy to " + key + " cannot be finished",
-                                key + " has its copy but could not be attached; run rejoin"),
+                                "The copy to " + key + " is not finished",
+                                "The copy to " + key + " could not be finished"),
                         Optional.empty()));
     }
 
-    @Override
-    public String name() {
-        return "finish-copy";
+    private static Optional<Operation> nextOperation(ServerFacts facts, PendingCopy copy, InstanceKey source) {
+        return switch (copy.phase()) {
+            case CLONING, RESTARTING, ATTACHING -> Optional.of(new AttachAfterCopy(facts.key(), source, copy));
+            case HOOKS, RETRYING ->
+                mayEraseAgain(facts, copy, source)
+                        ? Optional.of(new RepeatCopy(facts.key(), source, copy))
+                        : Optional.empty();
+            case FAILED, DONE -> Optional.empty();
+        };
     }
 
-    @Override
-    public String describe() {
-        return "attach the copied server " + server + " below " + copy.below();
+    private static boolean mayEraseAgain(ServerFacts facts, PendingCopy copy, InstanceKey source) {
+        return !facts.areRecoveriesDisabled()
+                && (!copy.request().options().isAutomatic()
+                        || facts.clusters()
+                                .topologyOf(source)
+                                .filter(cluster -> facts.policy(cluster).lostServers().rejoinMode() == RejoinMode.REBUILD)
+                                .isPresent());
+    }
+
+    /** The intended source, or the primary that has replaced it. Empty while that server cannot serve a replica. */
+    private static Optional<InstanceKey> source(ServerFacts facts, PendingCopy.Request request) {
+        InstanceKey inCluster = facts.statuses()
+                .of(request.below())
+                .filter(ServerStatus::isLeftBehind)
+                .map(ServerStatus::primary)
+                .orElse(request.below());
+        Optional<InstanceKey> source = request.followsPrimary()
+                ? facts.clusters().topologyOf(inCluster).flatMap(Topology::primary).map(Member::key)
+                : Optional.of(inCluster);
+        return source.filter(key -> !key.equals(facts.key()))
+                .flatMap(facts::reachableInstance)
+                .filter(server -> !server.isReadOnly() || server.isReplicating())
+                .map(Instance::key);
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.service.catalog;
 
+import io.quorate.model.InstanceKey;
 import static io.quorate.service.catalog.OperationKind.kind;
 import static io.quorate.service.catalog.OperationOption.flag;
 import static io.quorate.service.catalog.OperationOption.matching;
@@ -81,6 +82,8 @@ public final class OperationCatalog {
             flag("discardErrant").withDefault(false);
     private static final OperationOption<Integer> BANDWIDTH =
             number("bandwidth").withDefault(0);
+    private static final OperationOption<Optional<InstanceKey>> DONOR = new OperationOption<>(
+            "donor", "text", text -> InstanceKey.parse(text).map(Optional::of), Optional.of(Optional.empty()));
     private static final OperationOption<Boolean> RESTART = flag("isRestart").withDefault(false);
     private static final OperationOption<Boolean> FORCED = flag("isForced").withDefault(false);
     private static final OperationOption<Boolean> READ_ONLY = flag("readOnly");
@@ -114,19 +117,21 @@ public final class OperationCatalog {
                     .withV1Command("rejoin/", "Instance %s rejoined"),
             kind(
                             "add-replica server below",
-                            "Fills a new server with a clone and makes it a replica",
+                            "Fills a new server with a copy of a donor and makes it a replica",
                             args -> new AddReplica(args.key(), args.target(), copyOptions(args)),
                             ERASE,
                             DISCARD_ERRANT,
-                            BANDWIDTH)
+                            BANDWIDTH,
+                            DONOR)
                     .withV1Command("add-replica", "Instance %s added as a replica of %s"),
             kind(
                             "rebuild server below",
-                            "Replaces a server's data with a clone and makes it replicate again",
+                            "Replaces a server's data with a copy of a donor and makes it replicate again",
                             args -> new Rebuild(args.key(), args.target(), copyOptions(args)),
                             ERASE,
                             DISCARD_ERRANT,
-                            BANDWIDTH)
+                            BANDWIDTH,
+                            DONOR)
                     .withV1Command("rebuild", "Instance %s rebuilt below %s")
                     .withV1Command("rebuild/", "Instance %s rebuilt"),
             kind(
@@ -373,7 +378,7 @@ public final class OperationCatalog {
     private OperationCatalog() {}
 
     private static CopyOptions copyOptions(OperationKind.Arguments args) {
-        return new CopyOptions(args.get(ERASE), args.get(DISCARD_ERRANT), args.get(BANDWIDTH));
+        return new CopyOptions(args.get(ERASE), args.get(DISCARD_ERRANT), args.get(BANDWIDTH), args.get(DONOR), /* isAutomatic= */ false);
     }
 
     public static OperationKind named(String name) {

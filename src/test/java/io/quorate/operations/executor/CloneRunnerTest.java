@@ -116,6 +116,11 @@ class CloneRunnerTest {
         }
 
         @Override
+        public int percentCopied() {
+            throw new UnsupportedOperationException("the progress is read on another connection");
+        }
+
+        @Override
         public void prepareRecipient() {}
 
         @Override

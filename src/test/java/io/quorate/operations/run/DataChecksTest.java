@@ -14,7 +14,6 @@ import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.move.Relocate;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -32,7 +31,7 @@ class DataChecksTest {
         PlanningResult.Ready ready =
                 (PlanningResult.Ready) MOVE.plan(new PlanContext(topology, OperationPolicy.DEFAULTS, Topologies.NOW));
         try (ServerConnections connections = new ServerConnections(FakeServers.of(topology))) {
-            return new DataChecks(topology, connections, new ManualTasks()).refusal(ready.plan(), Map.of());
+            return new DataChecks(topology, connections, new ManualTasks()).refusal(ready.plan());
         }
     }
 

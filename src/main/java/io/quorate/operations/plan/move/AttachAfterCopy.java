@@ -2,7 +2,6 @@ package io.quorate.operations.plan.move;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.OperationScope;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
@@ -10,33 +9,39 @@ import java.util.List;
 import java.util.Optional;
 
 /** The rest of an interrupted {@link Provisioning}. Deletes no data, and runs only once the copy is complete. */
-public interface AttachAfterCopy extends Operation {
-
-    InstanceKey server();
-
-    PendingCopy copy();
+public record AttachAfterCopy(InstanceKey server, InstanceKey below, PendingCopy copy) implements ResumedCopy {
 
     @Override
-    default List<InstanceKey> namedServers() {
+    public String name() {
+        return "finish-copy";
+    }
+
+    @Override
+    public String describe() {
+        return "attach the copied server " + server + " below " + below;
+    }
+
+    @Override
+    public List<InstanceKey> namedServers() {
         return rejoin().namedServers();
     }
 
     @Override
-    default Optional<InstanceKey> rejoiningServer() {
-        return Optional.of(server());
+    public Optional<InstanceKey> rejoiningServer() {
+        return Optional.of(server);
     }
 
     @Override
-    default OperationScope scope(Topology knownTopology) {
+    public OperationScope scope(Topology knownTopology) {
         return rejoin().scope(knownTopology);
     }
 
     @Override
-    default PlanningResult plan(PlanContext planContext) {
+    public PlanningResult plan(PlanContext planContext) {
         return new CloneRejoin(rejoin(), Optional.empty()).planAttachOnly(planContext);
     }
 
     private Rejoin rejoin() {
-        return new Rejoin(server(), copy().below(), /* isCloned= */ true);
+        return new Rejoin(server, below, /* isCloned= */ true);
     }
 }

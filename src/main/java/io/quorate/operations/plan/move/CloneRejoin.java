@@ -1,5 +1,6 @@
 package io.quorate.operations.plan.move;
 
+import java.time.Duration;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -30,10 +31,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Plans a {@link Rejoin} that first replaces all data of the rejoining server with MySQL's clone plugin. The successor
- * is the rejoining server's new source. The preferred donor is a replica of the successor, because a replica
- * serves no writes; the fallback is the successor itself. Everything that can be checked is checked before the clone,
- * because a clone cannot be undone.
+ * Plans a {@link Rejoin} that first replaces all data of the rejoining server with a copy of a {@link DonorChoice donor}.
+ * The successor is the rejoining server's new source. Everything that can be checked is checked before the copy, because
+ * a copy cannot be undone.
  *
  * @param options present for a {@link Provisioning}
  */
@@ -41,54 +41,29 @@ record CloneRejoin(Rejoin rejoin, Optional<CopyOptions> options) {
 
     private static final String RESTORE_REMEDY = "restore it from a backup";
 
+    private static final Duration READ_ONLY_TIMEOUT = Duration.ofSeconds(5);
+
     /** Whether hooks copy the data, because the server has no clone plugin. */
-    boolean usesHooks(Topology topology) {
-        return options.isPresent()
-                && topology.member(rejoin.server())
-                        .flatMap(Member::instance)
-                        .map(Instance::version)
-                        .filter(version -> version.isMariaDb() || !version.isAtLeast(8, 0, 17))
-                        .isPresent();
+    private boolean usesHooks(RejoinServers pair) {
+        ServerVersion version = pair.rejoiningServer().version();
+        return options.isPresent() && (version.isMariaDb() || !version.isAtLeast(8, 0, 17));
     }
 
     /** A physical backup can be restored only to the same release series. */
-    private Optional<String> mismatch(Topology topology, ServerVersion recipient, ServerVersion donor) {
-        if (!usesHooks(topology)) {
-            return versionMismatch(recipient, donor);
-        }
+    private static Optional<String> seriesMismatch(ServerVersion recipient, ServerVersion donor) {
         return recipient.series().equals(donor.series())
                 ? Optional.empty()
                 : Optional.of(recipient + " cannot use a backup of " + donor + ", which is another release series");
     }
 
-    Optional<Instance> donor(Topology topology) {
-        Optional<ServerVersion> version =
-                topology.member(rejoin.server()).flatMap(Member::instance).map(Instance::version);
-        return Stream.concat(
-                        topology.replicasOf(rejoin.below()).stream().filter(CloneRejoin::isExactCopyOfSource),
-                        topology.member(rejoin.below()).stream())
-                .filter(Member::isLastCheckValid)
-                .flatMap(member -> member.instance().stream())
-                .filter(instance -> !instance.key().equals(rejoin.server()))
-                .filter(instance -> version.filter(
-                                recipientVersion -> mismatch(topology, recipientVersion, instance.version())
-                                        .isEmpty())
-                        .isPresent())
-                .findFirst();
-    }
-
-    /**
-     * Whether the replica is a suitable donor: it applies all of its source's transactions without delay, and has no
-     * errant transactions. A multi-source replica is unsuitable, because a clone copies all of its channels.
-     */
-    private static boolean isExactCopyOfSource(Member replica) {
-        return replica.instance()
-                .filter(instance -> !instance.gtid().hasErrant() && !ClusterScope.isMultiSource(instance))
-                .flatMap(Instance::channel)
-                .filter(ReplicationChannel::isReplicating)
-                .filter(channel ->
-                        !channel.isFiltered() && channel.configuredDelay().isZero())
-                .isPresent();
+    private Checked<Instance> donor(RejoinServers pair, PlanContext planContext) {
+        ServerVersion version = pair.rejoiningServer().version();
+        return new DonorChoice(
+                        pair.rejoiningServer(),
+                        pair.successor(),
+                        planContext,
+                        other -> usesHooks(pair) ? seriesMismatch(version, other) : versionMismatch(version, other))
+                .choose(options.flatMap(CopyOptions::donor));
     }
 
     /**
@@ -110,16 +85,15 @@ record CloneRejoin(Rejoin rejoin, Optional<CopyOptions> options) {
     }
 
     PlanningResult plan(Checked<RejoinServers> pair, PlanContext planContext) {
-        return pair.check(
-                        servers -> usesHooks(planContext.topology()) ? Optional.empty() : checkCloneSupported(servers))
+        return pair.check(servers -> usesHooks(servers) ? Optional.empty() : checkCloneSupported(servers))
                 .check(this::checkReadOnly)
                 .check(this::checkRelayLogs)
                 .check(servers -> checkNoReplicas(planContext))
                 .check(servers -> checkSingleSource(servers, planContext))
                 .check(this::checkSuccessorUpToDate)
-                .check(servers -> checkDonorAvailable(servers, planContext))
-                .check(servers -> checkReplicationAccountKnown(servers, planContext))
-                .plan(servers -> buildPlan(servers, planContext));
+                .plan(servers -> donor(servers, planContext)
+                        .check(donor -> checkReplicationAccountKnown(servers, planContext))
+                        .plan(donor -> buildPlan(servers, donor, planContext)));
     }
 
     /**
@@ -130,7 +104,10 @@ record CloneRejoin(Rejoin rejoin, Optional<CopyOptions> options) {
         return rejoin.checkPair(planContext.requireReachable(rejoin.server()), planContext)
                 .check(servers -> checkNoReplicas(planContext))
                 .check(this::checkSuccessorUpToDate)
-                .check(Rejoin::checkNoErrantTransactions)
+                // A running replica can be ahead of its source's probe. The plan compares the two once it has stopped.
+                .check(servers -> isReceivingFromSuccessor(servers)
+                        ? Optional.empty()
+                        : Rejoin.checkNoErrantTransactions(servers))
                 .check(servers -> checkReplicationAccountKnown(servers, planContext))
                 .plan(servers -> new PlanningResult.Ready(
                         new Plan(attachStages(servers, servers.rejoiningServer(), planContext)),
@@ -144,12 +121,40 @@ record CloneRejoin(Rejoin rejoin, Optional<CopyOptions> options) {
                         RefusalCode.CANNOT_REPLICATE,
                         pair.rejoiningServer().key() + " is "
                                 + pair.rejoiningServer().version() + ", which has no clone plugin",
-                        RESTORE_REMEDY));
+                        "use rebuild with a CopyProcesses hook, or " + RESTORE_REMEDY));
+    }
+
+    private static boolean isReceivingFromSuccessor(RejoinServers pair) {
+        return pair.rejoiningServer()
+                .channel()
+                .filter(channel -> channel.ioThread().isRunning()
+                        && channel.source().equals(pair.successor().key()))
+                .isPresent();
     }
 
     /** An export reads only binary logs, so it cannot save transactions that are only in the relay logs. */
     private Optional<Refusal> checkRelayLogs(RejoinServers pair) {
-        return options.filter(given -> !given.isExportOptional()).flatMap(given -> Rejoin.checkNoRelayLogLoss(pair));
+        if (options.filter(given -> !given.isExportOptional()).isEmpty() || isReceivingFromSuccessor(pair)) {
+            return Optional.empty();
+        }
+        Instance server = pair.rejoiningServer();
+        return server.channel()
+                .flatMap(ReplicationChannel::retrievedGtids)
+                .flatMap(received -> server.gtid().executed().map(received::subtract))
+                .flatMap(unapplied -> notOnSuccessor(unapplied, pair))
+                .map(missing -> new Refusal(
+                        RefusalCode.ERRANT_TRANSACTIONS,
+                        "the relay logs of " + server.key() + " hold transactions that " + rejoin.below()
+                                + " lacks, and relay logs cannot be exported: " + missing.toLine(),
+                        "save them with mysqlbinlog, then repeat the command with --discard-errant"));
+    }
+
+    private static Optional<GtidSet> notOnSuccessor(GtidSet gtids, RejoinServers pair) {
+        return pair.successor()
+                .gtid()
+                .executed()
+                .map(executed -> UnreplicatedTransactions.of(gtids, executed))
+                .filter(missing -> !missing.isEmpty());
     }
 
     /** A server that must be empty may be writable, as a new installation is. */
@@ -201,20 +206,6 @@ record CloneRejoin(Rejoin rejoin, Optional<CopyOptions> options) {
                         "specify the primary as the target"));
     }
 
-    private Optional<Refusal> checkDonorAvailable(RejoinServers pair, PlanContext planContext) {
-        return donor(planContext.topology()).isPresent()
-                ? Optional.empty()
-                : Optional.of(new Refusal(
-                        RefusalCode.NO_SUITABLE_SERVER,
-                        "no clone donor is available for " + rejoin.server() + ": "
-                                + mismatch(
-                                                planContext.topology(),
-                                                pair.rejoiningServer().version(),
-                                                pair.successor().version())
-                                        .orElse("no server with this data is reachable"),
-                        RESTORE_REMEDY));
-    }
-
     /**
      * Refuses if no replication account will be available after the clone, which deletes the account stored on the
      * rejoining server.
@@ -230,24 +221,26 @@ record CloneRejoin(Rejoin rejoin, Optional<CopyOptions> options) {
                         "set ReplicationCredentialsQuery"));
     }
 
-    private PlanningResult buildPlan(RejoinServers pair, PlanContext planContext) {
+    private PlanningResult buildPlan(RejoinServers pair, Instance donor, PlanContext planContext) {
         InstanceKey server = rejoin.server();
-        Instance donor = donor(planContext.topology()).orElseThrow();
         List<Step> steps = new ArrayList<>();
-        steps.add(new CloneStep.PrepareCloneDonor(server, donor.key()));
-        Replica.of(pair.rejoiningServer()).value().map(Replica::stopStep).ifPresent(steps::add);
-        steps.add(new CloneStep.CloneInstance(server, donor.key()));
-        List<Stage> stages = new ArrayList<>();
-        List<String> risks = risks(pair);
-        if (usesHooks(planContext.topology())) {
-            risks.add(0, "before these steps, the CopyProcesses hooks replace its data with a copy of " + donor.key());
-        } else {
-            stages.add(Stage.of("Replace all data of " + server, new ServerSteps(server, FailurePolicy.ABORT, steps)));
-            risks.add("if mysqld has no supervisor process, start " + server + " manually after the clone");
+        if (!usesHooks(pair)) {
+            steps.add(new CloneStep.PrepareCloneDonor(server, donor.key()));
         }
+        if (!pair.rejoiningServer().isReadOnly()) {
+            steps.add(new Step.SetReadOnly(
+                    server, true, /* superReadOnly= */ false, READ_ONLY_TIMEOUT, /* isForced= */ false));
+        }
+        Replica.of(pair.rejoiningServer()).value().map(Replica::stopStep).ifPresent(steps::add);
+        steps.add(
+                usesHooks(pair)
+                        ? new CloneStep.RunCopyHooks(server, donor.key())
+                        : new CloneStep.CloneInstance(server, donor.key()));
+        List<Stage> stages = new ArrayList<>();
+        stages.add(Stage.of("Replace all data of " + server, new ServerSteps(server, FailurePolicy.ABORT, steps)));
         stages.addAll(attachStages(pair, donor, planContext));
         return new PlanningResult.Ready(
-                new Plan(stages), Prediction.of(server, rejoin.below()).withRisks(risks));
+                new Plan(stages), Prediction.of(server, rejoin.below()).withRisks(risks(pair, donor)));
     }
 
     private List<Stage> attachStages(RejoinServers pair, Instance donor, PlanContext planContext) {
@@ -263,17 +256,14 @@ record CloneRejoin(Rejoin rejoin, Optional<CopyOptions> options) {
         return rejoin.stages(afterClone, channel, accountSource, planContext);
     }
 
-    private List<String> risks(RejoinServers pair) {
+    private List<String> risks(RejoinServers pair, Instance donor) {
         InstanceKey server = rejoin.server();
         List<String> risks = new ArrayList<>();
         risks.add("ALL DATA on " + server + " is permanently deleted");
         Optional<GtidSet> serverExecuted = pair.rejoiningServer().gtid().executed();
         Optional<GtidSet> successorExecuted = pair.successor().gtid().executed();
         if (options.isPresent()) {
-            risks.add(
-                    options.get().mayErase()
-                            ? "its errant transactions, if any, are first exported to ErrantTransactionsDirectory"
-                            : "it has no databases; its accounts are replaced by the donor's");
+            risks.addAll(provisioningRisks(pair, donor, options.get()));
         } else if (serverExecuted.isPresent() && successorExecuted.isPresent()) {
             GtidSet errant = UnreplicatedTransactions.of(serverExecuted.get(), successorExecuted.get());
             risks.add(
@@ -282,8 +272,33 @@ record CloneRejoin(Rejoin rejoin, Optional<CopyOptions> options) {
                             : "no other server has its transactions " + errant.toLine() + "; export-transactions "
                                     + server + " saves them");
         }
+        if (!usesHooks(pair)) {
+            risks.add("if mysqld has no supervisor process, start " + server + " manually after the clone");
+        }
         risks.add("it restarts writable unless its configuration file sets read_only = ON, and is set read-only as"
                 + " soon as it is reachable");
+        return risks;
+    }
+
+    private static List<String> provisioningRisks(RejoinServers pair, Instance donor, CopyOptions options) {
+        List<String> risks = new ArrayList<>();
+        if (options.mayErase()) {
+            pair.rejoiningServer()
+                    .gtid()
+                    .executed()
+                    .flatMap(executed -> notOnSuccessor(executed, pair))
+                    .ifPresent(errant -> risks.add("its errant transactions " + errant.toLine()
+                            + " are first exported to ErrantTransactionsDirectory on the leader"
+                            + (options.isExportOptional() ? ", and are LOST if that fails" : "")));
+        } else {
+            risks.add("it has no databases; its accounts are replaced by the donor's");
+        }
+        if (!donor.isReadOnly()) {
+            risks.add("the donor " + donor.key() + " accepts writes, and the copy can slow them down");
+        }
+        if (pair.rejoiningServer().semiSync().replicaActive()) {
+            risks.add("it stops acknowledging commits, which then wait if too few semi-sync replicas remain");
+        }
         return risks;
     }
 }

@@ -1,16 +1,26 @@
 package io.quorate.operations.plan.move;
 
+import io.quorate.model.InstanceKey;
+import java.util.Optional;
+
 /**
- * The operator's choices for a {@link Provisioning}.
+ * The choices for a {@link Provisioning}.
  *
  * @param mayErase whether the server may hold data, which is then deleted
  * @param isExportOptional whether to continue if the server's errant transactions cannot be exported
  * @param maxBandwidth the limit of the copy in MiB per second; 0 keeps the server's own setting
+ * @param donor empty if Quorate chooses the donor
+ * @param isAutomatic whether the cluster's policy, and not an operator, asked for the copy
  */
-public record CopyOptions(boolean mayErase, boolean isExportOptional, int maxBandwidth) {
+public record CopyOptions(
+        boolean mayErase,
+        boolean isExportOptional,
+        int maxBandwidth,
+        Optional<InstanceKey> donor,
+        boolean isAutomatic) {
 
     /** The largest value of {@code clone_max_data_bandwidth}. */
-    private static final int MAX_BANDWIDTH = 1_048_576;
+    public static final int MAX_BANDWIDTH = 1_048_576;
 
     public CopyOptions {
         if (maxBandwidth < 0 || maxBandwidth > MAX_BANDWIDTH) {
@@ -19,9 +29,20 @@ public record CopyOptions(boolean mayErase, boolean isExportOptional, int maxBan
         }
     }
 
+    /** The options of {@code onReturn=rebuild}, which never accepts the loss of errant transactions. */
+    public static CopyOptions automatic(int maxBandwidth) {
+        return new CopyOptions(
+                /* mayErase= */ true,
+                /* isExportOptional= */ false,
+                maxBandwidth,
+                Optional.empty(),
+                /* isAutomatic= */ true);
+    }
+
     /** A suffix for the operation's description, from which the plan ID and the audit record are derived. */
     String describe() {
-        return (mayErase ? ", erasing ALL ITS DATA" : "")
+        return donor.map(key -> ", copying " + key).orElse("")
+                + (mayErase ? ", erasing ALL ITS DATA" : "")
                 + (isExportOptional ? ", even if its errant transactions cannot be exported" : "")
                 + (maxBandwidth > 0 ? ", at up to " + maxBandwidth + " MiB/s" : "");
     }

@@ -14,7 +14,7 @@ import java.util.Optional;
  * Fills a server with a copy of a donor and makes it a replica. Unlike a {@link Rejoin} with a clone, this erases data only
  * with {@link CopyOptions#mayErase}, and only after the server's errant transactions have been exported.
  */
-public sealed interface Provisioning extends Operation permits AddReplica, Rebuild {
+public sealed interface Provisioning extends Operation permits AddReplica, Rebuild, RepeatCopy {
 
     InstanceKey server();
 
@@ -44,12 +44,6 @@ public sealed interface Provisioning extends Operation permits AddReplica, Rebui
         String remedy = "if its data is wrong, run stop-replica " + server() + " and then rebuild it";
         return new CloneRejoin(rejoin, Optional.of(options()))
                 .plan(rejoin.checkServers(planContext, remedy), planContext);
-    }
-
-    /** The donor, if the server has no clone plugin, so that hooks must copy the data before the plan runs. */
-    default Optional<InstanceKey> donorForHooks(Topology topology) {
-        CloneRejoin planner = new CloneRejoin(rejoin(), Optional.of(options()));
-        return planner.usesHooks(topology) ? planner.donor(topology).map(Instance::key) : Optional.empty();
     }
 
     private Rejoin rejoin() {

@@ -1,5 +1,6 @@
 package io.quorate.operations.plan.move;
 
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -193,7 +194,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
      * Refuses if the relay logs of a delayed or broken replica hold transactions that the successor lacks. Changing the
      * source would discard the relay logs, which may be the only copy.
      */
-    static Optional<Refusal> checkNoRelayLogLoss(RejoinServers pair) {
+    private static Optional<Refusal> checkNoRelayLogLoss(RejoinServers pair) {
         return pair.rejoiningServer()
                 .channel()
                 .filter(channel -> !channel.configuredDelay().isZero()
@@ -305,7 +306,10 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
             // cloned server has restarted, so its current setting is unknown.
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.SOURCE, false));
         }
-        if (becomesSemiSyncReplica(pair, planContext)) {
+        if (planContext.member(below).flatMap(Acknowledgers::of).isPresent()) {
+            // A replica must be recorded before it acknowledges, or a failover could overlook it. The reconciler does both.
+            steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.REPLICA, false));
+        } else if (becomesSemiSyncReplica(pair, planContext)) {
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.REPLICA, true));
         }
         steps.add(Step.ChangeSource.byGtid(server, channel, below, pair.positioning()));
