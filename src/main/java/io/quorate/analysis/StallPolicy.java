@@ -1,5 +1,6 @@
 package io.quorate.analysis;
 
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -105,7 +106,13 @@ public record StallPolicy(Kind kind, Duration delay) {
     private static Kind classify(Topology topology, InstanceKey primary, Predicate<Member> canBeStopped) {
         SemiSync primarySemiSync =
                 topology.member(primary).map(StallPolicy::semiSync).orElse(SemiSync.NONE);
-        if (!primarySemiSync.sourceEnabled()
+        // A durability policy stores the count 0 before it disables semi-sync, so the last probe may not show that yet.
+        boolean isGuaranteeWithdrawn = topology.member(primary)
+                .flatMap(Acknowledgers::of)
+                .filter(record -> !record.isGuaranteed())
+                .isPresent();
+        if (isGuaranteeWithdrawn
+                || !primarySemiSync.sourceEnabled()
                 || !primarySemiSync.sourceActive()
                 || primarySemiSync.waitForReplicas() < 1) {
             return Kind.ASYNCHRONOUS;

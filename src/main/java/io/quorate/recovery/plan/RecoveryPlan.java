@@ -28,6 +28,9 @@ import java.util.function.Function;
  * @param loss the transactions that only the failed primary has; empty if none are known
  * @param method orchestrator's name for the way replicas were compared and repointed, such as
  *     {@code MasterRecoveryGTID}
+ * @param semiSyncRoles empty unless the durability policy manages semi-sync
+ * @param acceptedRisk why a lossless cluster may lose acknowledged commits, which an operator has accepted by naming
+ *     the successor
  */
 public record RecoveryPlan(
         InstanceKey successor,
@@ -41,7 +44,9 @@ public record RecoveryPlan(
         List<InstanceKey> replicasAhead,
         Optional<Loss> loss,
         List<CandidateVerdict> verdicts,
-        String method)
+        String method,
+        Optional<SemiSyncRoles> semiSyncRoles,
+        Optional<String> acceptedRisk)
         implements PlanResult {
 
     public RecoveryPlan {

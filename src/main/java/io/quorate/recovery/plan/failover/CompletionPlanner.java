@@ -1,7 +1,12 @@
 package io.quorate.recovery.plan.failover;
 
+import io.quorate.model.Acknowledgers;
+import io.quorate.model.Annotations;
+import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Observation;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.Stage;
@@ -10,6 +15,8 @@ import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.RecoveryPlan;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.ReplicaPosition;
+import io.quorate.recovery.plan.SemiSyncRoles;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,9 +62,14 @@ public final class CompletionPlanner {
      * @param measurement the positions of the remaining replicas
      * @param repointedReplicas replicas that are already repointed to the successor; the plan starts those that are
      *     stopped
+     * @param storedRecord the record that the interrupted failover has stored for the successor
      */
     public RecoveryPlan plan(
-            PrimaryFailure failure, Instance successor, Measurement measurement, List<Instance> repointedReplicas) {
+            PrimaryFailure failure,
+            Instance successor,
+            Measurement measurement,
+            List<Instance> repointedReplicas,
+            Optional<Acknowledgers> storedRecord) {
         SortedMap<InstanceKey, String> unreachableReplicas = new TreeMap<>(measurement.failures());
         OrphanedReplicas.unreachable(failure.topology(), failure.failed())
                 .forEach(member -> unreachableReplicas.putIfAbsent(member.key(), "it is unreachable"));
@@ -71,13 +83,26 @@ public final class CompletionPlanner {
                 remainingCandidates.candidates(),
                 unreachableReplicas,
                 policy);
-        PromotionSteps steps = new PromotionSteps(policy, failure);
+        // A writable successor keeps its settings, so its record must not promise more than it enforces.
+        Optional<Acknowledgers> limit = successor.isReadOnly()
+                ? storedRecord
+                : Optional.of(storedRecord
+                        .orElse(Acknowledgers.NONE)
+                        .withCountAtMost(DurabilityPolicy.enforcedCount(successor)));
+        Optional<SemiSyncRoles> roles = FailoverRoles.assign(
+                        failure,
+                        policy,
+                        successor,
+                        repointPlan.moves(),
+                        possibleAcknowledgers(successor.key(), repointedReplicas))
+                .map(assigned -> limit.map(assigned::limitedBy).orElse(assigned));
+        PromotionSteps steps = new PromotionSteps(policy, failure, roles);
         return new RecoveryPlan(
                 successor.key(),
                 Plan.EMPTY,
                 Plan.EMPTY,
                 successor.isReadOnly() ? steps.makeWritable(successor.key()) : Plan.EMPTY,
-                planToStartRepointedReplicas(successor.key(), repointedReplicas)
+                planToStartRepointedReplicas(successor.key(), repointedReplicas, roles)
                         .then(steps.repoint(successor, repointPlan.moves())),
                 policy.promotion().appliesMySqlPromotion() ? steps.fencing() : Plan.EMPTY,
                 repointPlan.lostReplicas(),
@@ -88,7 +113,22 @@ public final class CompletionPlanner {
                         .toList(),
                 Optional.empty(),
                 List.of(),
-                remainingCandidates.recoveryMethodName());
+                remainingCandidates.recoveryMethodName(),
+                roles,
+                Optional.empty());
+    }
+
+    /** The repointed replicas that acknowledge already, or that this plan starts. */
+    private static List<Member> possibleAcknowledgers(InstanceKey successor, List<Instance> repointedReplicas) {
+        return repointedReplicas.stream()
+                .filter(replica -> replica.channel()
+                        .filter(channel -> channel.source().equals(successor)
+                                && (replica.semiSync().replicaActive()
+                                        || !channel.ioThread().isRunning()))
+                        .isPresent())
+                .map(replica -> Observation.unprobed(replica.key()).succeeded(replica, Instant.EPOCH, Instant.EPOCH))
+                .map(observation -> new Member(observation, Annotations.NONE, 1, /* isCoPrimary= */ false))
+                .toList();
     }
 
     /**
@@ -105,23 +145,26 @@ public final class CompletionPlanner {
         return remainingPositions;
     }
 
-    private Plan planToStartRepointedReplicas(InstanceKey successor, List<Instance> repointedReplicas) {
+    private Plan planToStartRepointedReplicas(
+            InstanceKey successor, List<Instance> repointedReplicas, Optional<SemiSyncRoles> roles) {
         List<ServerSteps> serverSteps = new ArrayList<>();
         for (Instance replica : repointedReplicas) {
             replica.channel()
                     .filter(channel -> channel.source().equals(successor)
                             && !channel.ioThread().isRunning())
-                    .ifPresent(channel -> serverSteps.add(ServerSteps.of(
-                            replica.key(),
-                            ServerSteps.FailurePolicy.MARK_LOST,
-                            Step.StartReplication.withShortNetTimeout(replica.key(), channel.name()),
-                            new Step.AwaitReplicating(
-                                    replica.key(),
-                                    channel.name(),
-                                    policy.lostServers().repointTimeout()))));
+                    .ifPresent(channel -> serverSteps.add(start(replica, channel.name(), roles)));
         }
         return serverSteps.isEmpty()
                 ? Plan.EMPTY
                 : Plan.of(new Stage("Start the replicas that were repointed and are still stopped", serverSteps));
+    }
+
+    private ServerSteps start(Instance replica, String channel, Optional<SemiSyncRoles> roles) {
+        List<Step> steps = new ArrayList<>();
+        roles.flatMap(assigned -> assigned.replicaStep(replica)).ifPresent(steps::add);
+        steps.add(Step.StartReplication.withShortNetTimeout(replica.key(), channel));
+        steps.add(new Step.AwaitReplicating(
+                replica.key(), channel, policy.lostServers().repointTimeout()));
+        return new ServerSteps(replica.key(), ServerSteps.FailurePolicy.MARK_LOST, steps);
     }
 }

@@ -18,6 +18,7 @@ import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.RecoveryPolicy.RelayLogPolicy;
 import io.quorate.recovery.plan.Refusal;
 import io.quorate.recovery.plan.ReplicaPosition;
+import io.quorate.recovery.plan.SemiSyncRoles;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.text.ShellWord;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -38,7 +40,7 @@ import java.util.function.Predicate;
  * orders these by {@link CandidateOrder} and {@link PreferredCandidate}. The winner catches up before its promotion
  * ({@link CatchUp}). Transactions that cannot be copied from a replica (filtered, delayed, no binary log) stay there
  * and are reported. The failover is refused instead if those transactions may be acknowledged semi-sync commits, or if
- * the policy forbids a known loss.
+ * the policy forbids a known loss. A lossless cluster also needs an {@link AcknowledgerQuorum}.
  *
  * <p>Replicas are compared by GTIDs or, without GTIDs, by their coordinates in the dead primary's binary log
  * ({@link ReplicationProgress}). That also determines how they are repointed ({@link PositioningMethod}).
@@ -66,6 +68,11 @@ public final class DeadPrimaryPlanner {
 
     /** Returns the steps that stop and read the replicas, or a refusal before any server is changed. */
     public Preparation prepare(PrimaryFailure failure) {
+        return prepare(failure, Map.of());
+    }
+
+    /** @param readFailures the replicas that have failed since the diagnosis, each with the reason */
+    public Preparation prepare(PrimaryFailure failure, Map<InstanceKey, String> readFailures) {
         CandidateSet candidateSet = CandidateSet.of(failure, latestPositions(failure));
         Eligibility eligibility =
                 checkEligibility(failure, candidateSet, Measurement.of(Map.of()), /* isMeasured= */ false);
@@ -77,9 +84,24 @@ public final class DeadPrimaryPlanner {
                 && preview(failure) instanceof Refusal predictedRefusal) {
             return predictedRefusal;
         }
-        return refusal.<Preparation>map(r -> r)
+        return refusal.or(() -> refusalForLackOfQuorum(failure, readFailures))
+                .<Preparation>map(r -> r)
                 .orElseGet(() -> new FreezeSteps(policy.lostServers().repointTimeout(), waitsForAllRelayLogs())
                         .freeze(candidateSet));
+    }
+
+    /** A failover that is refused before it changes a server is retried soon, and succeeds once the replicas are back. */
+    private Optional<Refusal> refusalForLackOfQuorum(PrimaryFailure failure, Map<InstanceKey, String> readFailures) {
+        return AcknowledgerQuorum.of(failure, policy).flatMap(quorum -> {
+            Map<InstanceKey, ReplicaPosition> positions = latestPositions(failure);
+            positions.keySet().removeAll(readFailures.keySet());
+            Measurement measurement = new Measurement(positions, readFailures, Map.of(), Set.of());
+            return quorum.isOutOfReach(measurement)
+                            && failure.designatedSuccessor().isEmpty()
+                            && decide(failure, measurement, /* arePositionsFinal= */ false) instanceof Refusal refusal
+                    ? Optional.of(refusal)
+                    : Optional.empty();
+        });
     }
 
     /**
@@ -166,6 +188,18 @@ public final class DeadPrimaryPlanner {
         Selection selection = new Selection(failure, candidateSet, eligibility, policy);
         Selection.Winner winner = selection.winner();
         Optional<Loss> loss = arePositionsFinal ? UnreceivedTransactions.of(failure, candidateSet) : Optional.empty();
+        Optional<String> risk = AcknowledgerQuorum.of(failure, policy)
+                .map(quorum -> quorum.doubts(measurement, candidateSet, winner.catchUp(), loss))
+                .filter(doubts -> !doubts.isEmpty())
+                .map(doubts -> "acknowledged commits may be missing on "
+                        + winner.candidate().key() + ": " + String.join("; ", doubts));
+        if (risk.isPresent() && failure.designatedSuccessor().isEmpty()) {
+            return new Refusal(
+                    List.of(risk.get()),
+                    selection.verdicts(winner),
+                    Optional.of("bring " + failure.failed() + " or the missing replicas back, or accept the possible"
+                            + " loss by naming the successor: " + recoverCommand(failure, winner)));
+        }
         List<String> lossDescriptions = new ArrayList<>(selection.lossDescriptions(winner));
         loss.ifPresent(knownLoss -> lossDescriptions.add(knownLoss.describe(failure.failed())));
         if (!lossDescriptions.isEmpty() && policy.constraints().refusesKnownLoss()) {
@@ -180,16 +214,19 @@ public final class DeadPrimaryPlanner {
         if (failure.designatedSuccessor().isEmpty()
                 && selection.canAcknowledgeCommit(selection.replicasAhead(winner))) {
             String remedy = "; they may be acknowledged semi-sync commits. Bring " + failure.failed()
-                    + " back, or accept their loss by naming the successor: quorate-client recover -i "
-                    + ShellWord.of(failure.failed())
-                    + " -d " + ShellWord.of(winner.candidate().key());
+                    + " back, or accept their loss by naming the successor: " + recoverCommand(failure, winner);
             return new Refusal(
                     selection.lossDescriptions(winner).stream()
                             .map(description -> description + remedy)
                             .toList(),
                     selection.verdicts(winner));
         }
-        return plan(failure, candidateSet, measurement, selection, winner, lossDescriptions, loss);
+        return plan(failure, candidateSet, measurement, selection, winner, lossDescriptions, loss, risk);
+    }
+
+    private static String recoverCommand(PrimaryFailure failure, Selection.Winner winner) {
+        return "quorate-client recover -i " + ShellWord.of(failure.failed()) + " -d "
+                + ShellWord.of(winner.candidate().key());
     }
 
     private RecoveryPlan plan(
@@ -199,7 +236,8 @@ public final class DeadPrimaryPlanner {
             Selection selection,
             Selection.Winner winner,
             List<String> lossDescriptions,
-            Optional<Loss> loss) {
+            Optional<Loss> loss,
+            Optional<String> acceptedRisk) {
         Candidate successor = winner.candidate();
         CatchUp catchUp = winner.catchUp();
         // Replicas of a dead co-primary may lack the other co-primary's own writes, so they cannot start at the end of
@@ -211,7 +249,12 @@ public final class DeadPrimaryPlanner {
                 candidateSet.candidates(),
                 unmeasuredReplicas(failure, candidateSet, measurement),
                 policy);
-        PromotionSteps steps = new PromotionSteps(policy, failure);
+        List<Member> attached = failure.topology().replicasOf(successor.key()).stream()
+                .filter(FailoverRoles::isAcknowledging)
+                .toList();
+        Optional<SemiSyncRoles> roles =
+                FailoverRoles.assign(failure, policy, successor.instance(), repointPlan.moves(), attached);
+        PromotionSteps steps = new PromotionSteps(policy, failure, roles);
         return new RecoveryPlan(
                 successor.key(),
                 new CatchUpSteps(policy).plan(successor, catchUp),
@@ -224,7 +267,9 @@ public final class DeadPrimaryPlanner {
                 selection.replicasAhead(winner).stream().map(Candidate::key).toList(),
                 loss,
                 selection.verdicts(winner),
-                candidateSet.recoveryMethodName());
+                candidateSet.recoveryMethodName(),
+                roles,
+                acceptedRisk);
     }
 
     /**

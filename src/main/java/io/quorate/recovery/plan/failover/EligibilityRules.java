@@ -1,6 +1,8 @@
 package io.quorate.recovery.plan.failover;
 
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.ApplierSettings;
+import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.Privileges;
@@ -32,11 +34,13 @@ final class EligibilityRules {
     private final boolean hasServerWithCompleteData;
     private final boolean makesWritable;
     private final boolean isLagLimitOverridable;
+    private final DurabilityPolicy durability;
 
     /** Creates the rules for one failure. {@code candidateSet} must not be empty. */
     EligibilityRules(PrimaryFailure failure, CandidateSet candidateSet, RecoveryPolicy policy) {
         this.failedPrimary = failure.failedMember();
         this.constraints = policy.constraints();
+        this.durability = policy.durability();
         this.makesWritable = policy.promotion().appliesMySqlPromotion();
         this.isLagLimitOverridable = !failure.isDesignatedByCoPrimaryRule();
         this.combinedProgress = candidateSet.combinedProgress();
@@ -106,6 +110,7 @@ final class EligibilityRules {
         addProgressObjections(candidate, objections);
         addPrivilegeObjection(candidate.instance(), objections);
         addSettingObjections(candidate.instance(), objections);
+        addSemiSyncObjection(candidate.instance(), objections);
         candidate.incompleteDataReason().map(this::incompleteDataObjection).ifPresent(objections::add);
         candidate
                 .blockage()
@@ -134,6 +139,21 @@ final class EligibilityRules {
                         new Objection("its applier can skip changes (" + setting + ")", Drawback.MINOR_FLAW)));
         if (instance.settings().isOn("offline_mode")) {
             objections.add(new Objection("it refuses clients (offline_mode is ON)", Drawback.BLOCKED));
+        }
+    }
+
+    /** A policy that blocks writes forbids commits without acknowledgements, once its guarantee has been in force. */
+    private void addSemiSyncObjection(Instance instance, List<Objection> objections) {
+        if (durability.isLossless()
+                && !instance.semiSync().isAvailable()
+                && Acknowledgers.of(failedPrimary)
+                        .filter(record -> record.requiredCount() > 0)
+                        .isPresent()) {
+            String reason = "it lacks the semi-sync plugins, so its commits would not wait for a replica";
+            objections.add(
+                    durability.blocksWrites()
+                            ? Objection.overridable(reason)
+                            : new Objection(reason, Drawback.MINOR_FLAW));
         }
     }
 

@@ -17,6 +17,7 @@ import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
 import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.plan.SemiSyncRoles;
 import io.quorate.recovery.plan.failover.RepointPlan.Move;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +34,15 @@ final class PromotionSteps {
     private final InstanceKey failedPrimary;
     private final PrimaryFailure failure;
 
+    /** If empty, the successor inherits the semi-sync settings of the failed primary. */
+    private final Optional<SemiSyncRoles> roles;
+
     PromotionSteps(RecoveryPolicy policy, PrimaryFailure failure) {
+        this(policy, failure, Optional.empty());
+    }
+
+    PromotionSteps(RecoveryPolicy policy, PrimaryFailure failure, Optional<SemiSyncRoles> roles) {
+        this.roles = roles;
         this.policy = policy;
         this.failure = failure;
         this.failedPrimary = failure.failed();
@@ -130,11 +139,14 @@ final class PromotionSteps {
                 .count();
     }
 
+    /** Includes the managed semi-sync settings, because a resumed failover repeats this plan but not the promotion. */
     Plan makeWritable(InstanceKey successor) {
-        Step makeWritableStep = new Step.SetReadOnly(
-                successor, /* readOnly= */ false, /* superReadOnly= */ false, Step.STATEMENT_TIMEOUT);
+        List<Step> steps =
+                new ArrayList<>(roles.map(SemiSyncRoles::primarySteps).orElse(List.of()));
+        steps.add(new Step.SetReadOnly(
+                successor, /* readOnly= */ false, /* superReadOnly= */ false, Step.STATEMENT_TIMEOUT));
         return policy.promotion().appliesMySqlPromotion()
-                ? Plan.of(requiredStage("Make " + successor + " writable", successor, List.of(makeWritableStep)))
+                ? Plan.of(requiredStage("Make " + successor + " writable", successor, steps))
                 : Plan.EMPTY;
     }
 
@@ -152,8 +164,10 @@ final class PromotionSteps {
         }
         if (policy.promotion().appliesMySqlPromotion()) {
             steps.add(new Step.ResetReplication(key, channel));
-            configureSemiSyncStep(successor, moves).ifPresent(steps::add);
-            enableSemiSyncSourceStep(successor, moves).ifPresent(steps::add);
+            if (roles.isEmpty()) {
+                configureSemiSyncStep(successor, moves).ifPresent(steps::add);
+                enableSemiSyncSourceStep(successor, moves).ifPresent(steps::add);
+            }
         } else if (policy.promotion().detachesIfNotApplied()) {
             steps.add(new Step.DetachSource(key, channel, failedPrimary));
         }
@@ -192,6 +206,8 @@ final class PromotionSteps {
             steps.add(new Step.ReadPositions(key));
         }
         steps.addAll(move.positioningMethod().changeSourceSteps(replica, source, policy));
+        // After the change of source, because the steps for a blocked replica begin there.
+        roles.flatMap(assigned -> assigned.replicaStep(replica.instance())).ifPresent(steps::add);
         if (!replica.wasStoppedByOperator()) {
             steps.add(Step.StartReplication.withShortNetTimeout(key, channel));
             steps.add(

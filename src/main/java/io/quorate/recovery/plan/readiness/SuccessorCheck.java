@@ -50,14 +50,19 @@ final class SuccessorCheck {
                     "FailMasterPromotionOnKnownLoss",
                     "relocate these replicas below another replica");
         }
-        if (wouldBlockCommits(plan, topology)) {
+        if (plan.semiSyncRoles()
+                .map(roles -> roles.chosen().size() < roles.count())
+                .orElseGet(() -> wouldBlockCommits(plan, topology))) {
             return Check.fail(
                     Gate.SUCCESSOR,
                     plan.successor()
                             + " would be promoted but could not commit: too few semi-sync replicas would follow it",
                     "",
-                    "add a semi-sync replica, or: quorate-client disable-semi-sync-master "
-                            + ShellWord.of(plan.successor()));
+                    plan.semiSyncRoles().isPresent()
+                            ? "add a replica, or: quorate-client policy " + ShellWord.of(topology.name())
+                                    + " set onTooFewReplicas=continue"
+                            : "add a semi-sync replica, or: quorate-client disable-semi-sync-master "
+                                    + ShellWord.of(plan.successor()));
         }
         return passed(plan);
     }
@@ -85,6 +90,16 @@ final class SuccessorCheck {
     static Check refused(Refusal refusal, PrimaryFailure failure, RecoveryPolicy policy) {
         String reason = refusal.reasons().get(0);
         List<CandidateVerdict> verdicts = refusal.verdicts();
+        if (refusal.remedy().isPresent()) {
+            boolean isSimulated = failure.reprobedPositions().isEmpty();
+            return Check.fail(
+                    Gate.SUCCESSOR,
+                    isSimulated ? "the failover would be refused, because " + reason : reason,
+                    "Durability",
+                    isSimulated
+                            ? "bring these replicas back, or wait until Quorate has replaced them; monitor every semi-sync client"
+                            : refusal.remedy().get());
+        }
         // A replica is eligible, and the failover is refused only because transactions would be lost.
         if (verdicts.stream().anyMatch(CandidateVerdict::isChosen)) {
             return policy.constraints().refusesKnownLoss()

@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.takeover;
 
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.Annotations;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -303,9 +304,7 @@ public final class InterruptedTakeover {
             steps.add(new BinlogStep.SetSlavePosFromBinlog(primary));
         }
         steps.add(Step.ChangeSource.byGtid(primary, channel, target, positioning.get()));
-        steps.addAll(TakeoverSteps.semiSyncDemotionSteps(
-                reachableInstance(primary).orElseThrow(),
-                reachableInstance(target).orElseThrow()));
+        steps.addAll(semiSyncDemotionSteps());
         // Start replication only if the two servers are compatible. A takeover between incompatible servers was allowed
         // on condition that the old primary stays stopped.
         if (policy.recovery()
@@ -319,6 +318,21 @@ public final class InterruptedTakeover {
         }
         return Plan.of(Stage.of(
                 "Place " + primary + " below " + target, new ServerSteps(primary, FailurePolicy.REPORT_ONLY, steps)));
+    }
+
+    /** With a managed durability, the old primary may acknowledge only if the target's record lists it. */
+    private List<Step> semiSyncDemotionSteps() {
+        Instance oldPrimary = reachableInstance(primary).orElseThrow();
+        if (!policy.recovery().durability().isManaged()) {
+            return TakeoverSteps.semiSyncDemotionSteps(
+                    oldPrimary, reachableInstance(target).orElseThrow());
+        }
+        boolean isRecorded = freshTopology
+                .member(target)
+                .flatMap(Acknowledgers::of)
+                .filter(record -> record.servers().contains(primary))
+                .isPresent();
+        return TakeoverSteps.managedDemotionSteps(oldPrimary, isRecorded);
     }
 
     /** Whether the old primary was already read-only when the takeover began; false if that was not recorded. */

@@ -1,5 +1,7 @@
 package io.quorate.recovery.plan.takeover;
 
+import io.quorate.model.Acknowledgers;
+import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -9,6 +11,7 @@ import io.quorate.model.SemiSyncSettings;
 import io.quorate.operations.plan.EventHandover;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
+import io.quorate.recovery.plan.SemiSyncRoles;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +35,7 @@ final class PrimaryRoleHandover {
     private final Instance target;
     private final EventHandover events;
     private final long semiSyncReplicaCount;
+    private final Optional<SemiSyncRoles> roles;
     private final List<Refusal> obstacles = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
@@ -39,13 +43,16 @@ final class PrimaryRoleHandover {
      * Runs the checks.
      *
      * @param unmovedReplicas replicas that will not follow the target
+     * @param roles empty unless the durability policy manages semi-sync
      */
     PrimaryRoleHandover(
             TakeoverPair pair,
             TakeoverRequest request,
             TakeoverProbe takeoverProbe,
             TakeoverPolicy policy,
-            Set<InstanceKey> unmovedReplicas) {
+            Set<InstanceKey> unmovedReplicas,
+            Optional<SemiSyncRoles> roles) {
+        this.roles = roles;
         this.primary = pair.oldPrimary();
         this.target = pair.newPrimary();
         this.events =
@@ -63,7 +70,8 @@ final class PrimaryRoleHandover {
                                 replica.isReplicating() && replica.semiSync().replicaEnabled())
                         .count();
         checkChannel(takeoverProbe.channelPortability());
-        checkSemiSync();
+        roles.ifPresentOrElse(
+                assigned -> checkDurability(assigned, pair, policy.recovery().durability()), this::checkSemiSync);
         events.blockingReason()
                 .ifPresentOrElse(
                         cause -> refuse(cause, "fix this problem, or turn moveScheduledEvents off for the cluster"),
@@ -84,7 +92,13 @@ final class PrimaryRoleHandover {
 
     /** The semi-sync settings that the target inherits from the primary; empty if the target keeps its own settings. */
     Optional<SemiSyncSettings> semiSyncSettings() {
-        return SemiSyncSettings.forNewPrimary(primary.semiSync(), target.semiSync(), semiSyncReplicaCount);
+        return roles.isPresent()
+                ? Optional.empty()
+                : SemiSyncSettings.forNewPrimary(primary.semiSync(), target.semiSync(), semiSyncReplicaCount);
+    }
+
+    Optional<SemiSyncRoles> semiSyncRoles() {
+        return roles;
     }
 
     private void refuse(String reason, String remedy) {
@@ -103,6 +117,29 @@ final class PrimaryRoleHandover {
         if (!channel.hostOptions().isEmpty()) {
             notes.add("host-specific channel options of " + target.key() + " are not copied to " + primary.key() + ": "
                     + channel.hostOptions());
+        }
+    }
+
+    /** A takeover must neither weaken the guarantee that is in force nor leave commits waiting. */
+    private void checkDurability(SemiSyncRoles assigned, TakeoverPair pair, DurabilityPolicy durability) {
+        if (!durability.isLossless()) {
+            return;
+        }
+        int countInForce =
+                Acknowledgers.of(pair.primary()).map(Acknowledgers::count).orElse(0);
+        int needed = Math.max(assigned.count(), Math.min(countInForce, durability.countFor(target)));
+        int available = assigned.chosen().size();
+        if (needed > 0 && !target.semiSync().isAvailable()) {
+            refuse(
+                    "the cluster is " + durability.mode().word() + ", but " + target.key()
+                            + " lacks a semi-sync plugin",
+                    "wait until Quorate has loaded the plugins there, or name another target");
+        } else if (available < needed) {
+            refuse(
+                    "the durability " + durability.mode().word() + " needs "
+                            + Plurals.of(needed, "acknowledging replica") + ", and " + target.key() + " would have "
+                            + available,
+                    "name another target, add a replica, or let the takeover start the old primary");
         }
     }
 

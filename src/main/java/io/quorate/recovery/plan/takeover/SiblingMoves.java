@@ -14,16 +14,20 @@ import io.quorate.operations.plan.Prediction;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.Stage;
+import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.move.Relocate;
+import io.quorate.recovery.plan.SemiSyncRoles;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
  * Plans the moves of the primary's other replicas below the takeover's target. Most replicas move before the switch,
  * in which the primary is set read-only and the target is made writable. A replica whose semi-sync acknowledgements
- * the primary needs moves after the switch. A replica that cannot be moved is left behind if it is downtimed, and
+ * the primary needs moves after the switch, as does a replica whose managed semi-sync role changes, so that a rollback
+ * has no setting to restore. A replica that cannot be moved is left behind if it is downtimed, and
  * otherwise blocks the takeover.
  */
 final class SiblingMoves {
@@ -31,6 +35,7 @@ final class SiblingMoves {
     private final TakeoverPair pair;
     private final PlanContext planContext;
     private final boolean isByGtid;
+    private final Optional<SemiSyncRoles> roles;
     private final List<ServerSteps> stepsBeforeSwitch = new ArrayList<>();
     private final List<ServerSteps> stepsAfterSwitch = new ArrayList<>();
     private final List<Plan> sequentialPlans = new ArrayList<>();
@@ -40,7 +45,8 @@ final class SiblingMoves {
     private final List<Refusal> obstacles = new ArrayList<>();
     private Prediction prediction;
 
-    SiblingMoves(TakeoverPair pair, PlanContext planContext) {
+    SiblingMoves(TakeoverPair pair, PlanContext planContext, Optional<SemiSyncRoles> roles) {
+        this.roles = roles;
         this.pair = pair;
         this.planContext = planContext;
         this.isByGtid = pair.targetChannel().usesGtid();
@@ -72,12 +78,19 @@ final class SiblingMoves {
         boolean changesOnlySibling = stepsPerServer.stream()
                 .allMatch(serverSteps -> serverSteps.key().equals(sibling.key()));
         prediction = prediction.withSource(sibling.key(), pair.target().key());
-        if (isByGtid && changesOnlySibling) {
-            (isNeededForSemiSync(sibling) ? stepsAfterSwitch : stepsBeforeSwitch).addAll(stepsPerServer);
+        Optional<Step> roleChange = sibling.instance()
+                .flatMap(replica -> roles.filter(assigned -> assigned.changesRoleOf(replica))
+                        .flatMap(assigned -> assigned.replicaStep(replica)));
+        boolean movesAfterSwitch =
+                isByGtid && changesOnlySibling && (isNeededForSemiSync(sibling) || roleChange.isPresent());
+        if (movesAfterSwitch) {
+            stepsAfterSwitch.addAll(withFirstStep(roleChange, stepsPerServer));
+        } else if (isByGtid && changesOnlySibling) {
+            stepsBeforeSwitch.addAll(stepsPerServer);
         } else {
             sequentialPlans.add(plan);
         }
-        if (!(isByGtid && changesOnlySibling && isNeededForSemiSync(sibling))) {
+        if (!movesAfterSwitch) {
             replicasMovedBeforeSwitch.add(sibling.key());
         }
         if (sibling.instance()
@@ -86,6 +99,18 @@ final class SiblingMoves {
                 .isPresent()) {
             pausedReplicas.add(sibling.key());
         }
+    }
+
+    private static List<ServerSteps> withFirstStep(Optional<Step> step, List<ServerSteps> move) {
+        if (step.isEmpty() || move.isEmpty()) {
+            return move;
+        }
+        ServerSteps first = move.get(0);
+        List<Step> steps = new ArrayList<>(first.steps());
+        steps.add(0, step.get());
+        List<ServerSteps> result = new ArrayList<>(move);
+        result.set(0, new ServerSteps(first.key(), first.failurePolicy(), steps, first.rollback()));
+        return result;
     }
 
     private static boolean areBothThreadsStarted(ReplicationChannel channel) {

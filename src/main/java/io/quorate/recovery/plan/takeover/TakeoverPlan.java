@@ -6,6 +6,7 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.operations.plan.EventHandover;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Prediction;
+import io.quorate.recovery.plan.SemiSyncRoles;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -73,6 +74,11 @@ public record TakeoverPlan(
 
     public Duration maxWriteOutage() {
         return steps.maxWriteOutage();
+    }
+
+    /** Empty unless the durability policy manages semi-sync. */
+    public Optional<SemiSyncRoles> semiSyncRoles() {
+        return steps.semiSyncRoles();
     }
 
     public EventHandover events() {

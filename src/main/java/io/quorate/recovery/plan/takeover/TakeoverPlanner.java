@@ -12,6 +12,7 @@ import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.recovery.plan.CandidateVerdict;
+import io.quorate.recovery.plan.SemiSyncRoles;
 import io.quorate.recovery.plan.failover.TakeoverCandidates;
 import java.util.ArrayList;
 import java.util.List;
@@ -162,8 +163,10 @@ public final class TakeoverPlanner {
     /** Makes the plan from probes taken after the target was chosen. */
     public TakeoverResult plan(TakeoverPair pair, TakeoverRequest request, TakeoverProbe takeoverProbe) {
         PreFlight preFlight = new PreFlight(pair, request, takeoverProbe, policy);
+        Optional<SemiSyncRoles> roles = TakeoverRoles.assign(
+                pair, request, takeoverProbe, policy.recovery().durability());
         SiblingMoves siblingMoves = new SiblingMoves(
-                pair, new PlanContext(takeoverProbe.topology(), policy.operations(), takeoverProbe.now()));
+                pair, new PlanContext(takeoverProbe.topology(), policy.operations(), takeoverProbe.now()), roles);
         List<Refusal> obstacles = new ArrayList<>(preFlight.obstacles());
         obstacles.addAll(siblingMoves.obstacles());
         PrimaryRoleHandover roleHandover = new PrimaryRoleHandover(
@@ -171,7 +174,8 @@ public final class TakeoverPlanner {
                 request,
                 takeoverProbe,
                 policy,
-                siblingMoves.replicasLeftBehind().keySet());
+                siblingMoves.replicasLeftBehind().keySet(),
+                roles);
         obstacles.addAll(roleHandover.obstacles());
         obstacles.addAll(AccountCheck.checkReplicas(
                 takeoverProbe.topology(),

@@ -17,6 +17,7 @@ import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.SetSemiSync.Side;
+import io.quorate.recovery.plan.SemiSyncRoles;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,10 @@ public final class TakeoverSteps {
 
     EventHandover eventHandover() {
         return roleHandover.scheduledEvents();
+    }
+
+    Optional<SemiSyncRoles> semiSyncRoles() {
+        return roleHandover.semiSyncRoles();
     }
 
     Duration maxWriteOutage() {
@@ -98,7 +103,9 @@ public final class TakeoverSteps {
     Plan makeTargetWritable() {
         List<Step> steps = new ArrayList<>();
         roleHandover.semiSyncSettings().map(this::configureSemiSync).ifPresent(steps::add);
-        if (needsSemiSyncSource()) {
+        if (semiSyncRoles().isPresent()) {
+            steps.addAll(semiSyncRoles().get().primarySteps());
+        } else if (needsSemiSyncSource()) {
             steps.add(new Step.SetSemiSync(target.key(), Side.SOURCE, true));
         }
         steps.add(new Step.SetReadOnly(target.key(), false, false, MAKE_WRITABLE_TIMEOUT));
@@ -132,7 +139,7 @@ public final class TakeoverSteps {
 
     Plan restoreTarget() {
         List<Step> steps = new ArrayList<>();
-        if (needsSemiSyncSource()) {
+        if (semiSyncRoles().isPresent() || needsSemiSyncSource()) {
             steps.add(new Step.SetSemiSync(target.key(), Side.SOURCE, false));
         }
         steps.add(new Step.StartReplication(target.key(), targetChannel.name(), Step.Threads.BOTH));
@@ -199,7 +206,9 @@ public final class TakeoverSteps {
                 targetChannel.usesGtid()
                         ? Step.ChangeSource.byGtid(key, channel, target.key(), targetChannel.gtidMode())
                         : Step.ChangeSource.at(key, channel, target.key(), startPosition.orElseThrow()));
-        steps.addAll(semiSyncDemotionSteps(primary, target));
+        steps.addAll(semiSyncRoles()
+                .map(roles -> managedDemotionSteps(primary, roles.chosen().contains(key)))
+                .orElseGet(() -> semiSyncDemotionSteps(primary, target)));
         if (startsReplication) {
             steps.add(new Step.StartReplication(key, channel, Step.Threads.BOTH));
             steps.add(
@@ -222,6 +231,13 @@ public final class TakeoverSteps {
             steps.add(new Step.SetSemiSync(primary.key(), Side.REPLICA, true));
         }
         return steps;
+    }
+
+    /** As {@link #semiSyncDemotionSteps}, if the durability policy chooses the acknowledging replicas. */
+    static List<Step> managedDemotionSteps(Instance primary, boolean acknowledges) {
+        return List.of(
+                new Step.SetSemiSync(primary.key(), Side.SOURCE, false),
+                new Step.SetSemiSync(primary.key(), Side.REPLICA, acknowledges));
     }
 
     static boolean becomesSemiSyncReplica(Instance primary, Instance target) {

@@ -64,6 +64,7 @@ final class Aborted extends Exception {
     /** The errors that a refusal adds to the recovery's result. */
     static List<String> reasonsFor(Refusal refusal) {
         List<String> reasons = new ArrayList<>(refusal.reasons());
+        refusal.remedy().ifPresent(reasons::add);
         reasons.add("no replica is promoted");
         return reasons;
     }

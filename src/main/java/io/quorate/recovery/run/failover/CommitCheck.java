@@ -78,7 +78,10 @@ final class CommitCheck {
                 return Optional.of(cannotCommitMessage("semi-sync needs "
                         + Plurals.of(semiSync.waitForReplicas(), "acknowledging replica") + " and has "
                         + semiSync.sourceClients() + ". Commits resume when enough replicas connect;"
-                        + " to commit without acknowledgements, run disable-semi-sync-master"));
+                        + " to commit without acknowledgements, "
+                        + (context.policy().durability().isManaged()
+                                ? "set onTooFewReplicas=continue in the cluster's policy"
+                                : "run disable-semi-sync-master")));
             }
             tasks.sleep(PROBE_INTERVAL);
         }

@@ -9,6 +9,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.ServerIdentity;
+import io.quorate.model.Topology;
 import io.quorate.operations.executor.StepGuard;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.recovery.plan.Measurement;
@@ -47,11 +48,14 @@ final class FailedPrimary {
     private final RecoveryRequest request;
     private final Tasks tasks;
     private final InstanceKey key;
+    private final Topology topology;
     private final long startedNanos;
     private final AtomicBoolean isMissingDataReported = new AtomicBoolean();
     private boolean haveHooksRun;
 
-    FailedPrimary(RecoveryContext context) {
+    /** @param topology as diagnosed, with the primary's committed record of acknowledging replicas */
+    FailedPrimary(RecoveryContext context, Topology topology) {
+        this.topology = topology;
         this.context = context;
         this.request = context.request();
         this.tasks = context.tasks();
@@ -210,10 +214,7 @@ final class FailedPrimary {
         stoppedReplicas.removeAll(positionsAfterIoStop.connectingReplicas());
         Instant now = tasks.instant();
         Optional<Instant> earliestPromotion = StallPolicy.earliestPromotionTime(
-                        request.topology(),
-                        key,
-                        stoppedReplicas,
-                        currentPolicy().analysis())
+                        topology, key, stoppedReplicas, currentPolicy().analysis())
                 .filter(now::isBefore);
         if (earliestPromotion.isEmpty()) {
             return false;

@@ -10,6 +10,7 @@ import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.recovery.plan.Freeze;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.failover.PrimaryFailure;
+import io.quorate.recovery.run.AcknowledgerStore;
 import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryRequest;
@@ -28,6 +29,7 @@ final class FailoverState {
 
     final Progress progress = new Progress();
     final CatchUpUndo catchUpUndo;
+    final AcknowledgerStore acknowledgers;
 
     /** The planner's input: the diagnosed topology, and what the failover has learned since. */
     PrimaryFailure failure;
@@ -53,13 +55,17 @@ final class FailoverState {
     FailoverState(RecoveryContext context) {
         this.context = context;
         this.catchUpUndo = new CatchUpUndo(context.request().topology());
-        this.failure = diagnosedFailure(context);
+        this.acknowledgers = new AcknowledgerStore(context);
+        this.failure = diagnosedFailure(context, acknowledgers);
     }
 
-    private static PrimaryFailure diagnosedFailure(RecoveryContext context) {
+    private static PrimaryFailure diagnosedFailure(RecoveryContext context, AcknowledgerStore acknowledgers) {
         RecoveryRequest request = context.request();
+        InstanceKey failed = request.failure().key();
         PrimaryFailure failure = new PrimaryFailure(
-                        request.topology(), request.failure().key(), request.designatedSuccessor())
+                        acknowledgers.withCommittedRecord(request.topology(), failed),
+                        failed,
+                        request.designatedSuccessor())
                 .withStoppedByRecovery(stoppedByQuorate(context));
         return request.kind().equals(Optional.of(RecoveryKind.CO_PRIMARY))
                 ? failure.asCoPrimaryFailure(

@@ -16,6 +16,7 @@ import io.quorate.recovery.plan.Preparation;
 import io.quorate.recovery.plan.RecoveryPlan;
 import io.quorate.recovery.plan.Refusal;
 import io.quorate.recovery.plan.ReplicaPosition;
+import io.quorate.recovery.plan.failover.AcknowledgerQuorum;
 import io.quorate.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.recovery.plan.failover.SemiSyncRelease;
 import io.quorate.recovery.plan.failover.StalledCatchUp;
@@ -72,7 +73,7 @@ public final class PrimaryFailover implements Procedure {
         this.planner = new DeadPrimaryPlanner(context.policy());
         this.intentWriter = new IntentWriter(context);
         this.state = new FailoverState(context);
-        this.oldPrimary = new FailedPrimary(context);
+        this.oldPrimary = new FailedPrimary(context, state.failure.topology());
         this.livePrimary = new LivePrimary(context, planner, state.progress);
         this.blockedCandidates = new BlockedCandidates(context, planner);
         this.unavailableTransactions = new UnavailableTransactions(planner);
@@ -157,7 +158,7 @@ public final class PrimaryFailover implements Procedure {
         Optional<String> evidence =
                 tasks.await(returnCheck).or(() -> oldPrimary.recheckReplicas(measurement, intentWriter));
 
-        Preparation preparation = planner.prepare(state.failure);
+        Preparation preparation = planner.prepare(state.failure, measurement.failures());
         state.freeze = preparation instanceof Freeze plannedFreeze
                 ? plannedFreeze
                 : planner.freezeOfInterruptedRecovery(state.failure);
@@ -216,6 +217,7 @@ public final class PrimaryFailover implements Procedure {
             state.measurement =
                     state.measurement.refreshedWith(Measurements.of(report)).withBlockages(state.blockedReplicas);
         } while (oldPrimary.waitIfOnlyStalled(state.measurement));
+        state.measurement = AcknowledgerRecheck.run(context, state.failure, state.measurement);
     }
 
     // Select
@@ -283,6 +285,7 @@ public final class PrimaryFailover implements Procedure {
         unavailableTransactions.remember(state.measurement);
         // Propose the intent now; its commit is awaited just before the promotion.
         intentWriter.proposePromotion(state.freeze.stoppedReplicas(), candidate.key());
+        state.acknowledgers.propose(candidate.plan.semiSyncRoles());
         context.recordAll(describeChoice(candidate.plan));
 
         FailedPrimary.ReturnPoll poll = oldPrimary.pollForReturn();
@@ -323,6 +326,7 @@ public final class PrimaryFailover implements Procedure {
         List<String> messages = new ArrayList<>();
         plan.verdicts().forEach(verdict -> messages.add(verdict.describe()));
         messages.addAll(plan.lossDescriptions());
+        plan.acceptedRisk().ifPresent(messages::add);
         // Announce the wait in advance: a step appears in the timeline only when it ends, and this step may take
         // minutes.
         plan.firstWaitStep()
@@ -377,12 +381,20 @@ public final class PrimaryFailover implements Procedure {
         candidate.executedGtids = status.executed();
         candidate.lossDescription = unavailableTransactions.describe(state.failure, state.measurement, position);
         if (candidate.lossDescription.isPresent()
+                && state.failure.designatedSuccessor().isEmpty()
+                && AcknowledgerQuorum.of(state.failure, context.policy()).isPresent()) {
+            throw new Aborted(
+                    Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
+                    candidate.lossDescription.get() + "; they may be acknowledged commits, so no replica is promoted");
+        }
+        if (candidate.lossDescription.isPresent()
                 && context.policy().constraints().refusesKnownLoss()) {
             throw new Aborted(
                     Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
                     candidate.lossDescription.get() + " (FailMasterPromotionOnKnownLoss); no replica is promoted");
         }
         awaitIntent();
+        Aborted.throwIfInterrupted(state.acknowledgers.commit(candidate.plan.semiSyncRoles()));
         return candidateSteps.run(candidate, candidate.plan.promotion());
     }
 
@@ -394,6 +406,7 @@ public final class PrimaryFailover implements Procedure {
      */
     private boolean makeWritable(Candidate candidate) throws Aborted {
         phaseTimer.enter(FailoverPhase.MAKE_WRITABLE);
+        Aborted.throwIfInterrupted(state.acknowledgers.commit(candidate.plan.semiSyncRoles()));
         if (candidate.plan.makeWritable().isEmpty()) {
             return true;
         }

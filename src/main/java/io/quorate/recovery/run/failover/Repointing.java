@@ -20,6 +20,8 @@ import io.quorate.operations.plan.Step;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.RecoveryPlan;
 import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.plan.SemiSyncRoles;
+import io.quorate.recovery.plan.failover.AcknowledgerQuorum;
 import io.quorate.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.recovery.plan.failover.PrimaryFailure;
 import io.quorate.recovery.plan.failover.RestartedReplicas;
@@ -93,7 +95,7 @@ final class Repointing {
         // Runs in the background, so that a hung server cannot delay the recovery. The fence is retried if it fails.
         context.services().activity().fences().fence(context, plan.fencing());
         recordPlannedLosses();
-        deferSemiSync();
+        plan.semiSyncRoles().ifPresentOrElse(this::reportDurability, this::deferSemiSync);
         context.propose(changes.forFailover(successor, context.services()));
         CompletionStage<BinlogCoordinates> binlogEnd = context.readBinlogEnd(successor);
 
@@ -124,6 +126,27 @@ final class Repointing {
         RestartedReplicas.of(failure).warnings().forEach(progress::addError);
         progress.setLoss(plan.loss());
         plan.lostReplicas().forEach(progress::addLostReplica);
+    }
+
+    /** Warns if the old or the new primary of a lossless cluster has committed or will commit without a replica. */
+    private void reportDurability(SemiSyncRoles roles) {
+        if (roles.record().isEmpty()) {
+            return;
+        }
+        List<String> warnings = new ArrayList<>();
+        boolean wasGuaranteed = AcknowledgerQuorum.of(failure, context.policy())
+                .filter(AcknowledgerQuorum::isConfirmedByLastProbe)
+                .isPresent();
+        if (!wasGuaranteed) {
+            warnings.add(
+                    "lossless semi-sync was not in force on " + failure.failed() + ", so its last commits may be lost");
+        }
+        if (roles.count() == 0) {
+            warnings.add(
+                    successor + " commits without semi-sync until it has the plugins and an acknowledging replica");
+        }
+        warnings.forEach(progress::addError);
+        warnings.forEach(context::record);
     }
 
     /**
@@ -163,7 +186,8 @@ final class Repointing {
         if (!context.policy().promotion().appliesMySqlPromotion()) {
             return CompletableFuture.completedFuture(List.of());
         }
-        boolean mayUseSemiSync = isResumed() || !isSemiSyncOff();
+        boolean mayUseSemiSync = isResumed()
+                || plan.semiSyncRoles().map(roles -> roles.count() > 0).orElseGet(() -> !isSemiSyncOff());
         boolean expectsReplicas = moveOutcome.report().servers().stream()
                         .anyMatch(steps -> steps.hasCompleted(Step.StartReplication.class))
                 || moveOutcome.deferred().keySet().stream()
@@ -327,6 +351,7 @@ final class Repointing {
     private RecoveryRecord.Result result(BinlogCoordinates binlogEnd) {
         String alias = HookContexts.aliasOf(failure.topology().member(successor));
         return progress.successResult(successor, alias, plan.method(), binlogEnd)
+                .withFailure(plan.acceptedRisk().stream().toList())
                 .withFailure(describeMissingCommits())
                 .withFailure(RestartedReplicas.of(failure).failures());
     }

@@ -78,7 +78,12 @@ final class Resumption {
         state.measurement = measurement.withBlockages(
                 Blockages.findAndRecord(measurement.positions().values(), context));
         Candidate promotedCandidate = new Candidate(new CompletionPlanner(context.policy())
-                .plan(state.failure, server.get(), state.measurement, tasks.await(replicas)));
+                .plan(
+                        state.failure,
+                        server.get(),
+                        state.measurement,
+                        tasks.await(replicas),
+                        state.acknowledgers.read(chosenSuccessor.get())));
         promotedCandidate.executedGtids = server.get().gtid().executed();
         return Optional.of(promotedCandidate);
     }

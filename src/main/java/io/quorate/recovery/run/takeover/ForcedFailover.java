@@ -90,7 +90,10 @@ final class ForcedFailover {
                 .fold(
                         plan -> new RecoveryOutcome.Previewed(preview(plan, failure)),
                         refusal -> new RecoveryOutcome.Refused(refusal.reasons().stream()
-                                .map(reason -> Refusal.of(RefusalCode.NO_SUITABLE_SERVER, reason))
+                                .map(reason -> new Refusal(
+                                        RefusalCode.NO_SUITABLE_SERVER,
+                                        reason,
+                                        refusal.remedy().orElse("")))
                                 .toList()));
     }
 

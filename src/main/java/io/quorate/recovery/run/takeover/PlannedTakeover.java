@@ -23,6 +23,7 @@ import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.move.Relocate;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
+import io.quorate.recovery.run.AcknowledgerStore;
 import io.quorate.recovery.run.HookContexts;
 import io.quorate.recovery.run.Procedure;
 import io.quorate.recovery.run.Progress;
@@ -164,6 +165,7 @@ final class PlannedTakeover implements Procedure {
     private void storeIntent() throws Aborted {
         RecoveryIntent intent = new RecoveryIntent(plan.pausedReplicas(), Optional.of(plan.target()));
         abortIfInterrupted(ResumedTakeover.storeIntent(context, intent, "the takeover's intent"));
+        abortIfInterrupted(new AcknowledgerStore(context).commit(plan.semiSyncRoles()));
     }
 
     private void moveReplicasBelowTarget() throws Aborted {

@@ -12,6 +12,7 @@ import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.plan.Plan;
 import io.quorate.recovery.plan.takeover.InterruptedTakeover;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
+import io.quorate.recovery.run.AcknowledgerStore;
 import io.quorate.recovery.run.HookContexts;
 import io.quorate.recovery.run.Procedure;
 import io.quorate.recovery.run.Progress;
@@ -190,8 +191,11 @@ public final class ResumedTakeover implements Procedure {
         Deadline deadline = context.tasks().deadline(PROBE_RETRY_TIMEOUT);
         Topology servers = InterruptedTakeover.serversToProbe(
                 interruptedRecord, context.request().topology());
+        InstanceKey target =
+                interruptedRecord.intent().flatMap(RecoveryIntent::successor).orElseThrow();
         while (true) {
-            InterruptedTakeover takeover = InterruptedTakeover.of(interruptedRecord, preflight.probe(servers), policy);
+            Topology probed = new AcknowledgerStore(context).withCommittedRecord(preflight.probe(servers), target);
+            InterruptedTakeover takeover = InterruptedTakeover.of(interruptedRecord, probed, policy);
             if (takeover.state() != InterruptedTakeover.State.TARGET_UNREACHABLE || deadline.isExpired()) {
                 return takeover;
             }
