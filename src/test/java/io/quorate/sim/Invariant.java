@@ -60,6 +60,13 @@ public enum Invariant {
      */
     DURABILITY,
 
+    /**
+     * In a cluster whose durability is lossless, the newest primary has every acknowledged commit, whichever servers
+     * were impaired. With {@code onTooFewReplicas=block}, every such commit waited for a replica. With
+     * {@code continue}, the commits of a primary that had no guarantee when it was replaced are exempt.
+     */
+    LOSSLESS,
+
     /** After a successful failover or takeover the successor is writable, unless it was impaired meanwhile. */
     SUCCESSOR_IS_WRITABLE,
 

@@ -11,8 +11,11 @@ public final class SeedRunner implements LongFunction<String> {
 
     @Override
     public String apply(long seed) {
-        return Scenario.run(seed)
-                .failure()
+        return describe(Scenario.run(seed));
+    }
+
+    static String describe(Simulation.Result result) {
+        return result.failure()
                 .map(failure -> failure instanceof InvariantViolation ? failure.getMessage() : failure.toString())
                 .orElse("");
     }

@@ -1,0 +1,77 @@
+package io.quorate.sim;
+
+import io.quorate.model.Acknowledgers;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.settings.DurabilityKeys;
+import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Write;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.RecoveryChange;
+import io.quorate.statemachine.Transition;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Checks {@link Invariant#LOSSLESS} for the writes that clients send after this object was created. */
+final class LosslessChecks implements SimRaft.Listener {
+
+    private final Simulation sim;
+    private final boolean blocksWrites;
+    private final int earlierWriteCount;
+
+    /** The primaries that had no guarantee when a recovery replaced them. */
+    private final Set<InstanceKey> degradedPrimaries = new HashSet<>();
+
+    /** The guarantee must be in force. */
+    LosslessChecks(Simulation sim) {
+        this.sim = sim;
+        this.blocksWrites =
+                sim.configuration().get(DurabilityKeys.ON_TOO_FEW_REPLICAS).equals("block");
+        this.earlierWriteCount = sim.network().writes().size();
+        sim.raft().listen(this);
+    }
+
+    /** The server's committed record. */
+    static Acknowledgers recordOf(Simulation sim, InstanceKey server) {
+        return Optional.ofNullable(sim.state().metadata().tags().get(server))
+                .flatMap(Acknowledgers::inTags)
+                .orElse(Acknowledgers.NONE);
+    }
+
+    @Override
+    public void committed(String node, Change change, Transition transition) {
+        if (change instanceof RecoveryChange.RegisterRecovery registration && !blocksWrites) {
+            InstanceKey server = registration.failure().key();
+            if (!recordOf(sim, server).isGuaranteed()) {
+                degradedPrimaries.add(server);
+            }
+        }
+    }
+
+    /** Must be called while no recovery is running. */
+    void check() {
+        List<Write> writes = sim.network().writes().stream()
+                .skip(earlierWriteCount)
+                .filter(Write::isAcknowledged)
+                .toList();
+        Optional<SimServer> primary = sim.recoveries().stream()
+                .filter(recovery -> recovery.kind().replacesPrimary())
+                .map(RecoveryRecord::successor)
+                .flatMap(Optional::stream)
+                .reduce((earlier, later) -> later)
+                .map(sim.network()::server);
+        for (Write write : writes) {
+            if (blocksWrites && !write.wasAcknowledgedByReplicas()) {
+                throw new InvariantViolation(Invariant.LOSSLESS, write + " did not wait for a replica");
+            }
+            if (primary.filter(server -> !server.hasRowOf(write)).isPresent()
+                    && !degradedPrimaries.contains(write.server().key())) {
+                throw new InvariantViolation(
+                        Invariant.LOSSLESS,
+                        primary.get().name() + " lacks " + write + ", which " + write.receivers() + " had received");
+            }
+        }
+    }
+}
