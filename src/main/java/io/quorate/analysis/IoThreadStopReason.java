@@ -28,6 +28,11 @@ public enum IoThreadStopReason {
         if (channel.ioThread() != ThreadState.STOPPED || !channel.ioError().isLostConnection()) {
             return NOT_APPLICABLE;
         }
+        return ofFailedConnection(channel);
+    }
+
+    /** Like {@link #of}, for a stopped I/O thread with any error, such as a login that the source refused. */
+    public static IoThreadStopReason ofFailedConnection(ReplicationChannel channel) {
         Matcher attempt = ATTEMPT_COUNT_PATTERN.matcher(channel.ioError().message());
         if (attempt.find()) {
             return Long.parseLong(attempt.group(1)) == Long.parseLong(attempt.group(2))

@@ -32,6 +32,7 @@ final class ClusterRules {
             facts.leftBehind().forEach(server -> findings.addAll(LeftBehindRules.evaluate(facts, server)));
             findings.addAll(FailoverRules.evaluate(facts, findings));
             findings.addAll(DurabilityFindings.evaluate(facts));
+            findings.addAll(RepairFindings.evaluate(facts));
         }
         staleData(facts).ifPresent(findings::add);
         facts.cluster().aliasConflict().ifPresent(conflict -> findings.add(aliasConflict(facts, conflict)));

@@ -34,6 +34,7 @@ enum FindingCode {
     ERRANT_TRANSACTIONS(WARNING, "A server has transactions that its source or the current primary lacks."),
     SERVER_UNREACHABLE(WARNING, "A replica does not answer probes."),
     REPLICATION_STOPPED(WARNING, "A replication thread is not running. Info while the server is in maintenance."),
+    REPAIR_FAILED(WARNING, "`RepairReplication` cannot repair a replica, and makes no further attempt."),
     REPLICATION_LAG(WARNING, "A replica lags by more than `ReasonableReplicationLagSeconds`."),
     REPLICA_STUCK(WARNING, "A replica has events to fetch or apply, but makes no progress."),
     REPLICA_WRITABLE(WARNING, "A replica accepts writes."),
@@ -47,6 +48,7 @@ enum FindingCode {
     FAILOVER_OFF(INFO, "A filter, a policy or a downtime turns automatic failover off for the cluster."),
     FAILOVER_UNAVAILABLE(INFO, "The cluster cannot fail over, because the service has the finding `no_quorum`."),
     RECOVERY_RUNNING(INFO, "A takeover or another recovery is running. A warning if a takeover exceeds two minutes."),
+    REPAIR_WAITING(INFO, "`RepairReplication` waits, for example for a backup to end or for the primary to return."),
     STRUCTURE_WARNING(INFO, "The topology has a structure warning, such as mixed binary log formats."),
 
     NO_QUORUM(CRITICAL, "The node has no leader or no healthy majority, so no failover is possible."),

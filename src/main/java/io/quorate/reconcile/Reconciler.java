@@ -139,13 +139,11 @@ public final class Reconciler {
                         .filter(server -> !server.semiSync().isAvailable())
                         .isPresent();
         if (lacksPlugins
-                && clusters.topologyOf(observation.key())
-                        .filter(cluster -> services.policies()
-                                .of(cluster.name())
-                                .recovery()
-                                .durability()
-                                .isLossless())
-                        .isPresent()) {
+                && services.policies()
+                        .of(observation.key().toString())
+                        .recovery()
+                        .durability()
+                        .isLossless()) {
             services.gateways().rereadVariableNames(observation.key());
         }
     }

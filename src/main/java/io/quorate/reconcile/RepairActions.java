@@ -89,6 +89,10 @@ final class RepairActions {
             return new RejoinAction(services, rejoin, memory, this::runAndAwait, startedAt).run();
         } else if (repair instanceof ServerRepair.MaintainDurability maintain) {
             new DurabilityAction(services, reconnects, durabilitySchedule, maintain.cluster(), lease).run(probeNow);
+        } else if (repair instanceof ServerRepair.RepairReplication attempt) {
+            return new ReplicationRepairAction(services, attempt.operation().key(), lease, this::runAndAwait).attempt(attempt);
+        } else if (repair instanceof ServerRepair.StoreRepairProgress store) {
+            new ReplicationRepairAction(services, store.replica(), lease, this::runAndAwait).store(store.progress());
         } else if (repair instanceof ServerRepair.RemoveTag remove) {
             services.tasks().await(services.log().propose(new MetadataChange.DeleteTag(remove.server(), remove.tag())));
         } else if (repair instanceof ServerRepair.RunOperation operation) {

@@ -7,9 +7,6 @@ import java.util.Optional;
 /** Records background repairs in the audit log, and so in the timeline of the server's cluster. */
 final class RepairAudit {
 
-    /** Shown in place of a user's name. */
-    private static final String REQUESTER = "quorate";
-
     private RepairAudit() {}
 
     /**
@@ -19,7 +16,7 @@ final class RepairAudit {
      * @param message one sentence, which the timeline shows unchanged; no secrets and no text of a replication error
      */
     static void record(RecoveryServices services, String type, InstanceKey server, String message) {
-        services.audit().record(type, Optional.of(server), REQUESTER, message);
+        services.audit().record(type, Optional.of(server), /* requester= */ "", message);
     }
 
     /** Records a repair that failed. The timeline marks the entry, and names the type before the reason. */

@@ -31,11 +31,14 @@ final class RepairSchedule {
      */
     record Claim(Rule rule, ServerRepair repair) {}
 
+    private record GracePeriod(String subject, Instant start) {}
+
     private final InstanceKey key;
     private final RepairMemory memory = new RepairMemory();
     private final Set<Rule> dueRules = EnumSet.noneOf(Rule.class);
     private final Set<Queue> busyQueues = EnumSet.noneOf(Queue.class);
     private final Map<Rule, Instant> nextAttemptByRule = new EnumMap<>(Rule.class);
+    private final Map<Rule, GracePeriod> gracePeriodByRule = new EnumMap<>(Rule.class);
 
     RepairSchedule(InstanceKey key) {
         this.key = key;
@@ -68,7 +71,7 @@ final class RepairSchedule {
             if (busyQueues.contains(rule.queue()) || !dueRules.remove(rule)) {
                 continue;
             }
-            Optional<ServerRepair> repair = evaluate(rule, facts);
+            Optional<ServerRepair> repair = afterGracePeriod(rule, evaluate(rule, facts), facts.now());
             if (repair.isEmpty()) {
                 nextAttemptByRule.remove(rule);
             } else if (!facts.now().isBefore(nextAttemptByRule.getOrDefault(rule, Instant.MIN))) {
@@ -77,6 +80,19 @@ final class RepairSchedule {
             }
         }
         return claims;
+    }
+
+    /** Unwraps a {@link ServerRepair.AfterGracePeriod}; empty until its period has passed. */
+    private Optional<ServerRepair> afterGracePeriod(Rule rule, Optional<ServerRepair> repair, Instant now) {
+        if (!(repair.orElse(null) instanceof ServerRepair.AfterGracePeriod delayed)) {
+            gracePeriodByRule.remove(rule);
+            return repair;
+        }
+        GracePeriod period = gracePeriodByRule.merge(
+                rule,
+                new GracePeriod(delayed.subject(), now),
+                (running, next) -> running.subject().equals(next.subject()) ? running : next);
+        return now.isBefore(period.start().plus(delayed.period())) ? Optional.empty() : Optional.of(delayed.repair());
     }
 
     /**
@@ -108,6 +124,7 @@ final class RepairSchedule {
      */
     synchronized void resetAsFollower() {
         dueRules.clear();
+        gracePeriodByRule.clear();
         memory.clearObservations();
     }
 

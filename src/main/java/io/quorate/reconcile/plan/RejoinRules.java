@@ -1,6 +1,5 @@
 package io.quorate.reconcile.plan;
 
-import io.quorate.model.Downtime;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -28,7 +27,7 @@ final class RejoinRules {
         // A server with an unfinished copy may have lost its data but not its GTIDs, so it must not simply rejoin.
         Optional<String> pendingCopy = facts.tag(PendingCopy.TAG);
         if (pendingCopy.isPresent()) {
-            return isDowntimedByOperator(facts) ? Optional.empty() : FinishCopy.nextRepair(facts, pendingCopy.get());
+            return facts.isDowntimedByOperator() ? Optional.empty() : FinishCopy.nextRepair(facts, pendingCopy.get());
         }
         return facts.status()
                 .flatMap(status -> recoveryAwaitingRejoin(
@@ -79,7 +78,7 @@ final class RejoinRules {
         Optional<Member> primary =
                 facts.clusters().topologyOf(status.primary()).flatMap(cluster -> cluster.member(status.primary()));
         if (!isUnchangedSinceRecovery(status, failedPrimary, server)
-                || isDowntimedByOperator(facts)
+                || facts.isDowntimedByOperator()
                 || primary.filter(member -> acceptsReplicas(member, facts.now()))
                         .isEmpty()) {
             return Optional.empty();
@@ -99,11 +98,6 @@ final class RejoinRules {
                         .map(channel -> channel.source().reattached())
                         .filter(failedPrimary::equals)
                         .isPresent();
-    }
-
-    private static boolean isDowntimedByOperator(ServerFacts facts) {
-        Downtime downtime = facts.state().metadata().downtimes().get(facts.key());
-        return downtime != null && downtime.isActiveAt(facts.now()) && !downtime.isLostInRecovery();
     }
 
     /**

@@ -45,6 +45,7 @@ public final class RepairRules {
         REPOINT(Queue.OTHER, Trigger.TIMER),
         REJOIN(Queue.OTHER, Trigger.PROBE),
         WRITABLE_REPLICA(Queue.OTHER, Trigger.PROBE),
+        REPAIR_REPLICATION(Queue.OTHER, Trigger.PROBE),
         SEMI_SYNC_REPLICA(Queue.OTHER, Trigger.PROBE),
         DROP_PENDING_SEMI_SYNC(Queue.OTHER, Trigger.PROBE),
         ENABLE_PENDING_SEMI_SYNC(Queue.OTHER, Trigger.PROBE),
@@ -80,6 +81,7 @@ public final class RepairRules {
             case REPOINT -> RepointRules.nextRepair(facts);
             case REJOIN -> RejoinRules.nextRepair(facts);
             case WRITABLE_REPLICA -> WritableReplicaRule.nextRepair(facts);
+            case REPAIR_REPLICATION -> ReplicationRepairRule.nextRepair(facts);
             case SEMI_SYNC_REPLICA -> SemiSyncReplicaRule.nextRepair(facts);
             case DROP_PENDING_SEMI_SYNC -> PendingSemiSyncRules.removeTagIfObsolete(facts);
             case ENABLE_PENDING_SEMI_SYNC -> PendingSemiSyncRules.enableIfPossible(facts);

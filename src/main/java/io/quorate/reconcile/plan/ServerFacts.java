@@ -1,5 +1,6 @@
 package io.quorate.reconcile.plan;
 
+import io.quorate.model.Downtime;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
@@ -102,6 +103,12 @@ public record ServerFacts(
                 .filter(member ->
                         !member.isDowntimedAt(now) && !member.annotations().isInMaintenanceAt(now))
                 .isPresent();
+    }
+
+    /** Whether the server has its own downtime, other than the one that a recovery sets on a lost server. */
+    boolean isDowntimedByOperator() {
+        Downtime downtime = state.metadata().downtimes().get(key);
+        return downtime != null && downtime.isActiveAt(now) && !downtime.isLostInRecovery();
     }
 
     boolean isInMaintenance() {

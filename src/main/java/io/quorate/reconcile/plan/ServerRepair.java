@@ -3,6 +3,7 @@ package io.quorate.reconcile.plan;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.RepairProgress;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSyncCluster;
 import io.quorate.model.ServerStatus;
@@ -67,6 +68,23 @@ public sealed interface ServerRepair {
 
     /** Brings the semi-sync settings of the server's whole cluster to what its policy declares. */
     record MaintainDurability(SemiSyncCluster cluster) implements ServerRepair {}
+
+    /**
+     * Makes one attempt to repair a replica, unless a backup holds a lock on it.
+     *
+     * @param progress the progress before this attempt
+     * @param retryDelay the minimum time until the rule's next repair of this server, if the attempt is not made
+     */
+    record RepairReplication(ReplicaRepair operation, RepairProgress progress, Duration retryDelay)
+            implements ServerRepair {}
+
+    record StoreRepairProgress(InstanceKey replica, RepairProgress progress) implements ServerRepair {}
+
+    /**
+     * Runs the repair only once the rule has returned the same subject at each evaluation for the whole period. A new
+     * leader starts the period again.
+     */
+    record AfterGracePeriod(String subject, Duration period, ServerRepair repair) implements ServerRepair {}
 
     record RemoveTag(InstanceKey server, String tag) implements ServerRepair {}
 

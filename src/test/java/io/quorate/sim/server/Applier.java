@@ -29,6 +29,9 @@ final class Applier {
     /** {@code sql_slave_skip_counter}. */
     boolean skipsNextTransaction;
 
+    /** How many more times the thread stops with a lock wait timeout before it applies a transaction. */
+    int lockWaitTimeouts;
+
     Applier(SimServer server, Channel channel) {
         this.server = server;
         this.channel = channel;
@@ -119,6 +122,9 @@ final class Applier {
                     1950,
                     "An attempt was made to binlog GTID " + id.toMariaDb()
                             + " which would create an out-of-order sequence number");
+        } else if (lockWaitTimeouts > 0) {
+            lockWaitTimeouts--;
+            fail(1205, "Lock wait timeout exceeded; try restarting transaction");
         } else if (write != null && server.commits.hasRow(write.row())) {
             fail(1062, "Could not execute Write_rows event; Duplicate entry '" + write.row() + "' for key 'PRIMARY'");
         } else {

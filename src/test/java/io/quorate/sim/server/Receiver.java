@@ -49,6 +49,12 @@ final class Receiver {
 
     String sourceUuid = "";
     Duration connectRetry = Duration.ofSeconds(60);
+    /** The connection attempts after which the thread stops; 0 for a limit that no test reaches. */
+    int retryLimit;
+
+    /** Whether the source refuses this replica's logins, because it has too many connections. */
+    boolean isLoginRefused;
+
     Duration heartbeatPeriod = Duration.ofSeconds(30);
 
     Receiver(SimServer server, Channel channel) {
@@ -201,6 +207,8 @@ final class Receiver {
             failAttempt(2003, "Can't connect to server on '" + source.key() + "' (111)");
         } else if (channel.user.isEmpty()) {
             failAttempt(1045, "Access denied for user ''");
+        } else if (isLoginRefused) {
+            failAttempt(1040, "Too many connections");
         } else if (source.commits.isOffline) {
             failAttempt(3032, "The server is currently in offline mode");
         } else if (source.serverId == server.serverId) {
@@ -243,16 +251,23 @@ final class Receiver {
     }
 
     private void failAttempt(int errorNumber, String reason) {
+        failedAttempts++;
         setError(
                 errorNumber,
                 "error " + (isReconnecting ? "reconnecting" : "connecting") + " to master '" + channel.user + "@"
                         + channel.source() + "' - retry-time: " + connectRetry.toSeconds()
-                        + (server.isMariaDb() ? "  maximum-retries: 100000" : " retries: " + ++failedAttempts)
-                        + " message: " + reason);
-        enterPhase(Phase.SLEEPING);
+                        + describeAttempts() + " message: " + reason);
+        enterPhase(failedAttempts == retryLimit ? Phase.STOPPED : Phase.SLEEPING);
         if (phase == Phase.SLEEPING) {
             scheduleUnlessPhaseChanges(connectRetry.toNanos(), this::connect);
         }
+    }
+
+    private String describeAttempts() {
+        if (server.isMariaDb()) {
+            return "  maximum-retries: " + (retryLimit == 0 ? 100_000 : retryLimit);
+        }
+        return retryLimit == 0 ? " retries: " + failedAttempts : " attempt " + failedAttempts + "/" + retryLimit;
     }
 
     private void fail(int errorNumber, String message) {

@@ -69,6 +69,7 @@ public final class SimServer {
     boolean isGtidStrict = true;
     boolean isDurable = true;
     boolean hasRelayLogRecovery;
+    boolean hasBackupLock;
     ServerLocation serverLocation = ServerLocation.UNKNOWN;
     String clusterAlias = "";
     Optional<PromotionRule> promotionRule = Optional.empty();
@@ -219,6 +220,26 @@ public final class SimServer {
     /** {@code SOURCE_CONNECT_RETRY}. */
     public void setConnectRetry(Duration interval) {
         network.eventQueue.applyChange(() -> channel.receiver.connectRetry = interval);
+    }
+
+    /** {@code SOURCE_RETRY_COUNT}: the I/O thread stops after this many failed connection attempts. */
+    public void setRetryLimit(int attempts) {
+        network.eventQueue.applyChange(() -> channel.receiver.retryLimit = attempts);
+    }
+
+    /** Makes the source refuse this replica's next logins with error 1040. */
+    public void setLoginRefused(boolean isRefused) {
+        network.eventQueue.applyChange(() -> channel.receiver.isLoginRefused = isRefused);
+    }
+
+    /** Makes the SQL thread stop with error 1205, this many times, instead of applying its next transaction. */
+    public void setLockWaitTimeouts(int count) {
+        network.eventQueue.applyChange(() -> channel.applier.lockWaitTimeouts = count);
+    }
+
+    /** Takes or releases a backup's lock. Quorate can see the lock, but the model lets every statement pass. */
+    public void setBackupLock(boolean isHeld) {
+        network.eventQueue.applyChange(() -> hasBackupLock = isHeld);
     }
 
     public void setLocation(ServerLocation location) {

@@ -60,6 +60,9 @@ record SimSessions(Connection connection) implements Clients {
         if (server.channel.isStopping()) {
             return Optional.of(Blockage.STOP_PENDING);
         }
-        return server.channel.applier.isWaitingForSemiSync() ? Optional.of(Blockage.SEMI_SYNC_WAIT) : Optional.empty();
+        if (server.channel.applier.isWaitingForSemiSync()) {
+            return Optional.of(Blockage.SEMI_SYNC_WAIT);
+        }
+        return server.hasBackupLock ? Optional.of(Blockage.BACKUP_LOCK) : Optional.empty();
     }
 }

@@ -1,0 +1,119 @@
+package io.quorate.model;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * How far the automatic repair of a replica has got. It is stored in a tag, so that the limit on attempts survives a
+ * leader change and every node can report it.
+ *
+ * @param attempts the attempts made since the replica last applied a transaction
+ * @param position a digest of what the replica had applied at the time
+ * @param mayHaveStoppedThreads whether an unfinished repair, and not an operator, may have stopped the threads
+ * @param reason why the repair waits or has failed; never the text of a replication error, which can hold row data
+ */
+public record RepairProgress(
+        Problem problem, State state, int attempts, String position, boolean mayHaveStoppedThreads, String reason) {
+
+    public static final String TAG = "replication-repair";
+
+    /** A refusal can list GTID sets of any length. */
+    private static final int MAX_REASON_LENGTH = 500;
+
+    private static final Pattern FORMAT = Pattern.compile(
+            "problem=(writable|former_primary|stopped) state=(attempted|waiting|failed) attempts=(\\d{1,9})"
+                    + " position=(\\w*) stopped-by-repair=(true|false) reason=(.*)",
+            Pattern.DOTALL);
+
+    /** What is wrong with the replica. The constant names are stored. */
+    public enum Problem {
+        WRITABLE("set %s read-only"),
+        FORMER_PRIMARY("repoint %s from its former primary"),
+        STOPPED("restart replication on %s");
+
+        private final String repair;
+
+        Problem(String repair) {
+            this.repair = repair;
+        }
+
+        /** A phrase such as "restart replication on db2:3306". */
+        public String describeRepair(InstanceKey replica) {
+            return repair.replace("%s", replica.toString());
+        }
+    }
+
+    /** The constant names are stored. */
+    public enum State {
+        /** Nothing holds up the next attempt, should the replica need another. */
+        ATTEMPTED,
+        WAITING,
+        /** No further attempt follows until the replica has applied a transaction. */
+        FAILED
+    }
+
+    public RepairProgress {
+        reason = reason.length() > MAX_REASON_LENGTH ? reason.substring(0, MAX_REASON_LENGTH - 1) + "…" : reason;
+    }
+
+    public static Optional<RepairProgress> of(Member replica) {
+        return Optional.ofNullable(replica.annotations().tags().get(TAG)).flatMap(RepairProgress::parse);
+    }
+
+    /** Empty if the text is not a value of {@link #toTag}. */
+    public static Optional<RepairProgress> parse(String text) {
+        Matcher fields = FORMAT.matcher(text);
+        return fields.matches()
+                ? Optional.of(new RepairProgress(
+                        Problem.valueOf(fields.group(1).toUpperCase(Locale.ROOT)),
+                        State.valueOf(fields.group(2).toUpperCase(Locale.ROOT)),
+                        Integer.parseInt(fields.group(3)),
+                        fields.group(4),
+                        Boolean.parseBoolean(fields.group(5)),
+                        fields.group(6)))
+                : Optional.empty();
+    }
+
+    public String toTag() {
+        return "problem=" + problem.name().toLowerCase(Locale.ROOT)
+                + " state=" + state.name().toLowerCase(Locale.ROOT)
+                + " attempts=" + attempts
+                + " position=" + position
+                + " stopped-by-repair=" + mayHaveStoppedThreads
+                + " reason=" + reason;
+    }
+
+    /** A value that changes whenever the server applies a transaction. */
+    public static String positionOf(Instance server) {
+        String position = server.gtid()
+                .executed()
+                .filter(executed -> !executed.isEmpty()
+                        && server.channel().filter(ReplicationChannel::usesGtid).isPresent())
+                .map(Object::toString)
+                .or(() -> server.channel()
+                        .map(channel -> channel.executedCoordinates().toString()))
+                .orElse("");
+        return Integer.toHexString(position.hashCode());
+    }
+
+    /** Whether the two differ at most in their position. */
+    public boolean saysTheSameAs(RepairProgress other) {
+        return other.equals(
+                new RepairProgress(problem, state, attempts, other.position, mayHaveStoppedThreads, reason));
+    }
+
+    public RepairProgress with(State newState, String newReason) {
+        return new RepairProgress(problem, newState, attempts, position, mayHaveStoppedThreads, newReason);
+    }
+
+    public RepairProgress withStoppedThreads(boolean mayHaveStopped) {
+        return new RepairProgress(problem, state, attempts, position, mayHaveStopped, reason);
+    }
+
+    /** Counts one more attempt. */
+    public RepairProgress withNextAttempt() {
+        return new RepairProgress(problem, State.ATTEMPTED, attempts + 1, position, mayHaveStoppedThreads, "");
+    }
+}
