@@ -69,11 +69,14 @@ final class DurabilityFindings {
                 Acknowledgers.of(primary).map(Acknowledgers::count).orElse(0));
         if (ready < wanted) {
             boolean isBlocked = cluster.acknowledging().size() < cluster.awaitedCount();
+            // A replica that Quorate cannot reach may still be acknowledging.
+            String effectOnCommits =
+                    cluster.primary().semiSync().hasTooFewReplicas() ? "its commits wait" : "its commits may be waiting";
             return Optional.of(degraded(
                     facts,
                     primary.key() + " has " + ready + " of the " + Plurals.of(wanted, "acknowledging replica")
                             + " that the policy " + policy.mode().word() + " needs, so "
-                            + (isBlocked ? "its commits wait" : "a failover can lose commits") + obstacle(cluster),
+                            + (isBlocked ? effectOnCommits : "a failover can lose commits") + obstacle(cluster),
                     isBlocked && policy.blocksWrites()
                             ? "Bring a replica back, or set onTooFewReplicas=continue in the cluster's policy."
                             : "Bring a replica back or add one. If the replicas are running, check the leader's log."));

@@ -2,6 +2,7 @@ package io.quorate.mysql;
 
 import io.quorate.model.Blockage;
 import io.quorate.model.BusyClient;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +34,17 @@ public interface Clients {
      * @return the number of connections killed
      */
     int disconnect() throws ServerException;
+
+    /**
+     * Ends the wait of MariaDB's commits for a semi-sync acknowledgement, so that they succeed. Does nothing if the
+     * binary log has a transaction that is not in {@code receivedGtids}.
+     *
+     * @param receivedGtids the transactions that a semi-sync replica is known to have received
+     * @return whether a wait was ended; always false for an implementation whose binary log a wait cannot block
+     */
+    default boolean endSemiSyncWait(GtidSet receivedGtids) throws ServerException {
+        return false;
+    }
 
     /**
      * Whether any connection is setting the server read-only and waiting for commits to finish. No new commit can start

@@ -5,7 +5,6 @@ import io.quorate.model.Acknowledgers;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.Plurals;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSyncCluster;
 import io.quorate.model.Topology;
@@ -15,10 +14,12 @@ import io.quorate.operations.executor.LeaderLease;
 import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.plan.ClientStep;
 import io.quorate.operations.run.TopologyProbe;
+import io.quorate.reconcile.plan.DurabilityMessages;
 import io.quorate.reconcile.plan.DurabilityPlanner;
 import io.quorate.reconcile.plan.DurabilityRules;
 import io.quorate.reconcile.plan.DurabilityStep;
 import io.quorate.reconcile.plan.DurabilityStep.ServerChange;
+import io.quorate.reconcile.plan.ServerFacts;
 import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.MetadataChange;
@@ -46,6 +47,7 @@ import org.slf4j.LoggerFactory;
 final class DurabilityAction {
 
     private static final Logger LOG = LoggerFactory.getLogger(DurabilityAction.class);
+    private static final String AUDIT_TYPE = "durability";
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(10);
 
@@ -187,87 +189,97 @@ final class DurabilityAction {
         try {
             if (mayChange(server)) {
                 changedServers.add(server);
-                apply(change, connections.to(server));
+                if (apply(change, connections.to(server))) {
+                    DurabilityMessages.ofChange(change).ifPresent(message -> report(server, message, /* isWarning= */ false));
+                }
             }
         } catch (ServerException e) {
             postpone(server, String.valueOf(e.getMessage()));
         }
     }
 
+    private void report(InstanceKey server, String message, boolean isWarning) {
+        if (isWarning) {
+            LOG.warn("{}", message);
+        } else {
+            LOG.info("{}", message);
+        }
+        RepairAudit.record(services, AUDIT_TYPE, server, message);
+    }
+
+    /** Only the first of a series of failures is audited. */
     private void postpone(InstanceKey server, String reason) {
         Duration delay = schedule.postpone(server, services.tasks().instant());
         LOG.warn("Failed to set up semi-sync on {}; retrying in {} s: {}", server, delay.toSeconds(), reason);
+        if (delay.equals(DurabilitySchedule.FIRST_RETRY_DELAY)) {
+            RepairAudit.recordFailure(
+                    services, AUDIT_TYPE, server, "cannot set up semi-sync on " + server + ": " + reason);
+        }
     }
 
-    private void apply(ServerChange change, ServerGateway gateway) throws ServerException {
+    /** Returns false if the change was abandoned, because it is no longer allowed or needed. */
+    private boolean apply(ServerChange change, ServerGateway gateway) throws ServerException {
         InstanceKey server = change.server();
         if (change instanceof DurabilityStep.LoadPlugins) {
             gateway.loadSemiSyncPlugins();
             services.gateways().rereadVariableNames(server);
-            LOG.info("Loaded the semi-sync plugins on {}", server);
         } else if (change instanceof DurabilityStep.PresetSource) {
             gateway.configureSemiSync(DurabilityPolicy.sourceSettings(1));
         } else if (change instanceof DurabilityStep.DisableSource) {
             gateway.setSemiSyncSource(false);
-            LOG.info("Disabled source-side semi-sync on {}", server);
         } else if (change instanceof DurabilityStep.WaitForReplicas wait) {
-            waitForReplicas(gateway, wait.count());
-        } else if (change instanceof DurabilityStep.EnableReplica enable) {
-            gateway.requireRestartable(enable.channel().name());
-            if (mayChange(server)) {
-                gateway.setSemiSyncReplica(true);
-                LOG.info("Enabled replica-side semi-sync on {}", server);
-                if (reconnect(server, enable.channel()) && enable.releasesCommits()) {
-                    releaseCommits();
+            if (wait.count() > 0) {
+                gateway.configureSemiSync(DurabilityPolicy.sourceSettings(wait.count()));
+                if (!mayChange(server)) {
+                    return false;
                 }
             }
+            gateway.setSemiSyncSource(wait.count() > 0);
+        } else if (change instanceof DurabilityStep.EnableReplica enable) {
+            gateway.requireRestartable(enable.channel().name());
+            if (!mayChange(server)) {
+                return false;
+            }
+            gateway.setSemiSyncReplica(true);
+            reconnect(server, enable.channel());
         } else if (change instanceof DurabilityStep.DisableReplica disable) {
             gateway.setSemiSyncReplica(false);
-            LOG.info("Disabled replica-side semi-sync on {}", server);
             disable.channelToReconnect().ifPresent(channel -> reconnect(server, channel));
+        } else if (change instanceof DurabilityStep.ReleaseCommits) {
+            // The write waits for an acknowledgement itself, so it gets a short timeout.
+            try (ServerGateway writer = services.gateways().withTimeout(server, REPLY_TIMEOUT)) {
+                writer.binaryLogs().writePseudoGtid(ClientStep.ReleaseCommits.STATEMENT);
+            }
+        } else if (change instanceof DurabilityStep.EndWait endWait) {
+            return gateway.clients().endSemiSyncWait(endWait.receivedGtids());
         } else {
             throw new IllegalArgumentException("Internal error: no action for " + change);
         }
-    }
-
-    private void waitForReplicas(ServerGateway gateway, int count) throws ServerException {
-        if (count == 0) {
-            gateway.setSemiSyncSource(false);
-            LOG.warn("Disabled semi-sync on {}: its commits no longer wait for a replica", primary);
-            return;
-        }
-        gateway.configureSemiSync(DurabilityPolicy.sourceSettings(count));
-        if (mayChange(primary)) {
-            gateway.setSemiSyncSource(true);
-            LOG.info("Commits on {} now wait for {}", primary, Plurals.of(count, "replica"));
-        }
+        return true;
     }
 
     /** A forced reconnect is finished by the next leader if this node fails while the I/O thread is stopped. */
-    private boolean reconnect(InstanceKey replica, ReplicationChannel channel) {
+    private void reconnect(InstanceKey replica, ReplicationChannel channel) {
         CompletableFuture<ForcedReconnect> result = new CompletableFuture<>();
-        return mayChange(replica)
+        if (mayChange(replica)
                 && reconnects.mayStart(replica, channel.source())
                 && reconnects
                         .start(replica, channel, services.tasks().instant(), result::complete)
-                        .flatMap(pending -> services.tasks().await(result, RECONNECT_TIMEOUT))
-                        .filter(ended -> ended.result() == ForcedReconnect.Result.CONNECTED)
-                        .isPresent();
-    }
-
-    /** See {@link ClientStep.ReleaseCommits}. */
-    private void releaseCommits() {
-        try (ServerGateway gateway = services.gateways().withTimeout(primary, REPLY_TIMEOUT)) {
-            if (gateway.probe().semiSync().waitingCommits() > 0 && mayChange(primary)) {
-                gateway.binaryLogs().writePseudoGtid(ClientStep.ReleaseCommits.STATEMENT);
-            }
-        } catch (ServerException e) {
-            LOG.warn("Failed to release the waiting commits of {}: {}", primary, e.getMessage());
+                        .isPresent()) {
+            services.tasks().waitFor(result, RECONNECT_TIMEOUT);
         }
     }
 
-    private boolean store(Acknowledgers acknowledgers) {
-        return commit(new MetadataChange.PutTag(primary, Acknowledgers.TAG, acknowledgers.toTag()));
+    private boolean store(Acknowledgers record) {
+        Acknowledgers before = ServerFacts.tag(services.log().state(), primary, Acknowledgers.TAG)
+                .flatMap(Acknowledgers::parse)
+                .orElse(Acknowledgers.NONE);
+        boolean isStored = commit(new MetadataChange.PutTag(primary, Acknowledgers.TAG, record.toTag()));
+        if (isStored) {
+            DurabilityMessages.ofRecord(primary, before, record)
+                    .ifPresent(message -> report(primary, message, record.count() < before.count()));
+        }
+        return isStored;
     }
 
     private boolean commit(Change change) {

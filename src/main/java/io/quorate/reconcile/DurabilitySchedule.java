@@ -11,8 +11,9 @@ import java.util.stream.Collectors;
 /** Allows one {@link DurabilityAction} for each primary at a time, and delays changes that failed. Thread-safe. */
 final class DurabilitySchedule {
 
+    static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(2);
+
     private static final Duration PAUSE_BETWEEN_ACTIONS = Duration.ofMillis(500);
-    private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(2);
     private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(32);
 
     private record Failure(Instant retryAt, Duration delay) {}

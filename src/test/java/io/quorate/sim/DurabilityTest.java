@@ -3,6 +3,7 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Acknowledgers;
+import io.quorate.model.AuditRecord;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.SemiSync;
@@ -11,6 +12,7 @@ import io.quorate.settings.DurabilityKeys;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.SemiSyncPlugins;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
@@ -35,6 +37,9 @@ class DurabilityTest {
 
     private static void start(Simulation sim, String... replicas) {
         sim.addCluster("db1", replicas);
+        sim.servers().stream()
+                .filter(server -> !server.instance().version().isMariaDb())
+                .forEach(SemiSyncPlugins::uninstall);
         sim.addLoad(Duration.ofMillis(100));
         sim.start();
     }
@@ -95,6 +100,82 @@ class DurabilityTest {
                     .filteredOn(Write::isAcknowledged)
                     .isNotEmpty()
                     .allMatch(write -> write.acknowledgedAtNanos() - write.loggedAtNanos() < 1_000_000_000L);
+        });
+    }
+
+    @Test
+    void semiSyncIsEnabledOnlyOnceALaggingReplicaHasCaughtUp() {
+        Simulation.run(sim -> {
+            sim.setFlavor(Flavor.MARIADB);
+            start(sim, "db2");
+            sim.server("db2").enableSemiSyncReplica();
+            sim.sleep(Duration.ofSeconds(1));
+            sim.faults().delayReceiver("db2", SEVERAL_PROBES.plusSeconds(5));
+            setPolicy(sim, "durability", "lossless");
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(semiSync(sim, "db1").sourceEnabled()).isFalse();
+
+            awaitRecord(sim, "db1", 1, "db2");
+        });
+    }
+
+    @Test
+    void aCommitThatAReplicaReceivedWithoutSemiSyncIsReleased() {
+        Simulation.run(sim -> {
+            sim.addCluster("db1", "db2");
+            sim.start();
+            setPolicy(sim, "durability", "lossless");
+            awaitRecord(sim, "db1", 1, "db2");
+            sim.faults().kill("db2");
+            Write write = write(sim);
+            sim.faults().endOutage("db2");
+
+            sim.await("the commit", write::isAcknowledged);
+            assertThat(record(sim, "db1").count()).isOne();
+        });
+    }
+
+    @Test
+    void eachChangeOfTheGuaranteeIsAuditedAndASteadyClusterIsNot() {
+        Simulation.run(sim -> {
+            sim.configure(DurabilityKeys.ON_TOO_FEW_REPLICAS, "continue");
+            startLossless(sim, "db2", "db3");
+            sim.sleep(SEVERAL_PROBES);
+            List<AuditRecord> afterSetup = audits(sim);
+            assertThat(afterSetup)
+                    .map(audit -> audit.key().orElseThrow().host())
+                    .contains("db1", "db2", "db3");
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(audits(sim)).isEqualTo(afterSetup);
+
+            sim.faults().kill("db2");
+            sim.faults().kill("db3");
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(record(sim, "db1").isGuaranteed()).isFalse();
+            assertThat(audits(sim))
+                    .as("one entry for the record, and one for the primary's variable")
+                    .hasSize(afterSetup.size() + 2);
+        });
+    }
+
+    private static List<AuditRecord> audits(Simulation sim) {
+        return sim.state().audits().records().stream()
+                .filter(audit -> audit.type().equals("durability"))
+                .toList();
+    }
+
+    @Test
+    void aPrimaryThatRestartsReadOnlyKeepsItsGuarantee() {
+        Simulation.run(sim -> {
+            sim.configure(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS, List.of());
+            startLossless(sim, "db2", "db3");
+            sim.faults().kill("db1");
+            sim.faults().restart("db1", /* isWritable= */ false, 0);
+
+            assertThat(sim.waitUntil(() -> !record(sim, "db1").isGuaranteed(), SEVERAL_PROBES))
+                    .isFalse();
+            assertThat(DurabilityPolicy.enforcedCount(sim.server("db1").instance()))
+                    .isOne();
         });
     }
 

@@ -2,6 +2,7 @@ package io.quorate.mysql.jdbc;
 
 import io.quorate.model.Blockage;
 import io.quorate.model.BusyClient;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.Clients;
 import io.quorate.mysql.probe.BlockageReader;
 import io.quorate.mysql.sql.Row;
@@ -64,6 +65,10 @@ final class JdbcClients implements Clients {
      */
     private static final String PENDING_SET_READ_ONLY = "SELECT id FROM information_schema.processlist"
             + " WHERE info LIKE 'SET GLOBAL %read_only = 1%' AND state LIKE 'Waiting for % lock'";
+
+    /** One session waits for its whole commit group. */
+    private static final String SEMI_SYNC_WAITS = "SELECT query_id FROM information_schema.processlist"
+            + " WHERE state LIKE 'Waiting for semi-sync ACK%'";
 
     private final SessionRunner calls;
     private final BlockageReader blockageReader;
@@ -149,6 +154,28 @@ final class JdbcClients implements Clients {
                 }
             }
             return killedCount;
+        });
+    }
+
+    /**
+     * Reads the position after the waiting statements, so that it includes their transactions. A statement is killed by
+     * its own ID, which no later statement of its connection has.
+     */
+    @Override
+    public boolean endSemiSyncWait(GtidSet receivedGtids) throws ServerException {
+        return calls.call(session -> {
+            List<Row> waits = session.query(SEMI_SYNC_WAITS);
+            boolean isReceived = Row.firstOf(session.query("SELECT @@global.gtid_binlog_pos"))
+                    .map(GtidSet::parse)
+                    .filter(receivedGtids::contains)
+                    .isPresent();
+            if (waits.isEmpty() || !isReceived) {
+                return false;
+            }
+            for (Row wait : waits) {
+                session.query("KILL QUERY ID " + wait.numberOrZero("query_id"));
+            }
+            return true;
         });
     }
 

@@ -29,13 +29,17 @@ record AcknowledgerRecords(SemiSyncCluster cluster, List<InstanceKey> chosen, In
      */
     static final Duration UNREACHABLE_GRACE_PERIOD = Duration.ofSeconds(10);
 
-    /** The record with every replica that may acknowledge, and with no higher count than the primary enforces. */
+    /**
+     * The record with every replica that may acknowledge, and with no higher count than a writable primary enforces. A
+     * primary that has restarted read-only commits nothing, so its earlier commits keep their guarantee.
+     */
     Acknowledgers weakened(Optional<Acknowledgers> stored) {
+        Instance primary = cluster.primary();
         return stored.orElse(Acknowledgers.NONE)
                 .plus(chosen)
                 .plus(keys(cluster.mayAcknowledge()))
                 .plus(cluster.hasOtherClients() ? keys(cluster.unreachableReplicas()) : List.of())
-                .withCountAtMost(DurabilityPolicy.enforcedCount(cluster.primary()));
+                .withCountAtMost(primary.isReadOnly() ? Integer.MAX_VALUE : DurabilityPolicy.enforcedCount(primary));
     }
 
     /**

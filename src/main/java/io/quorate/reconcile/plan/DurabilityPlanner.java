@@ -4,6 +4,7 @@ import static io.quorate.model.SemiSyncCluster.isConnected;
 import static io.quorate.model.SemiSyncCluster.semiSync;
 
 import io.quorate.model.Acknowledgers;
+import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -12,12 +13,15 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncCluster;
 import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.reconcile.plan.DurabilityStep.DisableReplica;
 import io.quorate.reconcile.plan.DurabilityStep.DisableSource;
 import io.quorate.reconcile.plan.DurabilityStep.EnableReplica;
+import io.quorate.reconcile.plan.DurabilityStep.EndWait;
 import io.quorate.reconcile.plan.DurabilityStep.LoadPlugins;
 import io.quorate.reconcile.plan.DurabilityStep.PresetSource;
 import io.quorate.reconcile.plan.DurabilityStep.ProbeAgain;
+import io.quorate.reconcile.plan.DurabilityStep.ReleaseCommits;
 import io.quorate.reconcile.plan.DurabilityStep.RemoveRecord;
 import io.quorate.reconcile.plan.DurabilityStep.StoreRecord;
 import io.quorate.reconcile.plan.DurabilityStep.WaitForReplicas;
@@ -69,7 +73,7 @@ public final class DurabilityPlanner {
     }
 
     private Optional<DurabilityStep> removeObsoleteRecord() {
-        return cluster.topology().members().stream()
+        return servers()
                 .filter(server -> isPrimary(server) ? !policy.isLossless() : server.isLastCheckValid())
                 .filter(server ->
                         ServerFacts.tag(state, server.key(), Acknowledgers.TAG).isPresent())
@@ -107,6 +111,7 @@ public final class DurabilityPlanner {
                 .or(this::disableSourceOnReplica)
                 .or(() -> enableReplica(chosen, record))
                 .or(() -> adjustCount(record))
+                .or(this::releaseCommits)
                 .or(() -> disableReplicaSide(server -> isSurplus(server, chosen)))
                 .or(() -> records.strengthen(record, earlier))
                 .or(this::prepareForPromotion);
@@ -134,7 +139,6 @@ public final class DurabilityPlanner {
                         ? new EnableReplica(
                                 replica.key(),
                                 replica.instance().flatMap(Instance::channel).orElseThrow(),
-                                cluster.readyCount() + 1 == cluster.awaitedCount(),
                                 record)
                         : new LoadPlugins(replica.key()));
     }
@@ -166,10 +170,56 @@ public final class DurabilityPlanner {
         Instance before = earlier.get().primary();
         boolean lacksClients =
                 before.semiSync().hasTooFewReplicas() && primary.semiSync().hasTooFewReplicas();
-        boolean isStalled = before.semiSync().waitingCommits() > 0
+        return lacksClients || isStalledSince(before) ? waitFor(cluster.readyCount(), record) : Optional.empty();
+    }
+
+    /** MySQL's binary log grows with each new client even while no commit ends, but its executed GTIDs do not. */
+    private boolean isStalledSince(Instance before) {
+        Optional<GtidSet> executed = primary.gtid().executed().filter(gtids -> !gtids.isEmpty());
+        return before.semiSync().waitingCommits() > 0
                 && primary.semiSync().waitingCommits() > 0
-                && before.binaryLog().coordinates().equals(primary.binaryLog().coordinates());
-        return lacksClients || isStalled ? waitFor(cluster.readyCount(), record) : Optional.empty();
+                && (before.binaryLog().coordinates().equals(primary.binaryLog().coordinates())
+                        || (executed.isPresent() && executed.equals(before.gtid().executed())));
+    }
+
+    /** A replica never acknowledges a commit that it had received before it connected with semi-sync. */
+    private Optional<DurabilityStep> releaseCommits() {
+        if (primary.semiSync().waitingCommits() == 0
+                || primary.semiSync().hasTooFewReplicas()
+                || !mayChange(primary.key())) {
+            return Optional.empty();
+        }
+        return releaseIfReceived().flatMap(release -> {
+            if (earlier.isEmpty()) {
+                return Optional.of(new ProbeAgain());
+            }
+            return isStalledSince(earlier.get().primary()) ? Optional.of(release) : Optional.empty();
+        });
+    }
+
+    /** Empty unless enough acknowledging replicas have received the whole binary log. */
+    private Optional<DurabilityStep> releaseIfReceived() {
+        List<ReplicationChannel> channels = cluster.acknowledging().stream()
+                .flatMap(replica -> replica.instance().flatMap(Instance::channel).stream())
+                .toList();
+        BinlogCoordinates end = primary.binaryLog().coordinates();
+        if (end.isEmpty()) {
+            // The probe could not read the position, because the binary log is locked.
+            return primary.gtid()
+                    .executed()
+                    .filter(logged -> primary.version().isMariaDb())
+                    .flatMap(logged -> channels.stream()
+                            .flatMap(channel -> channel.retrievedGtids().stream())
+                            .filter(received -> received.contains(logged))
+                            .findFirst())
+                    .map(received -> new EndWait(primary.key(), received));
+        }
+        long replicasAtEnd = channels.stream()
+                .filter(channel -> channel.readCoordinates().equals(end))
+                .count();
+        return replicasAtEnd >= cluster.awaitedCount()
+                ? Optional.of(new ReleaseCommits(primary.key()))
+                : Optional.empty();
     }
 
     /** Counts only replicas that keep up with the binary log, because the first commit waits until they have. */
@@ -247,10 +297,16 @@ public final class DurabilityPlanner {
 
     /** A multi-source replica is left out, because its semi-sync variables also affect its other clusters. */
     private Stream<Member> changeableServers() {
-        return cluster.topology().members().stream()
+        return servers()
                 .filter(server -> server.observation().multiSource().isEmpty()
                         && server.instance().filter(Instance::isBinlogServer).isEmpty())
                 .filter(server -> server.isLastCheckValid() && mayChange(server.key()));
+    }
+
+    /** The primary and the servers below it. A new probe can show that a member has left the cluster. */
+    private Stream<Member> servers() {
+        return cluster.topology().members().stream()
+                .filter(server -> isPrimary(server) || cluster.topology().isAncestor(primary.key(), server.key()));
     }
 
     private boolean mayChange(InstanceKey server) {

@@ -25,7 +25,10 @@ public final class DurabilityRules {
     private DurabilityRules() {}
 
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
-        return facts.topology().flatMap(topology -> nextRepair(facts, topology));
+        // A server that is not registered as a member yet is handled at the next probe of another member.
+        boolean mayApply = facts.tag(Acknowledgers.TAG).isPresent()
+                || facts.policies().of(facts.key().toString()).recovery().durability().isManaged();
+        return mayApply ? facts.topology().flatMap(topology -> nextRepair(facts, topology)) : Optional.empty();
     }
 
     private static Optional<ServerRepair> nextRepair(ServerFacts facts, Topology topology) {

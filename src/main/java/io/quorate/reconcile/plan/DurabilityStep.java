@@ -3,6 +3,7 @@ package io.quorate.reconcile.plan;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.gtid.GtidSet;
 import java.util.Optional;
 
 /** One step towards the declared durability of a cluster. */
@@ -41,9 +42,18 @@ public sealed interface DurabilityStep {
         }
     }
 
-    /** @param releasesCommits whether commits on the primary may be waiting for this replica */
-    record EnableReplica(
-            InstanceKey server, ReplicationChannel channel, boolean releasesCommits, Acknowledgers acknowledgers)
+    /** See {@link io.quorate.operations.plan.ClientStep.ReleaseCommits}. */
+    record ReleaseCommits(InstanceKey server) implements ServerChange {}
+
+    /**
+     * Replaces {@link ReleaseCommits} on MariaDB while no write is possible, because a second commit group holds the
+     * binary log's mutex as it waits for the first.
+     *
+     * @param receivedGtids what an acknowledging replica has received
+     */
+    record EndWait(InstanceKey server, GtidSet receivedGtids) implements ServerChange {}
+
+    record EnableReplica(InstanceKey server, ReplicationChannel channel, Acknowledgers acknowledgers)
             implements ServerChange {
         @Override
         public Optional<Acknowledgers> recordFirst() {

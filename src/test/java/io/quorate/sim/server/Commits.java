@@ -35,6 +35,7 @@ final class Commits {
     boolean isReadOnly;
     boolean isSuperReadOnly;
     boolean isOffline;
+    boolean hasSemiSyncPlugins = true;
     boolean isSemiSyncEnabled;
     boolean isSemiSyncActive;
     SemiSyncSettings semiSyncSettings = new SemiSyncSettings(Duration.ofSeconds(10), 1, true, true);

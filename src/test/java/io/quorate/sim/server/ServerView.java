@@ -175,6 +175,9 @@ final class ServerView {
 
     private SemiSync semiSync() {
         Commits commits = server.commits;
+        if (!commits.hasSemiSyncPlugins) {
+            return SemiSync.NONE;
+        }
         return new SemiSync(
                 true,
                 commits.isSemiSyncEnabled,

@@ -274,8 +274,11 @@ public final class SimGateway implements ServerGateway {
     }
 
     @Override
-    public void loadSemiSyncPlugins() {
-        throw connection.unmodelledCall("loadSemiSyncPlugins");
+    public void loadSemiSyncPlugins() throws ServerException {
+        connection.change(
+                Statement.Kind.SET_SEMI_SYNC,
+                "INSTALL PLUGIN rpl_semi_sync_*",
+                server -> server.commits.hasSemiSyncPlugins = true);
     }
 
     @Override

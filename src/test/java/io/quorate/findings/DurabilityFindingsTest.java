@@ -1,0 +1,55 @@
+package io.quorate.findings;
+
+import static io.quorate.model.Topologies.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.Acknowledgers;
+import io.quorate.model.DurabilityPolicy;
+import io.quorate.model.findings.Finding;
+import io.quorate.statemachine.MetadataChange;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DurabilityFindingsTest {
+
+    private static final String LOSSLESS_PRIMARY = "semi-sync-active semi-sync-timeout=50d";
+
+    /** In the topologies, {@code LOSSLESS} stands for the settings of a lossless primary, and {@code ACK} of its replica. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            unmanaged         | 0 | db1; + db2                                                    |
+            async             | 0 | db1; + db2                                                    |
+            lossless          | 1 | db1 LOSSLESS clients=1; + db2 ACK                             |
+            lossless          | 0 | db1; + db2                                                    | durability_degraded
+            lossless          | 0 | db1 writable                                                  | durability_degraded
+            lossless          | 0 | db1 LOSSLESS clients=1; + db2 ACK                             | durability_degraded
+            lossless          | 1 | db1 LOSSLESS clients=0; + db2 ACK refused                     | durability_degraded
+            lossless          | 1 | db1 LOSSLESS clients=1 after-commit; + db2 ACK                | durability_degraded
+            lossless          | 1 | db1 LOSSLESS clients=1 semi-sync-timeout=10s; + db2 ACK       | durability_degraded
+            lossless          | 1 | db1 LOSSLESS clients=1 no-wait-without-replicas; + db2 ACK    | durability_degraded
+            lossless          | 1 | db1 LOSSLESS clients=1; + db2 ACK filtered                    | durability_degraded
+            lossless-cross-dc | 1 | db1 LOSSLESS clients=1 dc=a; + db2 ACK dc=a                   | durability_degraded
+            lossless-cross-dc | 1 | db1 LOSSLESS clients=1 dc=a; + db2 ACK dc=b                   |
+            lossless          | 1 | db1 LOSSLESS clients=2; + db2 ACK                             | durability_at_risk
+            lossless          | 1 | db1 LOSSLESS clients=1; + db2 ACK set=relay_log_recovery:ON   | durability_at_risk
+            lossless          | 1 | db1 LOSSLESS clients=1; + db2 ACK set=replica_skip_errors:all | durability_at_risk
+            """)
+    void reportsAGuaranteeThatDoesNotHoldOrCouldFail(String mode, int recordedCount, String servers, @Nullable String code) {
+        TestFleet fleet = new TestFleet();
+        fleet.setDurability(new DurabilityPolicy(DurabilityPolicy.Mode.of(mode), 1, true));
+        fleet.apply(new MetadataChange.PutTag(
+                key("db1"),
+                Acknowledgers.TAG,
+                Acknowledgers.of(List.of(key("db2")), recordedCount).toTag()));
+        fleet.observe(servers.replace("; ", "\n")
+                .replace("LOSSLESS", LOSSLESS_PRIMARY)
+                .replace("ACK", "semi-sync-replica"));
+
+        assertThat(fleet.ports.findings().report().clusters().get(0).findings())
+                .map(Finding::code)
+                .filteredOn(found -> found.startsWith("durability"))
+                .isEqualTo(code == null ? List.of() : List.of(code));
+    }
+}
