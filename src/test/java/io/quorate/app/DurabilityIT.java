@@ -1,94 +1,183 @@
 package io.quorate.app;
 
-import static io.quorate.app.FailoverFixture.awaitThat;
+import static io.quorate.app.DurabilityFixture.statusOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.model.Acknowledgers;
-import io.quorate.model.DurabilityPolicy;
 import io.quorate.sandbox.LosslessSemiSync;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
-import java.io.IOException;
+import io.quorate.sandbox.TopologyCheck;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Quorate sets up semi-sync under load on servers that have none, and keeps it as declared. */
 class DurabilityIT {
 
-    private static final Map<String, ?> SETTINGS = Map.of("InstancePollSeconds", 1, "Durability", "lossless");
+    private static final Map<String, ?> SETTINGS = Map.of("InstancePollSeconds", 1);
+    private static final Map<String, String> LOSSLESS = Map.of("durability", "lossless");
 
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
-    void keepsAClusterLossless(ServerDistribution distribution) throws IOException {
-        try (FailoverFixture fixture = FailoverFixture.start(distribution, builder -> builder.replicas(2), SETTINGS)) {
-            SandboxServer primary = fixture.primary();
-            SandboxServer first = fixture.server("replica1");
-            SandboxServer second = fixture.server("replica2");
-            if (!distribution.isMariaDb()) {
-                awaitThat("the missing privilege is reported").until(() -> isDegraded(fixture));
-                primary.execute("GRANT INSERT ON mysql.plugin TO quorate@'%'");
-            }
-            awaitGuarantee(fixture, primary, List.of(first, second));
-            fixture.awaitMoreRows(20);
-            assertThat(ServerInspector.of(first)
-                            .executedGtids()
-                            .subtract(ServerInspector.of(primary).executedGtids())
-                            .isEmpty())
-                    .as("loading the plugins wrote no errant transaction")
-                    .isTrue();
-
-            first.kill();
-            second.kill();
-            awaitThat("a commit waits")
-                    .until(() -> fixture.member(primary)
-                                            .instance()
-                                            .orElseThrow()
-                                            .semiSync()
-                                            .waitingCommits()
-                                    > 0
-                            && isDegraded(fixture));
-            first.start();
-            fixture.awaitMoreRows(20);
-            assertThat(LosslessSemiSync.isSourceEnabled(primary)).isTrue();
-
-            fixture.node().editConfiguration(Map.of("DurabilityOnTooFewReplicas", "continue"));
-            fixture.node().reload();
-            first.kill();
-            fixture.awaitMoreRows(20);
-            awaitThat("the loss of the guarantee is stored and reported")
-                    .until(() -> !record(fixture, primary).isGuaranteed() && isDegraded(fixture));
-
-            first.start();
-            second.start();
-            awaitGuarantee(fixture, primary, List.of(first, second));
-
-            fixture.load().stop();
-            primary.kill();
-            SandboxServer successor = fixture.assertThatRecovery(fixture.awaitRecovery())
-                    .hasRowsUpTo(fixture.load().lastAcknowledgedRow())
-                    .promotedServer();
-            awaitGuarantee(fixture, successor, List.of(successor.equals(first) ? second : first));
+    void keepsAClusterLossless(ServerDistribution distribution) {
+        try (DurabilityFixture fixture = new DurabilityFixture(distribution, 2, servers -> SETTINGS)) {
+            turnOnUnderLoad(fixture);
+            blockAndContinueWithoutReplicas(fixture);
+            restartThePrimary(fixture);
         }
     }
 
-    private static void awaitGuarantee(FailoverFixture fixture, SandboxServer primary, List<SandboxServer> replicas) {
-        awaitThat(replicas + " acknowledge the commits of " + primary).untilAsserted(() -> {
-            assertThat(record(fixture, primary))
-                    .isEqualTo(Acknowledgers.of(
-                            replicas.stream().map(SandboxServer::key).toList(), 1));
-            assertThat(fixture.member(primary).instance().map(DurabilityPolicy::enforcedCount))
-                    .contains(1);
-            assertThat(isDegraded(fixture)).isFalse();
+    private static void turnOnUnderLoad(DurabilityFixture fixture) {
+        SandboxServer primary = fixture.cluster.primary();
+        fixture.awaitMoreRows();
+        fixture.writers.takeLongestCommit();
+        fixture.setPolicy(LOSSLESS);
+        if (!primary.distribution().isMariaDb()) {
+            fixture.awaitAsserted("the missing privilege is reported", () -> {
+                assertThat(fixture.isReportedAsDegraded()).isTrue();
+                assertThat(fixture.timeline())
+                        .anyMatch(entry -> entry.path("isFailure").asBoolean());
+            });
+            fixture.allowLoadingPlugins();
+        }
+        fixture.awaitGuarantee(primary, fixture.cluster.servers().replicas(), 1);
+        fixture.awaitMoreRows();
+        System.out.println(primary + ": the longest commit while semi-sync was turned on took "
+                + fixture.writers.takeLongestCommit().toMillis() + " ms");
+
+        assertThat(statusOf(primary, "yes_tx")).isPositive();
+        assertThat(TopologyCheck.of(fixture.cluster.servers().servers()).problems())
+                .as("loading the plugins wrote no errant transaction")
+                .isEmpty();
+        assertThat(fixture.cluster.servers().replicas())
+                .allMatch(replica -> ServerInspector.of(replica).isSuperReadOnly());
+        for (SandboxServer server : fixture.cluster.servers().servers()) {
+            assertThat(fixture.timeline())
+                    .map(entry -> entry.path("server").asText())
+                    .contains(server.key().toString());
+        }
+    }
+
+    private static void blockAndContinueWithoutReplicas(DurabilityFixture fixture) {
+        SandboxServer primary = fixture.cluster.primary();
+        List<SandboxServer> replicas = fixture.cluster.servers().replicas();
+        replicas.forEach(SandboxServer::kill);
+        assertCommitsWait(fixture);
+        replicas.get(0).start();
+        fixture.awaitMoreRows();
+        assertThat(statusOf(primary, "no_times"))
+                .as("how often semi-sync was switched off")
+                .isZero();
+
+        fixture.setPolicy(Map.of("onTooFewReplicas", "continue"));
+        fixture.writers.takeLongestCommit();
+        replicas.get(0).kill();
+        assertCommitsContinue(fixture);
+
+        replicas.forEach(SandboxServer::start);
+        fixture.awaitGuarantee(primary, replicas, 1);
+        assertThat(fixture.cluster.recoveries()).isEmpty();
+    }
+
+    private static void restartThePrimary(DurabilityFixture fixture) {
+        SandboxServer primary = fixture.cluster.primary();
+        fixture.setPolicy(Map.of("onTooFewReplicas", "block", "confirmationSeconds", "60"));
+        primary.kill();
+        primary.start();
+        fixture.awaitAsserted(
+                "semi-sync is enabled again",
+                () -> assertThat(LosslessSemiSync.isSourceEnabled(primary)).isTrue());
+        primary.execute("SET GLOBAL read_only = 0");
+        fixture.writers.connectTo(primary);
+        fixture.awaitMoreRows();
+        fixture.awaitGuarantee(primary, fixture.cluster.servers().replicas(), 1);
+        assertThat(statusOf(primary, "no_tx")).isZero();
+    }
+
+    private static void assertCommitsWait(DurabilityFixture fixture) {
+        fixture.awaitAsserted("a commit waits, and that is reported", () -> {
+            assertThat(statusOf(fixture.cluster.primary(), "wait_sessions")).isPositive();
+            assertThat(fixture.isReportedAsDegraded()).isTrue();
         });
+        long rows = fixture.writers.acknowledgedRows();
+        fixture.cluster.awaitProbeRounds(2);
+        assertThat(fixture.writers.acknowledgedRows()).isEqualTo(rows);
     }
 
-    private static Acknowledgers record(FailoverFixture fixture, SandboxServer primary) {
-        return Acknowledgers.of(fixture.member(primary)).orElse(Acknowledgers.NONE);
+    private static void assertCommitsContinue(DurabilityFixture fixture) {
+        fixture.awaitAsserted("the loss of the guarantee is stored and reported", () -> {
+            assertThat(fixture.record(fixture.cluster.primary()).isGuaranteed()).isFalse();
+            assertThat(fixture.isReportedAsDegraded()).isTrue();
+        });
+        fixture.awaitMoreRows();
+        System.out.println(fixture.cluster.primary() + ": the longest commit before writes continued took "
+                + fixture.writers.takeLongestCommit().toMillis() + " ms");
     }
 
-    private static boolean isDegraded(FailoverFixture fixture) {
-        return fixture.operator().read("v2/findings").findValuesAsText("code").contains("durability_degraded");
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
+    @Tag("long") // Also covered in the simulation by sim.DurabilityTest
+    void onlyTheReplicaInAnotherDataCenterAcknowledges(ServerDistribution distribution) {
+        try (DurabilityFixture fixture = new DurabilityFixture(
+                distribution,
+                2,
+                servers -> Map.of(
+                        "InstancePollSeconds",
+                        1,
+                        "DetectDataCenterQuery",
+                        "SELECT IF(@@port = " + servers.server("replica2").port() + ", 'west', 'east')"))) {
+            SandboxServer primary = fixture.cluster.primary();
+            SandboxServer remote = fixture.cluster.server("replica2");
+            fixture.allowLoadingPlugins();
+            fixture.setPolicy(LOSSLESS);
+            fixture.awaitGuarantee(primary, fixture.cluster.servers().replicas(), 1);
+            fixture.setPolicy(Map.of("durability", "lossless-cross-dc"));
+            fixture.awaitGuarantee(primary, List.of(remote), 1);
+
+            remote.pause();
+            assertCommitsWait(fixture);
+            remote.resume();
+            fixture.awaitMoreRows();
+
+            fixture.setPolicy(Map.of("onTooFewReplicas", "continue"));
+            fixture.writers.takeLongestCommit();
+            remote.pause();
+            assertCommitsContinue(fixture);
+            remote.resume();
+            fixture.awaitGuarantee(primary, List.of(remote), 1);
+            assertThat(fixture.cluster.recoveries()).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theCountFollowsTheNumberOfReplicasIfWritesContinue() {
+        try (DurabilityFixture fixture = new DurabilityFixture(ServerDistribution.MYSQL_8_4, 2, servers -> SETTINGS)) {
+            SandboxServer primary = fixture.cluster.primary();
+            List<SandboxServer> replicas = fixture.cluster.servers().replicas();
+            fixture.allowLoadingPlugins();
+            fixture.setPolicy(
+                    Map.of("durability", "lossless", "acknowledgements", "2", "onTooFewReplicas", "continue"));
+            fixture.awaitGuarantee(primary, replicas, 2);
+
+            replicas.get(0).kill();
+            fixture.awaitAsserted("the lower count is stored and reported", () -> {
+                assertThat(fixture.record(primary).count()).isOne();
+                assertThat(fixture.isReportedAsDegraded()).isTrue();
+            });
+            fixture.awaitMoreRows();
+            replicas.get(0).start();
+            fixture.awaitGuarantee(primary, replicas, 2);
+
+            fixture.setPolicy(Map.of("durability", "async"));
+            fixture.awaitAsserted(
+                    "semi-sync is off",
+                    () -> assertThat(statusOf(primary, "clients")).isZero());
+            assertThat(LosslessSemiSync.isSourceEnabled(primary)).isFalse();
+            fixture.awaitMoreRows();
+        }
     }
 }

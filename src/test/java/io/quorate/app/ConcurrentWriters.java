@@ -1,0 +1,105 @@
+package io.quorate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sandbox.SandboxServer;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Application clients that commit concurrently, without administrative privileges and without a timeout. Each inserts
+ * its own series of numbers until its first error, so a client of a hung server gets its reply when the server resumes.
+ */
+final class ConcurrentWriters implements AutoCloseable {
+
+    private static final int WRITERS_PER_SERVER = 4;
+    private static final Duration PAUSE = Duration.ofMillis(20);
+
+    private record Writer(int id, Connection connection, AtomicLong lastAcknowledgedRow) {}
+
+    private final List<Writer> writers = new CopyOnWriteArrayList<>();
+    private final AtomicLong longestCommitNanos = new AtomicLong();
+
+    /** Creates the table and the account, and starts writing. */
+    ConcurrentWriters(SandboxServer primary) {
+        primary.execute(
+                "CREATE DATABASE shop",
+                "CREATE TABLE shop.orders (writer INT, id BIGINT, PRIMARY KEY (writer, id))",
+                "CREATE USER shop@'%' IDENTIFIED BY 'shop'",
+                "GRANT INSERT ON shop.* TO shop@'%'");
+        connectTo(primary);
+    }
+
+    /** Starts more clients. The earlier clients continue on their server. */
+    void connectTo(SandboxServer primary) {
+        for (int i = 0; i < WRITERS_PER_SERVER; i++) {
+            try {
+                Connection connection = DriverManager.getConnection(
+                        "jdbc:mysql://" + primary.key() + "/?sslMode=DISABLED&allowPublicKeyRetrieval=true",
+                        "shop",
+                        "shop");
+                Writer writer = new Writer(writers.size(), connection, new AtomicLong());
+                writers.add(writer);
+                Thread thread = new Thread(() -> insertUntilFailure(writer), "writer-" + writer.id());
+                thread.setDaemon(true);
+                thread.start();
+            } catch (SQLException e) {
+                throw new IllegalStateException("cannot connect to " + primary, e);
+            }
+        }
+    }
+
+    private void insertUntilFailure(Writer writer) {
+        try (Statement statement = writer.connection().createStatement()) {
+            for (long row = 1; ; row++) {
+                long startedAt = System.nanoTime();
+                statement.execute("INSERT INTO shop.orders VALUES (" + writer.id() + ", " + row + ")");
+                longestCommitNanos.accumulateAndGet(System.nanoTime() - startedAt, Math::max);
+                writer.lastAcknowledgedRow().set(row);
+                LockSupport.parkNanos(PAUSE.toNanos());
+            }
+        } catch (SQLException e) {
+            // Expected: the server has failed or was fenced, or the test has ended.
+        }
+    }
+
+    long acknowledgedRows() {
+        return writers.stream()
+                .mapToLong(writer -> writer.lastAcknowledgedRow().get())
+                .sum();
+    }
+
+    /** The duration of the slowest commit that has ended since the previous call. */
+    Duration takeLongestCommit() {
+        return Duration.ofNanos(longestCommitNanos.getAndSet(0));
+    }
+
+    void assertAcknowledgedRowsAreOn(SandboxServer server) {
+        for (Writer writer : writers) {
+            long lastRow = writer.lastAcknowledgedRow().get();
+            assertThat(server.queryOne(
+                            "SELECT COUNT(*) FROM shop.orders WHERE writer = " + writer.id() + " AND id <= " + lastRow))
+                    .as("rows of writer %d on %s", writer.id(), server)
+                    .contains(Long.toString(lastRow));
+        }
+    }
+
+    @Override
+    public void close() {
+        for (Writer writer : writers) {
+            try {
+                // Uses abort() because close() would block on a hung server.
+                writer.connection().abort(Runnable::run);
+            } catch (SQLException e) {
+                // The connection is being discarded anyway.
+            }
+        }
+    }
+}
