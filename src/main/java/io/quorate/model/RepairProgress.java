@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
  * How far the automatic repair of a replica has got. It is stored in a tag, so that the limit on attempts survives a
  * leader change and every node can report it.
  *
- * @param attempts the attempts made since the replica last applied a transaction
- * @param position a digest of what the replica had applied at the time
+ * @param attempts the attempts that have not had a lasting effect
+ * @param position a digest of what the replica had applied when the repair began
  * @param mayHaveStoppedThreads whether an unfinished repair, and not an operator, may have stopped the threads
  * @param reason why the repair waits or has failed; never the text of a replication error, which can hold row data
  */
@@ -50,7 +50,7 @@ public record RepairProgress(
         /** Nothing holds up the next attempt, should the replica need another. */
         ATTEMPTED,
         WAITING,
-        /** No further attempt follows until the replica has applied a transaction. */
+        /** No further attempt follows until the replica has worked again. */
         FAILED
     }
 
@@ -96,12 +96,6 @@ public record RepairProgress(
                         .map(channel -> channel.executedCoordinates().toString()))
                 .orElse("");
         return Integer.toHexString(position.hashCode());
-    }
-
-    /** Whether the two differ at most in their position. */
-    public boolean saysTheSameAs(RepairProgress other) {
-        return other.equals(
-                new RepairProgress(problem, state, attempts, other.position, mayHaveStoppedThreads, reason));
     }
 
     public RepairProgress with(State newState, String newReason) {

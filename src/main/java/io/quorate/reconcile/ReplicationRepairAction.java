@@ -140,7 +140,7 @@ final class ReplicationRepairAction {
 
     /** Stores that the repair waits, has failed or has no obstacle any more, unless the tag already says so. */
     void store(RepairProgress progress) {
-        if (stored().filter(progress::saysTheSameAs).isPresent() || !put(progress)) {
+        if (stored().equals(Optional.of(progress)) || !put(progress)) {
             return;
         }
         String repair = progress.problem().describeRepair(key);

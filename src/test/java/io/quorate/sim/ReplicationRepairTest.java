@@ -129,6 +129,24 @@ class ReplicationRepairTest {
     }
 
     @Test
+    void attemptsAreLimitedWhileTheReplicaAppliesItsBacklog() {
+        Simulation.run(sim -> {
+            RepairScript script = RepairScript.start(sim, Flavor.MYSQL);
+            sim.faults().slowApplier("db2", Duration.ofSeconds(20));
+            sim.sleep(Duration.ofSeconds(30));
+            script.exhaustLogins("db2");
+            sim.server("db2").setLoginRefused(true);
+
+            script.awaitState("db2", State.FAILED);
+            int appliedRows = sim.server("db2").rows().size();
+            sim.sleep(LONG_WAIT);
+
+            assertThat(sim.server("db2").rows()).hasSizeGreaterThan(appliedRows);
+            assertThat(script.changesOf("db2")).hasSize(ReplicationRepairRule.MAX_ATTEMPTS);
+        });
+    }
+
+    @Test
     void anIdleClusterDoesNotUseUpItsAttempts() {
         Simulation.run(sim -> {
             RepairScript script = RepairScript.start(sim, Flavor.MYSQL);

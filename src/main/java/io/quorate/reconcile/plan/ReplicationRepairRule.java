@@ -24,7 +24,7 @@ import java.util.Optional;
  */
 public final class ReplicationRepairRule {
 
-    /** The limit on attempts after which the replica has applied no transaction. */
+    /** The limit on consecutive attempts that have no lasting effect. */
     public static final int MAX_ATTEMPTS = 3;
 
     private final ServerFacts facts;
@@ -145,15 +145,18 @@ public final class ReplicationRepairRule {
 
     private Optional<ServerRepair> repair(Problem problem) {
         String position = RepairProgress.positionOf(server);
-        RepairProgress progress = stored.filter(earlier ->
-                        earlier.problem() == problem && earlier.position().equals(position))
+        // An SQL thread that has got further has stopped at another transaction. With any other problem, the replica
+        // can apply transactions although the repair has had no effect.
+        boolean dependsOnPosition = problem == Problem.STOPPED && StoppedThreads.of(server).isSqlStopped();
+        RepairProgress progress = stored.filter(earlier -> earlier.problem() == problem)
+                .filter(earlier -> !dependsOnPosition || earlier.position().equals(position))
                 .orElseGet(() -> new RepairProgress(problem, State.ATTEMPTED, 0, position, mayResume(), ""));
-        ReplicaRepair operation = new ReplicaRepair(
-                problem, key, server.upstream().orElseThrow(), primary, mayResume(), /* stopsReceivingOnly= */ false);
-        String subject = problem + " " + progress.attempts();
         if (progress.state() == State.FAILED) {
             return Optional.empty();
         }
+        ReplicaRepair operation = new ReplicaRepair(
+                problem, key, server.upstream().orElseThrow(), primary, mayResume(), /* stopsReceivingOnly= */ false);
+        String subject = problem + " " + progress.attempts();
         Optional<Refusal> obstacle = obstacle(operation);
         Optional<Refusal> lastingObstacle = obstacle.filter(refusal -> !ReplicaRepair.isTemporary(refusal));
         if (lastingObstacle.isPresent()) {
@@ -206,9 +209,8 @@ public final class ReplicationRepairRule {
                         new ServerRepair.AfterGracePeriod("idle", gracePeriod().multipliedBy(2), removal));
     }
 
-    /** Ignores a change of the position alone, which would write to the Raft log for as long as the replica applies. */
     private Optional<ServerRepair> store(String subject, RepairProgress progress) {
-        return stored.filter(progress::saysTheSameAs).isPresent()
+        return stored.equals(Optional.of(progress))
                 ? Optional.empty()
                 : Optional.of(new ServerRepair.AfterGracePeriod(
                         subject, gracePeriod(), new ServerRepair.StoreRepairProgress(key, progress)));

@@ -47,7 +47,7 @@ record StoppedThreads(ReplicationChannel channel, Duration uptime) {
         return channel.ioThread() == ThreadState.STOPPED;
     }
 
-    private boolean isSqlStopped() {
+    boolean isSqlStopped() {
         return channel.sqlThread() == ThreadState.STOPPED;
     }
 
