@@ -37,7 +37,11 @@ enum ReleasedStore {
     FORMAT3_SINGLE_MYSQL,
     FORMAT3_RAFT_SQLITE,
     FORMAT3_RAFT_MYSQL,
-    FORMAT3_SHARED_MYSQL;
+    FORMAT3_SHARED_MYSQL,
+
+    // Written by commit d1f0364e.
+    FORMAT4_SINGLE_SQLITE,
+    FORMAT4_RAFT_SQLITE;
 
     static final String STATE_FILE = "state.cbor";
     static final String DUMP_FILE = "mysql.sql";
@@ -52,8 +56,8 @@ enum ReleasedStore {
         return name().endsWith("MYSQL");
     }
 
-    boolean isFormat3() {
-        return name().startsWith("FORMAT3");
+    boolean isOfFirstRelease() {
+        return !name().startsWith("FORMAT");
     }
 
     String schema() {
@@ -85,7 +89,7 @@ enum ReleasedStore {
                 .put("MySQLHostnameResolveMethod", "none")
                 .put("DiscoverByShowSlaveHosts", true)
                 .put("InstancePollSeconds", 1);
-        if (isFormat3() && !isRaft()) {
+        if (!isOfFirstRelease() && !isRaft()) {
             settings.put("LogMode", this == FORMAT3_SHARED_MYSQL ? "shared" : "single");
         }
         if (isRaft()) {

@@ -56,7 +56,7 @@ class ReleasedStoresTest {
         JsonNode stateAfterWrite;
         try (Node node = Node.start(configuration, NodeMode.KEY_VALUE_ONLY)) {
             awaitState(node, releasedState);
-            if (store.isFormat3()) {
+            if (!store.isOfFirstRelease()) {
                 assertFencesAndPolicy(node.readModel().state());
             }
             await().atMost(Duration.ofMinutes(1))

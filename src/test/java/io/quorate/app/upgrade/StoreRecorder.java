@@ -9,6 +9,7 @@ import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.net.InetSocketAddress;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -73,10 +74,9 @@ public final class StoreRecorder {
         Thread.currentThread().setContextClassLoader(releaseClassLoader);
         Class.forName("org.sqlite.JDBC", true, releaseClassLoader);
         Class.forName("com.mysql.cj.jdbc.Driver", true, releaseClassLoader);
-        // Surroundings is the name of ConfigEnvironment in the released build.
-        Object environment = invoke(releasedClass("config.Surroundings"), "ofProcess");
-        Object loader =
-                releasedClass("config.ConfigurationLoader").getConstructors()[0].newInstance(environment);
+        // The class of the constructor's parameter has another name in older builds.
+        Constructor<?> newLoader = releasedClass("config.ConfigurationLoader").getConstructors()[0];
+        Object loader = newLoader.newInstance(invoke(newLoader.getParameterTypes()[0], "ofProcess"));
         Object configuration =
                 invoke(invoke(invoke(loader, "load", configurationFile), "configuration"), "orElseThrow");
         Object readModel;
