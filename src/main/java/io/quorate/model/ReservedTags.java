@@ -10,12 +10,12 @@ public final class ReservedTags {
             "forced-reconnect",
             "gtid-kept",
             "isolation-fence",
-            "replication-repair",
-            "replication-stopped",
+            "last-copy",
             Acknowledgers.TAG,
             LostTransactions.REUSED_TAG,
             OriginalNetTimeout.TAG,
             PrimaryRole.TAG,
+            RepairProgress.TAG,
             ReplicationGap.TAG,
             SemiSyncSettings.PENDING_TAG);
 

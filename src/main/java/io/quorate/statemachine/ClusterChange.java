@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.InstanceKey;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -111,8 +112,11 @@ public sealed interface ClusterChange extends Change {
 
         @Override
         public Transition applyTo(ReplicatedState state) {
-            return updateCluster(
-                    state, id, entry -> entry.with(mergeInto(replacesAll ? TreePMap.empty() : entry.settings())));
+            return updateCluster(state, id, this::update);
+        }
+
+        private ClusterRegistry.Entry update(ClusterRegistry.Entry entry) {
+            return entry.with(mergeInto(replacesAll ? TreePMap.empty() : entry.settings()));
         }
 
         private SortedMap<String, String> mergeInto(SortedMap<String, String> before) {
@@ -193,38 +197,49 @@ public sealed interface ClusterChange extends Change {
 
         @Override
         public Transition applyTo(ReplicatedState state) {
+            // Searching for each cluster and alias would delay the log by seconds in a large fleet.
+            Map<String, String> namesById = new HashMap<>();
+            Map<String, String> namesByAlias = new HashMap<>();
+            state.clusters().byName().forEach((name, entry) -> {
+                namesById.putIfAbsent(entry.id(), name);
+                Optional.ofNullable(state.metadata().aliasOverrides().get(name))
+                        .ifPresent(alias -> namesByAlias.putIfAbsent(alias, name));
+            });
             ReplicatedState result = state;
             for (ClusterEdit edit : clusters) {
-                Optional<String> name = state.clusters().nameOf(edit.id());
-                if (name.isEmpty()) {
+                String name = namesById.get(edit.id());
+                if (name == null) {
                     return Transition.refused(state, "cluster ID " + edit.id() + " no longer exists");
                 }
-                if (edit.alias().isPresent()
-                        && isAliasOfAnother(result, edit.alias().get(), name.get())) {
-                    return Transition.refused(
-                            state, "the alias '" + edit.alias().get() + "' belongs to another cluster");
+                Optional<String> alias = edit.alias();
+                if (alias.isPresent()
+                        && !namesByAlias
+                                .computeIfAbsent(alias.get(), unused -> name)
+                                .equals(name)) {
+                    return Transition.refused(state, "the alias '" + alias.get() + "' belongs to another cluster");
                 }
-                for (Change part : edit.parts(name.get())) {
-                    result = part.applyTo(result).state();
+                for (Change part : edit.parts(name)) {
+                    result = part instanceof SetPolicy policy
+                            ? withUpdatedEntry(result, name, policy::update)
+                            : part.applyTo(result).state();
                 }
             }
             return Transition.done(result);
-        }
-
-        private static boolean isAliasOfAnother(ReplicatedState state, String alias, String clusterName) {
-            return state.metadata().aliasOverrides().entrySet().stream()
-                    .anyMatch(override -> override.getValue().equals(alias)
-                            && !override.getKey().equals(clusterName)
-                            && state.clusters().findByName(override.getKey()).isPresent());
         }
     }
 
     private static Transition updateCluster(
             ReplicatedState state, String id, UnaryOperator<ClusterRegistry.Entry> change) {
-        ClusterRegistry registry = state.clusters();
-        return registry.nameOf(id)
-                .map(name -> Transition.done(state.with(registry.plus(
-                        name, change.apply(registry.findByName(name).orElseThrow())))))
+        return state.clusters()
+                .nameOf(id)
+                .map(name -> Transition.done(withUpdatedEntry(state, name, change)))
                 .orElseGet(() -> Transition.refused(state, "cluster ID " + id + " no longer exists"));
+    }
+
+    private static ReplicatedState withUpdatedEntry(
+            ReplicatedState state, String name, UnaryOperator<ClusterRegistry.Entry> change) {
+        ClusterRegistry registry = state.clusters();
+        return state.with(
+                registry.plus(name, change.apply(registry.findByName(name).orElseThrow())));
     }
 }

@@ -257,6 +257,23 @@ class DeclarationsOverHttpTest {
     }
 
     @Test
+    void appliesAndExportsAThousandClusters() {
+        StringBuilder file = new StringBuilder("clusters:\n");
+        for (int i = 0; i < 1_000; i++) {
+            String host = "host" + i;
+            publishUnanalyzed(
+                    node.readModel, SampleServers.topology(host + ":3306", successfulProbe(primary(host, ""))));
+            node.log.propose(new ClusterChange.RegisterCluster(host + ":3306", "c" + i, "", new TreeSet<>()));
+            file.append("  - {alias: a%d, policy: {stallSeconds: 5}, servers: {%s: {promotionRule: prefer}}}\n"
+                    .formatted(i, host));
+        }
+
+        assertThat(changedFields(apply(file.toString()))).hasSize(3_000);
+        assertThat(changedFields(apply(export("")))).isEmpty();
+        assertThat(node.log.state().metadata().permanentRules()).hasSize(1_000);
+    }
+
+    @Test
     void exportsOneCluster() {
         apply(FILE);
 
