@@ -10,6 +10,7 @@ import io.quorate.mysql.sql.ServerException;
 import io.quorate.text.ShellWord;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,9 +32,14 @@ final class CloneRunner {
     private final Cloning cloning;
     private final Tasks tasks;
     private final Duration restartTimeout;
+    private final Supplier<Optional<String>> guard;
 
-    /** @param restartTimeout how long the server may be unreachable */
-    CloneRunner(ServerGateway connection, Tasks tasks, Duration restartTimeout) {
+    /**
+     * @param restartTimeout how long the server may be unreachable
+     * @param guard returns why this node may no longer change the server, which another leader may have promoted since
+     */
+    CloneRunner(ServerGateway connection, Tasks tasks, Duration restartTimeout, Supplier<Optional<String>> guard) {
+        this.guard = guard;
         this.connection = connection;
         this.cloning = connection.cloning();
         this.tasks = tasks;
@@ -95,6 +101,11 @@ final class CloneRunner {
                 if (cloneStatus
                         .filter(c -> c.state() == CloneStatus.State.RUNNING)
                         .isEmpty()) {
+                    Optional<String> rejection = guard.get();
+                    if (rejection.isPresent()) {
+                        return Optional.of(
+                                "the clone has ended, but the server was not set read-only: " + rejection.get());
+                    }
                     connection.setReadOnly(/* readOnly= */ true, /* withSuperReadOnly= */ true, READ_ONLY_TIMEOUT);
                     return cloneStatus.isEmpty() ? Optional.of(startFailure) : failureOf(cloneStatus.get());
                 }

@@ -43,6 +43,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     private final HookCopier hookCopier;
     private final Supplier<Optional<String>> guard;
     private final Supplier<Optional<String>> reasonToStopWaiting;
+    private final Supplier<Optional<String>> reasonNotToSetReadOnly;
     private boolean wasRejectedByGuard;
 
     /**
@@ -57,6 +58,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
             Supplier<Optional<String>> guard) {
         this.guard = guard;
         this.reasonToStopWaiting = context.guard()::reasonToStopWaiting;
+        this.reasonNotToSetReadOnly = context.guard()::reasonNotToSetReadOnly;
         this.connections = connections;
         this.connection = connection;
         this.tasks = context.tasks();
@@ -474,8 +476,15 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
 
     @Override
     public Call cloneInstance(CloneStep.CloneInstance step) {
-        return () ->
-                new CloneRunner(connection, tasks, CloneRunner.RESTART_TIMEOUT).cloneFrom(step.donor(), step.timeout());
+        return () -> new CloneRunner(connection, tasks, CloneRunner.RESTART_TIMEOUT, this::rejectionAfterClone)
+                .cloneFrom(step.donor(), step.timeout());
+    }
+
+    /** Asks {@code guard} first, because only that call waits for a temporary rejection to end. */
+    private Optional<String> rejectionAfterClone() {
+        Optional<String> reason = guard.get().flatMap(rejection -> reasonNotToSetReadOnly.get());
+        wasRejectedByGuard = reason.isPresent();
+        return reason;
     }
 
     @Override

@@ -30,6 +30,11 @@ public interface StepGuard {
         return Optional.empty();
     }
 
+    /** Why a step that has begun may not even set its server read-only; empty if it may. */
+    default Optional<String> reasonNotToSetReadOnly() {
+        return rejectionReason();
+    }
+
     /** Returns a guard that allows a step only if both guards allow it. */
     default StepGuard and(StepGuard other) {
         StepGuard first = this;
@@ -47,6 +52,11 @@ public interface StepGuard {
             @Override
             public Optional<String> reasonToStopWaiting() {
                 return first.reasonToStopWaiting().or(other::reasonToStopWaiting);
+            }
+
+            @Override
+            public Optional<String> reasonNotToSetReadOnly() {
+                return first.reasonNotToSetReadOnly().or(other::reasonNotToSetReadOnly);
             }
 
             private static boolean allowsNowOrMayAllowLater(StepGuard guard) {

@@ -23,6 +23,12 @@ record RunningRecoveryGuard(ReplicatedLog log, Topology topology) implements Ste
                 .map(failedServer -> "a recovery of " + failedServer + " is running");
     }
 
+    /** A server that restarts writable after a clone is more dangerous during a recovery than at any other time. */
+    @Override
+    public Optional<String> reasonNotToSetReadOnly() {
+        return Optional.empty();
+    }
+
     private boolean isInTopology(InstanceKey failedServer) {
         return topology.member(failedServer).isPresent();
     }

@@ -32,7 +32,11 @@ class CloneRunnerTest {
 
     private Optional<String> runClone(Duration restartTimeout) throws ServerException {
         servers.server("db1").setClonePlugin(cloning);
-        return new CloneRunner(servers.forOperations(Topologies.key("db1")), new ManualTasks(), restartTimeout)
+        return new CloneRunner(
+                        servers.forOperations(Topologies.key("db1")),
+                        new ManualTasks(),
+                        restartTimeout,
+                        Optional::empty)
                 .cloneFrom(DONOR, Duration.ofMinutes(1));
     }
 
