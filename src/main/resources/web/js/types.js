@@ -121,6 +121,7 @@
  * @property {boolean} [showsResult] the dialog stays open after success
  * @property {boolean} [isDestructive] the user must type the subject
  * @property {Cluster} [recovers] the cluster whose recovery timeline shows the progress
+ * @property {(values: Values) => string} [copiesTo] the server whose copy shows the progress
  * @property {(response: Json) => string} [next] the link to open after success
  *
  * @typedef {{instance: string, stage: string, what: string, statements: string[]}} Step

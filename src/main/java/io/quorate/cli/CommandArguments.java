@@ -60,7 +60,8 @@ final class CommandArguments implements PathTemplate.Resolver {
                     "force",
                     "erase",
                     "discard-errant",
-                    "bandwidth" -> true;
+                    "bandwidth",
+                    "donor" -> true;
             default -> false;
         };
     }
@@ -170,6 +171,7 @@ final class CommandArguments implements PathTemplate.Resolver {
             case "owner" -> Optional.of(List.of(get(Option.OWNER).orElseGet(environment::user)));
             case "clone" -> has(Option.CLONE) ? Optional.of(List.of("true")) : Optional.empty();
             case "force" -> has(Option.FORCE) ? Optional.of(List.of("true")) : Optional.empty();
+            case "donor" -> get(Option.DONOR).map(this::parseServer).map(donor -> List.of(donor.toString()));
             case "erase" -> confirmation(Option.ERASE);
             case "discard-errant" -> confirmation(Option.DISCARD_ERRANT);
             case "length" -> get(Option.DURATION).map(List::of);

@@ -203,7 +203,8 @@ final class HelpText {
                     "force",
                     "erase",
                     "discard-errant",
-                    "bandwidth" -> false;
+                    "bandwidth",
+                    "donor" -> false;
             default -> true;
         };
     }

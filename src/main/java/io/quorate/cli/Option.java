@@ -41,6 +41,7 @@ enum Option {
     ERASE("", "confirms that add-replica or rebuild may delete all data on the server"),
     DISCARD_ERRANT("", "rebuilds a server even if its errant transactions cannot be exported"),
     BANDWIDTH("MIB", "limits a copy to this many MiB per second"),
+    DONOR("HOST[:PORT]", "the server to copy; default: a healthy replica"),
     FORCE("", "purges binary logs that may still be needed"),
     PLAN("ID", "runs the plan from a dry run; fails if the plan has changed since"),
     ALL("", "makes help list every command and option"),

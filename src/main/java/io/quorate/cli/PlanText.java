@@ -15,6 +15,19 @@ final class PlanText {
     /** @param program the name under which the client was invoked */
     static List<String> lines(Answer response, Command command, Style style, String program) {
         JsonNode plan = response.value();
+        List<String> lines = new ArrayList<>(body(response, style));
+        lines.add("");
+        lines.add(
+                plan.path("Steps").isArray() && plan.path("Steps").isEmpty()
+                        ? "Nothing was changed; no change is needed."
+                        : "Nothing was changed. To run the plan, repeat the command "
+                                + rerunHint(plan, command, program));
+        return lines;
+    }
+
+    /** The plan without the advice on how to run it. */
+    static List<String> body(Answer response, Style style) {
+        JsonNode plan = response.value();
         List<String> lines = new ArrayList<>();
         lines.add(style.paint(plan.path("Operation").asText(), Tone.BOLD));
         String stage = "";
@@ -43,12 +56,6 @@ final class PlanText {
         for (JsonNode risk : plan.path("Risks")) {
             lines.add(style.paint("Risk: " + risk.asText(), Tone.WARNING));
         }
-        lines.add("");
-        lines.add(
-                plan.path("Steps").isArray() && plan.path("Steps").isEmpty()
-                        ? "Nothing was changed; no change is needed."
-                        : "Nothing was changed. To run the plan, repeat the command "
-                                + rerunHint(plan, command, program));
         return lines;
     }
 

@@ -398,6 +398,9 @@ final class Runner {
 
     private Answer change(Command command, String path, QuorateClient client) {
         requireSupportedPlanOptions(command);
+        if (CopyCommand.appliesTo(command, commandArguments)) {
+            return new CopyCommand(terminal, commandArguments, style).run(command, path);
+        }
         // A script that uses -c sends exactly the requests that orchestrator-client sends.
         if (FailoverConfirmation.appliesTo(command) && (terminal.canAsk() || !isLegacySyntax)) {
             new FailoverConfirmation(terminal, commandArguments).require(command);

@@ -2,6 +2,7 @@
 /** @import { Cluster, Command, CommandGroup, Json, Step } from "../types.js" */
 import { dryRun, path, send } from "../api.js";
 import { clusterHref } from "../route.js";
+import { addReplica } from "./copies.js";
 import { PERIOD_FIELDS, periodBody, targetField } from "./fields.js";
 
 /** @type {(cluster: Cluster, kind: string, label: string) => Command} */
@@ -193,6 +194,7 @@ export function clusterCommands(cluster) {
     ];
     return [
         { title: "Primary", commands: [takeover(cluster), forceFailover(cluster)] },
+        { title: "Replicas", commands: [addReplica(cluster)] },
         { title: "Monitoring", commands: monitoring },
     ];
 }

@@ -2,6 +2,7 @@
 /** @import { Cluster, Command, Json, Server, Values } from "../types.js" */
 import { dryRun } from "../api.js";
 import { forceFailover, recover, takeover } from "./cluster.js";
+import { rebuild } from "./copies.js";
 import { exportTransactions } from "./export.js";
 import { targetField } from "./fields.js";
 
@@ -50,13 +51,6 @@ export function move(cluster, server) {
 export function rejoin(cluster, server) {
     const field = { ...targetField("New source", others(cluster, server)), value: cluster.primary ?? "" };
     return operation(server, "rejoin", "Rejoin", { fields: [field] });
-}
-
-/** @type {(cluster: Cluster, server: Server) => Command} */
-function rebuild(cluster, server) {
-    const field = { ...targetField("New source", others(cluster, server)), value: cluster.primary ?? "" };
-    const more = destructive("Exports this server's errant transactions, deletes all its data and clones a donor.");
-    return operation(server, "rebuild", "Rebuild", { ...more, fields: [field] }, { erase: "true" });
 }
 
 /** @param {Server} server */

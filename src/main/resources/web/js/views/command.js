@@ -6,6 +6,7 @@ import { h } from "../dom.js";
 import { concerns } from "../fleet.js";
 import { sentence, span } from "../format.js";
 import { recoveryHref } from "../route.js";
+import { copyProgress } from "./copy.js";
 import { planView } from "./plan.js";
 import { bullets, button, callout, select, status } from "./widgets.js";
 
@@ -145,7 +146,7 @@ function secret(token) {
 }
 
 /** @type {(state: State, dialog: CommandDialog, actions: Actions) => View} */
-function progress(state, { command, id, plan, phase, earlierRecoveries }, actions) {
+function progress(state, { command, id, plan, phase, values, earlierRecoveries }, actions) {
     /** @type {(tone: string, text: string, time: string) => View} */
     const line = (tone, text, time) => h("li", null, status(tone, text), h("span", { class: "step-ms" }, time));
     if (command.recovers) {
@@ -165,6 +166,7 @@ function progress(state, { command, id, plan, phase, earlierRecoveries }, action
         line(error ? "failing" : "ok", [instance, what, error].filter(Boolean).join(": "), span(millis)),
     );
     return [
+        command.copiesTo && copyProgress(command.copiesTo(values), phase, actions),
         phase === "running" && h("p", { class: "hint" }, `${steps.length} of ${plan?.steps.length} steps finished`),
         h("ol", { class: "progress", "aria-label": "Finished steps" }, lines),
     ];

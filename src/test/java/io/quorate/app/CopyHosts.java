@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * starts MySQL after a clone, and stops and starts MariaDB for the shipped hook. It does not start a server that the
  * test has killed. A local shell stands in for SSH.
  */
-final class CopyHosts implements AutoCloseable {
+public final class CopyHosts implements AutoCloseable {
 
     private final ServerDistribution distribution;
     private final Path folder;
@@ -40,18 +40,18 @@ final class CopyHosts implements AutoCloseable {
      *
      * @param distribution MySQL 8.0.17 or later, or {@code MARIADB_10_11}, which matches Debian's mariadb-backup
      */
-    CopyHosts(ServerDistribution distribution, Path folder) {
+    public CopyHosts(ServerDistribution distribution, Path folder) {
         assumeTrue(
                 !distribution.isMariaDb() || Files.isExecutable(Path.of("/usr/bin/mariadb-backup")),
                 "mariadb-backup is not installed");
         this.distribution = distribution;
         this.folder = folder;
-        this.supervision = thread.scheduleWithFixedDelay(
-                () -> supervised.forEach(this::serve), 0, 50, TimeUnit.MILLISECONDS);
+        this.supervision =
+                thread.scheduleWithFixedDelay(() -> supervised.forEach(this::serve), 0, 50, TimeUnit.MILLISECONDS);
     }
 
     /** The node's settings for copies, together with the given settings. */
-    Map<String, Object> settings(Map<String, ?> others) {
+    public Map<String, Object> settings(Map<String, ?> others) {
         Map<String, Object> settings = new HashMap<>();
         settings.put("ErrantTransactionsDirectory", folder.resolve("exports").toString());
         if (distribution.isMariaDb()) {
@@ -62,7 +62,7 @@ final class CopyHosts implements AutoCloseable {
         return settings;
     }
 
-    String shippedHook() {
+    private String shippedHook() {
         try {
             Path shell = Files.writeString(folder.resolve("local-shell"), "exec sh -c \"$2\"\n");
             return "COPY_SSH='sh " + shell + "' COPY_LOGIN='--no-defaults --host=127.0.0.1 --port=%PORT% --user=root'"
@@ -79,7 +79,7 @@ final class CopyHosts implements AutoCloseable {
     }
 
     /** Grants Quorate's account what copies and the semi-sync plugins need. On a primary, the grants replicate. */
-    static void grant(SandboxServer server) {
+    public static void grant(SandboxServer server) {
         if (server.distribution().isMariaDb()) {
             server.execute("GRANT REFERENCES ON *.* TO quorate@'%'");
         } else {
@@ -89,12 +89,12 @@ final class CopyHosts implements AutoCloseable {
         }
     }
 
-    void supervise(Collection<SandboxServer> servers) {
+    public void supervise(Collection<SandboxServer> servers) {
         supervised.addAll(servers);
     }
 
     /** Starts a supervised server that is ready for {@code add-replica}. It is closed with this object. */
-    SandboxServer startEmptyServer() {
+    public SandboxServer startEmptyServer() {
         SandboxServer server = TestServers.sandbox(distribution).start(distribution);
         added.add(server);
         grant(server);
@@ -103,7 +103,7 @@ final class CopyHosts implements AutoCloseable {
     }
 
     /** The files of errant transactions that the node has written. */
-    List<Path> exports() throws IOException {
+    public List<Path> exports() throws IOException {
         if (!Files.exists(folder.resolve("exports"))) {
             return List.of();
         }

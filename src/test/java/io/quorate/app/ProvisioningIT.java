@@ -4,10 +4,12 @@ import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.ClientMain;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.operations.plan.move.PendingCopy;
 import io.quorate.operations.plan.move.PendingCopy.Phase;
+import io.quorate.sandbox.FreePort;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import java.io.IOException;
@@ -15,11 +17,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -132,6 +137,29 @@ class ProvisioningIT {
         assertThat(pendingCopy(fixture, added).map(PendingCopy::phase)).contains(Phase.FAILED);
     }
 
+    @Test
+    @Tag("long")
+    void theHookKeepsAServerThatCommitsDuringTheCopy() {
+        FailoverFixture fixture = start(ServerDistribution.MARIADB_10_11, 2, Map.of());
+        SandboxServer broken = fixture.server("replica2");
+        broken.replication().stop();
+        CompletableFuture<JsonNode> response = CompletableFuture.supplyAsync(
+                () -> fixture.operator().read("rebuild/127.0.0.1/" + broken.port() + "?erase=true&bandwidth=4"));
+        Path work = broken.dataFolder().resolveSibling("quorate-copy-" + broken.port());
+        awaitThat("the backup is arriving").ignoreExceptions().until(() -> hasBackup(work));
+
+        broken.execute("CREATE DATABASE after_the_export");
+
+        assertThat(response.join().path("Message").asText()).contains("nothing was deleted");
+        assertThat(broken.queryOne("SHOW DATABASES LIKE 'after_the_export'")).isPresent();
+    }
+
+    private static boolean hasBackup(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.anyMatch(file -> file.getFileName().toString().startsWith("backup-"));
+        }
+    }
+
     /** With its replicas disconnected, the primary logs a commit that no other server receives. */
     @ParameterizedTest
     @CsvSource({"MYSQL_8_4,false", "MYSQL_8_4,true", "MARIADB_10_11,false", "MARIADB_10_11,true"})
@@ -148,10 +176,11 @@ class ProvisioningIT {
         replicas.forEach(FailoverFixture::stopIoThread);
         CompletableFuture<Void> commit =
                 CompletableFuture.runAsync(() -> former.execute("INSERT INTO app.notes VALUES ('unacknowledged')"));
-        awaitThat("the commit waits").until(() -> fixture.member(former)
-                .instance()
-                .filter(server -> server.semiSync().waitingCommits() > 0)
-                .isPresent());
+        awaitThat("the commit waits")
+                .until(() -> fixture.member(former)
+                        .instance()
+                        .filter(server -> server.semiSync().waitingCommits() > 0)
+                        .isPresent());
         if (hangs) {
             former.pause();
         } else {
@@ -185,26 +214,48 @@ class ProvisioningIT {
 
     /** The bandwidth limit makes the copy last long enough for the node to be stopped in its middle. */
     @ParameterizedTest
-    @CsvSource({"MYSQL_8_4,8", "MARIADB_10_11,4"})
+    @CsvSource({"MYSQL_8_4,3", "MARIADB_10_11,4"})
     @Tag("long")
-    void aRestartedNodeFinishesTheRebuild(ServerDistribution distribution, int bandwidth) {
-        FailoverFixture fixture = start(distribution, 2, Map.of("InstancePollSeconds", 1));
+    void aRestartedNodeFinishesTheRebuildAndTheClientReportsIt(ServerDistribution distribution, int bandwidth)
+            throws IOException, InterruptedException {
+        FailoverFixture fixture = start(
+                distribution, 2, Map.of("InstancePollSeconds", 1, "ListenAddress", "127.0.0.1:" + FreePort.allocate()));
         SandboxServer broken = fixture.server("replica2");
         broken.replication().stop();
-        var unused = CompletableFuture.supplyAsync(() ->
-                fixture.operator().read("rebuild/127.0.0.1/" + broken.port() + "?erase=true&bandwidth=" + bandwidth));
-        awaitThat("the copy is under way").until(() -> pendingCopy(fixture, broken)
-                .filter(copy -> copy.phase() == Phase.HOOKS || copy.percent() > 0)
-                .isPresent());
+        Path output = folder.resolve("client.txt");
+        Process client = startClient(
+                fixture, output, "rebuild", broken.key().toString(), "--erase", "--bandwidth", "" + bandwidth);
+        try {
+            awaitThat("the client shows the copy's progress")
+                    .untilAsserted(() -> assertThat(Files.readString(output))
+                            .containsPattern(distribution.isMariaDb() ? "is receiving a copy" : "[1-9]\\d*% done"));
 
-        fixture.node().restart();
+            fixture.node().restart();
 
-        assertThat(pendingCopy(fixture, broken)).isPresent();
-        awaitThat("the rebuild has ended").untilAsserted(() -> assertThat(pendingCopy(fixture, broken))
-                .isEmpty());
-        assertThat(lastCopy(fixture, broken).request().options().maxBandwidth()).isEqualTo(bandwidth);
+            assertThat(pendingCopy(fixture, broken)).isPresent();
+            assertThat(client.waitFor(3, TimeUnit.MINUTES))
+                    .as(Files.readString(output))
+                    .isTrue();
+            assertThat(client.exitValue()).as(Files.readString(output)).isZero();
+        } finally {
+            client.destroyForcibly();
+        }
+        assertThat(lastCopy(fixture, broken).attempt()).isEqualTo(distribution.isMariaDb() ? 2 : 1);
         fixture.awaitHealthy(fixture.primary(), 2);
         assertSameRows(fixture, broken, fixture.primary());
+    }
+
+    private static Process startClient(FailoverFixture fixture, Path output, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                ClientMain.class.getName()));
+        command.addAll(List.of(arguments));
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+        builder.environment().put("QUORATE_API", fixture.operator().uri());
+        return builder.start();
     }
 
     private static Map<String, String> tags(FailoverFixture fixture, SandboxServer server) {
@@ -228,10 +279,11 @@ class ProvisioningIT {
                             replicas.stream().map(SandboxServer::key).toList(), 1));
             assertThat(fixture.member(primary).instance().map(DurabilityPolicy::enforcedCount))
                     .contains(1);
-            assertThat(replicas).allSatisfy(replica -> assertThat(fixture.member(replica)
-                            .instance()
-                            .map(server -> server.semiSync().replicaActive()))
-                    .contains(true));
+            assertThat(replicas)
+                    .allSatisfy(replica -> assertThat(fixture.member(replica)
+                                    .instance()
+                                    .map(server -> server.semiSync().replicaActive()))
+                            .contains(true));
         });
     }
 

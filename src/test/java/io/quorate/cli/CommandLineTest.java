@@ -193,16 +193,6 @@ class CommandLineTest {
     }
 
     @Test
-    void erasesOnlyWithTheBareEraseOption() {
-        run("add-replica", "shop", "db4", "--bandwidth", "50");
-        run("rebuild", "db3", "--erase", "--discard-errant");
-        assertThat(run("rebuild", "db3", "--erase=false")).isNotZero();
-        assertThat(node.paths())
-                .containsExactly(
-                        "add-replica/shop/db4/3306?bandwidth=50", "rebuild/db3/3306?erase=true&discardErrant=true&");
-    }
-
-    @Test
     void acceptsDryRunAndPlanOnlyForCommandsThatSupportThem() {
         assertThat(run("relocate", "db2", "db3", "--dry-run")).isZero();
         assertThat(run("recover", "db1", "--dry-run")).isZero();

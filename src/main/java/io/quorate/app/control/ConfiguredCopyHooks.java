@@ -34,10 +34,7 @@ record ConfiguredCopyHooks(RecoveryServices services, LiveConfiguration configur
     @Override
     public Optional<String> run(Provisioning operation, InstanceKey donor, String copyId) {
         DataCopy copy = new DataCopy(
-                copyId,
-                operation.server(),
-                donor,
-                operation.options().maxBandwidth());
+                copyId, operation.server(), donor, operation.options().maxBandwidth());
         List<HookOutcome> outcomes = services.hooks()
                 .forHookSet(hookSet(operation))
                 .run(HookPoint.COPY, copy, event -> LOG.info("{}", event.describe()))

@@ -1,7 +1,6 @@
 package io.quorate.mysql.binlog;
 
 import io.quorate.model.gtid.MariaDbGtid;
-import java.util.Optional;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -9,6 +8,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.Optional;
 
 /**
  * One event as a server sends it to a replica. The header holds timestamp, type, server ID, size, end position and

@@ -1,6 +1,5 @@
 package io.quorate.operations.run;
 
-import io.quorate.operations.plan.move.RepeatCopy;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.Cloning.CloneStatus;
 import io.quorate.mysql.ServerGateway;
@@ -14,6 +13,7 @@ import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.move.AttachAfterCopy;
 import io.quorate.operations.plan.move.PendingCopy;
 import io.quorate.operations.plan.move.PendingCopy.Phase;
+import io.quorate.operations.plan.move.RepeatCopy;
 import io.quorate.operations.plan.move.ResumedCopy;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.MetadataChange;
@@ -128,15 +128,17 @@ final class CopyTracker {
     /** The record that matches the server's clone status. Blocks. */
     private PendingCopy observeClone(PendingCopy copy) {
         try (ServerGateway gateway = services.gateways().forOperations(server())) {
-            Optional<CloneStatus> status =
-                    gateway.cloning().status().filter(clone -> !clone.beginTime().equals(copy.baseline()));
+            Optional<CloneStatus> status = gateway.cloning()
+                    .status()
+                    .filter(clone -> !clone.beginTime().equals(copy.baseline()));
             if (status.isEmpty()) {
                 return copy.with(Phase.RETRYING, 0);
             }
             return switch (status.get().state()) {
                 case RUNNING -> copy.with(Phase.CLONING, gateway.cloning().percentCopied());
                 case DONE -> copy.with(Phase.ATTACHING, 100);
-                case FAILED -> afterFailedCopy(copy, "the clone failed: " + status.get().error());
+                case FAILED ->
+                    afterFailedCopy(copy, "the clone failed: " + status.get().error());
             };
         } catch (ServerException e) {
             return copy.with(Phase.RESTARTING, copy.percent());

@@ -112,9 +112,7 @@ record DataProtection(
         ErrantExport export = new ErrantExport(server, connections.to(server).binaryLogs());
         ErrantExport.Result result = errant.get() instanceof MariaDbGtidSet gtids
                 ? export.writeBinaryLog(
-                        Path.of(directory()),
-                        gtids,
-                        executed(operation.below()).orElseGet(MariaDbGtidSet::empty))
+                        Path.of(directory()), gtids, executed(operation.below()).orElseGet(MariaDbGtidSet::empty))
                 : export.writeScript(Path.of(directory()), (OracleGtidSet) errant.get());
         String location = result.file().toAbsolutePath() + " on " + services.node();
         if (!result.missing().isEmpty()) {

@@ -1,11 +1,11 @@
 package io.quorate.operations.run;
 
-import io.quorate.model.gtid.MariaDbGtid;
-import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.TransactionScript;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtid;
+import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.mysql.BinaryLogFile;

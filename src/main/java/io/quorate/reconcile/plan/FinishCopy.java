@@ -56,7 +56,8 @@ final class FinishCopy {
                 && (!copy.request().options().isAutomatic()
                         || facts.clusters()
                                 .topologyOf(source)
-                                .filter(cluster -> facts.policy(cluster).lostServers().rejoinMode() == RejoinMode.REBUILD)
+                                .filter(cluster ->
+                                        facts.policy(cluster).lostServers().rejoinMode() == RejoinMode.REBUILD)
                                 .isPresent());
     }
 
@@ -68,7 +69,10 @@ final class FinishCopy {
                 .map(ServerStatus::primary)
                 .orElse(request.below());
         Optional<InstanceKey> source = request.followsPrimary()
-                ? facts.clusters().topologyOf(inCluster).flatMap(Topology::primary).map(Member::key)
+                ? facts.clusters()
+                        .topologyOf(inCluster)
+                        .flatMap(Topology::primary)
+                        .map(Member::key)
                 : Optional.of(inCluster);
         return source.filter(key -> !key.equals(facts.key()))
                 .flatMap(facts::reachableInstance)

@@ -1,6 +1,5 @@
 package io.quorate.service.catalog;
 
-import io.quorate.model.InstanceKey;
 import static io.quorate.service.catalog.OperationKind.kind;
 import static io.quorate.service.catalog.OperationOption.flag;
 import static io.quorate.service.catalog.OperationOption.matching;
@@ -9,6 +8,7 @@ import static io.quorate.service.catalog.OperationOption.seconds;
 import static io.quorate.service.catalog.OperationOption.text;
 
 import io.quorate.api.v2.ProblemCode;
+import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.operations.plan.Step.SetSemiSync.Side;
 import io.quorate.operations.plan.gtid.DisableGtid;
@@ -82,8 +82,7 @@ public final class OperationCatalog {
             flag("discardErrant").withDefault(false);
     private static final OperationOption<Integer> BANDWIDTH =
             number("bandwidth").withDefault(0);
-    private static final OperationOption<Optional<InstanceKey>> DONOR = new OperationOption<>(
-            "donor", "text", text -> InstanceKey.parse(text).map(Optional::of), Optional.of(Optional.empty()));
+    private static final OperationOption<String> DONOR = text("donor").withDefault("");
     private static final OperationOption<Boolean> RESTART = flag("isRestart").withDefault(false);
     private static final OperationOption<Boolean> FORCED = flag("isForced").withDefault(false);
     private static final OperationOption<Boolean> READ_ONLY = flag("readOnly");
@@ -378,7 +377,13 @@ public final class OperationCatalog {
     private OperationCatalog() {}
 
     private static CopyOptions copyOptions(OperationKind.Arguments args) {
-        return new CopyOptions(args.get(ERASE), args.get(DISCARD_ERRANT), args.get(BANDWIDTH), args.get(DONOR), /* isAutomatic= */ false);
+        Optional<InstanceKey> donor = Optional.of(args.get(DONOR))
+                .filter(text -> !text.isEmpty())
+                .map(text -> InstanceKey.parse(text)
+                        .orElseThrow(
+                                () -> new IllegalArgumentException("the donor '" + text + "' is not HOST[:PORT]")));
+        return new CopyOptions(
+                args.get(ERASE), args.get(DISCARD_ERRANT), args.get(BANDWIDTH), donor, /* isAutomatic= */ false);
     }
 
     public static OperationKind named(String name) {

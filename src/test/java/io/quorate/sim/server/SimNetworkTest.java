@@ -240,7 +240,7 @@ class SimNetworkTest {
         SimGateway gateway =
                 gateways.forOperations(network.addServer("db1", Flavor.MYSQL).key());
 
-        assertThatThrownBy(gateway::cloning).isInstanceOf(UnmodelledCall.class);
+        assertThatThrownBy(() -> gateway.killQuery(1)).isInstanceOf(UnmodelledCall.class);
         assertThatThrownBy(() -> gateway.resetReplication("named")).isInstanceOf(UnmodelledCall.class);
         assertThat(network.unmodelledCalls()).hasSize(2);
     }

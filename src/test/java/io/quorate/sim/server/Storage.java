@@ -3,6 +3,7 @@ package io.quorate.sim.server;
 import io.quorate.model.gtid.GtidSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** What survives a restart: the table, the binary log and the GTID state. */
@@ -19,6 +20,11 @@ final class Storage {
     private @Nullable TransactionId slavePos;
     /** MariaDB's next sequence number must exceed both this value and every sequence number in the binary log. */
     private int sequenceFloor;
+
+    private @Nullable TransactionId lastCommitted;
+
+    Optional<SimCloning.Clone> lastClone = Optional.empty();
+    int erasures;
 
     Storage(Flavor flavor, int serverId) {
         this.flavor = flavor;
@@ -42,6 +48,7 @@ final class Storage {
             rows.put(write.row(), write.id());
         }
         committedGtids.add(transaction.id());
+        lastCommitted = transaction.id();
         if (isReplicated) {
             slavePos = transaction.id();
         }
@@ -73,6 +80,21 @@ final class Storage {
         binlog.reset();
         committedGtids.clear();
         sequenceFloor = 0;
+    }
+
+    void erase() {
+        rows.clear();
+        resetBinlog();
+        slavePos = null;
+        erasures++;
+    }
+
+    /** Fills an erased storage. A copy has the donor's committed transactions, but not its binary log. */
+    void copyFrom(Storage donor) {
+        rows.putAll(donor.rows);
+        addPurged(donor.committedGtids);
+        setSlavePos(flavor == Flavor.MARIADB ? donor.lastCommitted : null);
+        lastCommitted = donor.lastCommitted;
     }
 
     void addPurged(Gtids purgedGtids) {

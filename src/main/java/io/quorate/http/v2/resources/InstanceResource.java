@@ -4,6 +4,7 @@ import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 import static io.quorate.api.v2.ProblemCode.UNKNOWN_INSTANCE;
 import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
+import io.quorate.api.v2.CopyDocument;
 import io.quorate.api.v2.InstanceDocument;
 import io.quorate.http.HttpSettings;
 import io.quorate.http.v2.Call;
@@ -22,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -54,7 +56,18 @@ final class InstanceResource {
                 Endpoint.get("instances/:instance/replicas", "A server's direct replicas")
                         .returnsPage(InstanceDocument.class)
                         .mayFailWith(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME)
-                        .handledAsyncBy(this::replicas));
+                        .handledAsyncBy(this::replicas),
+                Endpoint.get("instances/:instance/copy", "The progress or result of a server's add-replica or rebuild")
+                        .returns(CopyDocument.class)
+                        .mayFailWith(UNRESOLVABLE_NAME)
+                        .handledAsyncBy(this::copy));
+    }
+
+    /** Reads the replicated state, because a node that has just started may not have probed the server yet. */
+    private CompletionStage<Reply> copy(Call call) {
+        return fleet.resolveKey(call.path("instance"))
+                .thenApply(key -> Reply.of(
+                        CopyDocument.of(key, fleet.state().metadata().tags().getOrDefault(key, new TreeMap<>()))));
     }
 
     private Reply instances(Call call) {

@@ -1,6 +1,5 @@
 package io.quorate.operations.plan.move;
 
-import java.time.Duration;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -8,7 +7,6 @@ import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.ServerVersion;
-import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.operations.plan.Checked;
@@ -25,10 +23,10 @@ import io.quorate.operations.plan.ServerSteps.FailurePolicy;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.move.Rejoin.RejoinServers;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Plans a {@link Rejoin} that first replaces all data of the rejoining server with a copy of a {@link DonorChoice donor}.

@@ -20,7 +20,7 @@ public record CopyOptions(
         boolean isAutomatic) {
 
     /** The largest value of {@code clone_max_data_bandwidth}. */
-    public static final int MAX_BANDWIDTH = 1_048_576;
+    private static final int MAX_BANDWIDTH = 1_048_576;
 
     public CopyOptions {
         if (maxBandwidth < 0 || maxBandwidth > MAX_BANDWIDTH) {
@@ -34,7 +34,7 @@ public record CopyOptions(
         return new CopyOptions(
                 /* mayErase= */ true,
                 /* isExportOptional= */ false,
-                maxBandwidth,
+                Math.min(maxBandwidth, MAX_BANDWIDTH),
                 Optional.empty(),
                 /* isAutomatic= */ true);
     }

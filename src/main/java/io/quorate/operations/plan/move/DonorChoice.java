@@ -128,13 +128,15 @@ record DonorChoice(
 
     /** A former primary would skip the missing transactions, because they carry its own {@code server_id}. */
     private boolean isBehindRecipient(Instance replica) {
-        Optional<GtidSet> unapplied =
-                source.gtid().executed().flatMap(all -> replica.gtid().executed().map(all::subtract));
+        Optional<GtidSet> unapplied = source.gtid()
+                .executed()
+                .flatMap(all -> replica.gtid().executed().map(all::subtract));
         return unapplied
                 .flatMap(gtids -> recipient
                         .gtid()
                         .executed()
-                        .map(executed -> !UnreplicatedTransactions.of(gtids, executed).equals(gtids)))
+                        .map(executed ->
+                                !UnreplicatedTransactions.of(gtids, executed).equals(gtids)))
                 .orElse(false);
     }
 }

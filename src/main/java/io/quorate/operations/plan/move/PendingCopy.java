@@ -119,7 +119,8 @@ public record PendingCopy(
         fields.put("namedDonor", options.donor().isPresent());
         fields.put("automatic", options.isAutomatic());
         return fields.entrySet().stream()
-                .filter(field -> !field.getValue().equals("") && !field.getValue().equals(false))
+                .filter(field ->
+                        !field.getValue().equals("") && !field.getValue().equals(false))
                 .map(field -> field.getKey() + ":"
                         + field.getValue().toString().replace("%", "%25").replace(";", "%3B"))
                 .collect(Collectors.joining(";"));

@@ -1,6 +1,5 @@
 package io.quorate.operations.plan.move;
 
-import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.Operation;

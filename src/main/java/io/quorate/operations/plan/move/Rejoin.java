@@ -307,7 +307,8 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.SOURCE, false));
         }
         if (planContext.member(below).flatMap(Acknowledgers::of).isPresent()) {
-            // A replica must be recorded before it acknowledges, or a failover could overlook it. The reconciler does both.
+            // A replica must be recorded before it acknowledges, or a failover could overlook it. The reconciler does
+            // both.
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.REPLICA, false));
         } else if (becomesSemiSyncReplica(pair, planContext)) {
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.REPLICA, true));

@@ -17,6 +17,7 @@ public record RepeatCopy(InstanceKey server, InstanceKey below, PendingCopy copy
 
     @Override
     public String describe() {
-        return "resume the copy to " + server + " and attach it below " + below + options().describe();
+        return "resume the copy to " + server + " and attach it below " + below
+                + options().describe();
     }
 }

@@ -1,0 +1,125 @@
+package io.quorate.sim.server;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.mysql.Cloning;
+import io.quorate.mysql.sql.ServerException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The clone plugin of a simulated server, and the restore of a backup. A clone deletes the data at once, receives the
+ * donor's data after {@link #CLONE_TIME}, and restarts the server read-only.
+ */
+public final class SimCloning implements Cloning {
+
+    public static final Duration CLONE_TIME = Duration.ofSeconds(8);
+
+    private static final Duration RESTART_TIME = Duration.ofSeconds(1);
+
+    /** @param incarnation the process that ran the clone; a running clone ends with that process */
+    record Clone(long startedAt, int incarnation, CloneStatus.State state) {}
+
+    private final Connection connection;
+
+    SimCloning(Connection connection) {
+        this.connection = connection;
+    }
+
+    /** How often a clone or a restore has deleted the server's data. */
+    public static int erasures(SimServer server) {
+        server.network.eventQueue.advance();
+        return server.storage.erasures;
+    }
+
+    /** Does what a copy hook does: restarts the server with the donor's data and without a source. */
+    public static void restore(SimServer server, SimServer donor) {
+        server.network.eventQueue.applyChange(() -> {
+            server.storage.erase();
+            restartWithDataOf(server, donor, Duration.ZERO, Optional.empty());
+        });
+    }
+
+    private static void restartWithDataOf(
+            SimServer server, SimServer donor, Duration downtime, Optional<InstanceKey> source) {
+        server.kill();
+        server.storage.copyFrom(donor.storage);
+        try {
+            server.channel.reset();
+        } catch (ServerException e) {
+            throw new IllegalStateException("a killed server has no running threads", e);
+        }
+        server.network.eventQueue.scheduleAfter(downtime.toNanos(), () -> {
+            server.start(/* writable= */ false);
+            source.ifPresent(key -> server.replicateFrom(server.network.server(key)));
+        });
+    }
+
+    @Override
+    public boolean cloneFrom(InstanceKey donor) throws ServerException {
+        connection.change(Statement.Kind.CHANGE_HISTORY, "CLONE INSTANCE FROM " + donor, server -> {
+            if (!server.network.server(donor).isUp()) {
+                throw server.error(3862, "Clone Donor Error: Connect failed");
+            }
+            server.storage.erase();
+            server.channel.purgeRelayLog();
+            server.storage.lastClone =
+                    Optional.of(new Clone(server.now(), server.incarnation(), CloneStatus.State.RUNNING));
+            server.schedule(CLONE_TIME.toNanos(), () -> finish(server, server.network.server(donor)));
+        });
+        return true;
+    }
+
+    private static void finish(SimServer server, SimServer donor) {
+        Clone clone = server.storage.lastClone.orElseThrow();
+        CloneStatus.State state = donor.isUp() ? CloneStatus.State.DONE : CloneStatus.State.FAILED;
+        server.storage.lastClone = Optional.of(new Clone(clone.startedAt(), clone.incarnation(), state));
+        if (state == CloneStatus.State.DONE) {
+            // A clone includes the donor's replication channel.
+            restartWithDataOf(server, donor, RESTART_TIME, donor.source());
+        }
+    }
+
+    @Override
+    public Optional<CloneStatus> status() throws ServerException {
+        return connection.read(server -> server.storage.lastClone.map(clone -> new CloneStatus(
+                String.valueOf(clone.startedAt()),
+                clone.state() == CloneStatus.State.RUNNING && clone.incarnation() != server.incarnation()
+                        ? CloneStatus.State.FAILED
+                        : clone.state(),
+                "")));
+    }
+
+    @Override
+    public int percentCopied() throws ServerException {
+        return connection.read(server -> server.storage
+                .lastClone
+                .map(clone -> (int) Math.min(100, 100 * (server.now() - clone.startedAt()) / CLONE_TIME.toNanos()))
+                .orElse(0));
+    }
+
+    @Override
+    public Optional<List<String>> userDatabases() throws ServerException {
+        return connection.read(server -> Optional.of(server.storage.rows.isEmpty() ? List.of() : List.of("app")));
+    }
+
+    @Override
+    public Optional<List<String>> tablesNotCloned() throws ServerException {
+        return connection.read(server -> Optional.of(List.of()));
+    }
+
+    @Override
+    public void prepareDonor() throws ServerException {
+        connection.read(server -> true);
+    }
+
+    @Override
+    public void prepareRecipient() throws ServerException {
+        connection.read(server -> true);
+    }
+
+    @Override
+    public void limitBandwidth(int mebibytesPerSecond) {
+        throw connection.unmodelledCall("limitBandwidth");
+    }
+}
