@@ -42,6 +42,7 @@ final class FailingCluster implements AutoCloseable {
         servers = sandbox.topology(distribution).replicas(REPLICAS).start();
         primary = servers.primary();
         primary.execute(
+                "GRANT INSERT ON mysql.plugin TO quorate@'%'",
                 "CREATE DATABASE app",
                 "CREATE TABLE " + WriteLoad.TABLE + " (id BIGINT PRIMARY KEY)",
                 "CREATE USER " + FirstWriter.ACCOUNT + "@'%' IDENTIFIED BY '" + FirstWriter.ACCOUNT + "'",

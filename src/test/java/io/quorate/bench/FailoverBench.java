@@ -55,6 +55,9 @@ public final class FailoverBench implements Callable<Integer> {
     @Option(names = "--writes", description = "Seconds of begin-downtime load on three new nodes; 0 skips the load.")
     int writeSeconds = 10;
 
+    @Option(names = "--lossless", description = "Set Durability to lossless, so that Quorate manages semi-sync.")
+    boolean isLossless;
+
     private final Map<String, List<Double>> results = new TreeMap<>();
 
     private FailoverBench() {}
@@ -71,7 +74,8 @@ public final class FailoverBench implements Callable<Integer> {
         for (Path installation : installations) {
             createCdsArchive(installation);
         }
-        Report.begin("Freshly started nodes, " + distribution + ", primary and 3 replicas, default settings");
+        Report.begin("Freshly started nodes, " + distribution + ", primary and 3 replicas, "
+                + (isLossless ? "lossless durability" : "default settings"));
         try (Sandbox sandbox = Sandbox.open(message -> {});
                 FailingCluster cluster = new FailingCluster(sandbox, distribution)) {
             for (int round = 0; round < rounds; round++) {
@@ -109,7 +113,7 @@ public final class FailoverBench implements Callable<Integer> {
         if (nodeCount == 0) {
             return;
         }
-        try (FreshNodes nodes = new FreshNodes(installation, nodeCount, cluster.primary())) {
+        try (FreshNodes nodes = new FreshNodes(installation, nodeCount, cluster.primary(), isLossless)) {
             awaitSteadyState(nodes, cluster);
             for (int run = 0; run <= warmRuns; run++) {
                 recordResult(
@@ -129,7 +133,7 @@ public final class FailoverBench implements Callable<Integer> {
         if (writeSeconds == 0) {
             return;
         }
-        try (FreshNodes nodes = new FreshNodes(installation, 3, cluster.primary())) {
+        try (FreshNodes nodes = new FreshNodes(installation, 3, cluster.primary(), isLossless)) {
             awaitSteadyState(nodes, cluster);
             double cpuMillis = -nodes.cpuMillis();
             double cpuMillisWithJit = -nodes.cpuMillisWithJit();

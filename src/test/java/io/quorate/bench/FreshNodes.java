@@ -7,6 +7,7 @@ import io.quorate.cluster.LoopbackNetwork;
 import io.quorate.cluster.NodeOptions;
 import io.quorate.cluster.PlainHttp;
 import io.quorate.cluster.QuorateCluster;
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,18 +29,20 @@ final class FreshNodes implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final QuorateCluster nodeProcesses;
+    private final boolean isLossless;
 
     /** If {@code nodeCount} is 1, the node runs without Raft. */
-    FreshNodes(Path installation, int nodeCount, InstanceKey seed) {
+    FreshNodes(Path installation, int nodeCount, InstanceKey seed, boolean isLossless) {
+        this.isLossless = isLossless;
+        NodeOptions options = NodeOptions.fromInstallation(installation)
+                .with("RaftEnabled", Boolean.toString(nodeCount > 1))
+                .with("MySQLTopologyUser", "\"quorate\"")
+                .with("MySQLTopologyPassword", "\"quorate\"")
+                .with("MySQLHostnameResolveMethod", "\"none\"")
+                .with("RecoverMasterClusterFilters", "[\"*\"]")
+                .with("DiscoverySeeds", "[\"" + seed + "\"]");
         nodeProcesses = QuorateCluster.of(
-                new LoopbackNetwork(nodeCount),
-                NodeOptions.fromInstallation(installation)
-                        .with("RaftEnabled", Boolean.toString(nodeCount > 1))
-                        .with("MySQLTopologyUser", "\"quorate\"")
-                        .with("MySQLTopologyPassword", "\"quorate\"")
-                        .with("MySQLHostnameResolveMethod", "\"none\"")
-                        .with("RecoverMasterClusterFilters", "[\"*\"]")
-                        .with("DiscoverySeeds", "[\"" + seed + "\"]"));
+                new LoopbackNetwork(nodeCount), isLossless ? options.with("Durability", "\"lossless\"") : options);
         nodeProcesses.nodes().forEach(ClusterNode::start);
     }
 
@@ -61,6 +64,12 @@ final class FreshNodes implements AutoCloseable {
                                     .count()
                             == replicas;
         });
+        if (isLossless) {
+            await(
+                    "the guarantee is in force on " + primary,
+                    () -> getJsonArray(leader, "/api/tags/" + primary.host() + "/" + primary.port()).stream()
+                            .anyMatch(tag -> tag.asText().startsWith(Acknowledgers.TAG + "=count:1;")));
+        }
     }
 
     void awaitRecoveries() throws TimeoutException {

@@ -60,6 +60,16 @@ public final class FailedServerPing implements AutoCloseable {
         return pendingPing.getNow(false);
     }
 
+    /** As {@link #isReachable()}, but waits only until the ping is this old. The ping stays in flight. */
+    public boolean answersWithin(Duration limit) {
+        CompletableFuture<Boolean> pendingPing = currentPing();
+        Duration wait = isPingUnsent ? limit : limit.minusNanos(tasks.nanoTime() - sentNanos);
+        if (wait.toMillis() > 0) {
+            tasks.waitFor(pendingPing, wait);
+        }
+        return pendingPing.getNow(false);
+    }
+
     /**
      * Starts a ping unless one is in flight, and returns at once. The timeout runs from now, so a later call of
      * {@code isReachable} waits less or not at all.

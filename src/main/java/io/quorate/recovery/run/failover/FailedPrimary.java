@@ -13,10 +13,14 @@ import io.quorate.model.Topology;
 import io.quorate.operations.executor.StepGuard;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.recovery.plan.Measurement;
+import io.quorate.recovery.plan.failover.AcknowledgerQuorum;
+import io.quorate.recovery.plan.failover.PrimaryFailure;
+import io.quorate.recovery.run.FailedServerPing;
 import io.quorate.recovery.run.HookContexts;
 import io.quorate.recovery.run.IntentWriter;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryRequest;
+import io.quorate.recovery.run.ReplicaMoves;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -44,23 +48,43 @@ final class FailedPrimary {
      */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
+    /** The wait for a ping to a primary that cannot acknowledge commits once its replicas are stopped. */
+    private static final Duration LOSSLESS_PING_WAIT = Duration.ofMillis(60);
+
     private final RecoveryContext context;
     private final RecoveryRequest request;
     private final Tasks tasks;
     private final InstanceKey key;
     private final Topology topology;
+    private final boolean waitsBrieflyForPing;
     private final long startedNanos;
     private final AtomicBoolean isMissingDataReported = new AtomicBoolean();
     private boolean haveHooksRun;
 
-    /** @param topology as diagnosed, with the primary's committed record of acknowledging replicas */
-    FailedPrimary(RecoveryContext context, Topology topology) {
-        this.topology = topology;
+    /** @param failure as diagnosed, with the primary's committed record of acknowledging replicas */
+    FailedPrimary(RecoveryContext context, PrimaryFailure failure) {
+        this.topology = failure.topology();
+        this.waitsBrieflyForPing = isUnresponsiveLosslessPrimary(context, failure);
         this.context = context;
         this.request = context.request();
         this.tasks = context.tasks();
         this.key = request.failure().key();
         this.startedNanos = tasks.nanoTime();
+    }
+
+    /**
+     * Whether no commit is lost if the failover notices the primary's return late. A forced or resumed failover is
+     * excluded, because its evidence of the failure may be old.
+     */
+    private static boolean isUnresponsiveLosslessPrimary(RecoveryContext context, PrimaryFailure failure) {
+        Topology topology = failure.topology();
+        return AcknowledgerQuorum.of(failure, context.policy()).isPresent()
+                && !context.request().isForced()
+                && context.request().predecessor().isEmpty()
+                && topology.member(failure.failed())
+                        .filter(ReplicaMoves::isHung)
+                        .isPresent()
+                && StallPolicy.needsAcknowledgementFrom(topology, failure.failed(), Member::isLastCheckValid);
     }
 
     // Checks whether the primary is back
@@ -70,7 +94,9 @@ final class FailedPrimary {
      * it may be running, as in a forced failover.
      */
     boolean isReachable() {
-        return !request.primaryMayBeRunning() && context.failedServerPing().isReachable();
+        FailedServerPing ping = context.failedServerPing();
+        return !request.primaryMayBeRunning()
+                && (waitsBrieflyForPing ? ping.answersWithin(LOSSLESS_PING_WAIT) : ping.isReachable());
     }
 
     /**

@@ -73,7 +73,7 @@ public final class PrimaryFailover implements Procedure {
         this.planner = new DeadPrimaryPlanner(context.policy());
         this.intentWriter = new IntentWriter(context);
         this.state = new FailoverState(context);
-        this.oldPrimary = new FailedPrimary(context, state.failure.topology());
+        this.oldPrimary = new FailedPrimary(context, state.failure);
         this.livePrimary = new LivePrimary(context, planner, state.progress);
         this.blockedCandidates = new BlockedCandidates(context, planner);
         this.unavailableTransactions = new UnavailableTransactions(planner);
