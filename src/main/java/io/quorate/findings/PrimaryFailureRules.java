@@ -14,6 +14,7 @@ import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
 import io.quorate.recovery.plan.gate.RecoveryGate;
 import io.quorate.recovery.plan.readiness.ReadinessForecast;
+import io.quorate.settings.DurabilityKeys;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
@@ -129,8 +130,16 @@ final class PrimaryFailureRules {
                 .findFirst()
                 .or(() ->
                         obstacles.stream().filter(check -> !isRemovable(check)).findFirst())
+                .or(() -> forecast.checks().stream()
+                        .filter(PrimaryFailureRules::protectsAcknowledgedCommits)
+                        .findFirst())
                 .or(() -> obstacles.stream().findFirst())
                 .or(() -> Check.firstFailed(forecast.checks()));
+    }
+
+    /** Whether the check shows that the failover of a lossless cluster is refused, however often it is started. */
+    private static boolean protectsAcknowledgedCommits(Check check) {
+        return check.hasFailed() && check.controllingSetting().equals(DurabilityKeys.DURABILITY.name());
     }
 
     /** The failed checks that keep the recovery from starting. */
@@ -163,7 +172,10 @@ final class PrimaryFailureRules {
             case CLUSTER_FILTER, IGNORED_HOST -> "automatic failover is off for it";
             case LEADER -> "Quorate has no quorum for a failover";
             case AGREEMENT -> "too few Quorate nodes confirm the failure";
-            case SUCCESSOR -> "no replica can be promoted safely";
+            case SUCCESSOR ->
+                protectsAcknowledgedCommits(obstacle)
+                        ? "its failover is refused because " + obstacle.message()
+                        : "no replica can be promoted safely";
             case RUNNING_RECOVERY -> "its failover waits for another recovery";
             case REPLACED -> "is not failed over because it has already been replaced";
             default -> "its failover is blocked: " + obstacle.message();

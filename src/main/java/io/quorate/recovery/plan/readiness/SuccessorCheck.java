@@ -13,6 +13,7 @@ import io.quorate.recovery.plan.failover.InFlightRisk;
 import io.quorate.recovery.plan.failover.PrimaryFailure;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
+import io.quorate.settings.DurabilityKeys;
 import io.quorate.text.ShellWord;
 import java.time.Duration;
 import java.util.List;
@@ -95,7 +96,7 @@ final class SuccessorCheck {
             return Check.fail(
                     Gate.SUCCESSOR,
                     isSimulated ? "the failover would be refused, because " + reason : reason,
-                    "Durability",
+                    DurabilityKeys.DURABILITY.name(),
                     isSimulated
                             ? "bring these replicas back, or wait until Quorate has replaced them; monitor every semi-sync client"
                             : refusal.remedy().get());
