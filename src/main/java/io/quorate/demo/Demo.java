@@ -45,10 +45,9 @@ public final class Demo {
      */
     public void run(Path folder, int port, KillTargets targets) throws IOException, InterruptedException {
         try (Sandbox sandbox = Sandbox.open(console::println)) {
-            ServerDistribution distribution = sandbox.firstAvailable(ServerDistribution.preferred());
+            ServerDistribution distribution = sandbox.firstAvailable(ServerDistribution.withSemiSync());
             console.println("Starting a primary and " + REPLICA_COUNT + " replicas of " + distribution + " …");
-            try (SandboxTopology servers =
-                    sandbox.topology(distribution).replicas(REPLICA_COUNT).start()) {
+            try (SandboxTopology servers = DemoServers.start(sandbox, distribution, REPLICA_COUNT)) {
                 InstanceKey seed = servers.replicas().get(0).key();
                 console.println("Starting " + NODE_COUNT + " nodes …");
                 try (DemoNodes nodes = raftNodes) {
@@ -78,6 +77,8 @@ public final class Demo {
         JsonNode cluster = DemoNodes.await("the topology was not discovered", this::topologyDiscoveredByAllNodes);
         console.println("Discovered topology:\n");
         console.println(DemoTree.of(cluster));
+        console.println("Quorate has set up lossless semi-sync. Each commit waits for "
+                + DemoServers.awaitLossless(raftNodes, servers.primary()) + ".\n");
         if (targets.primary() || targets.leader()) {
             new DemoFailover(console, raftNodes, servers).run(targets);
             return;
@@ -85,9 +86,15 @@ public final class Demo {
         console.println("Kill the primary to see a failover:  kill -9 "
                 + servers.primary().pid());
         console.println("Optionally kill the Raft leader too:  kill -9 " + leader.pid());
+        console.println("A killed server restarts after " + DemoRestarts.DELAY.toSeconds()
+                + " s, and Quorate makes it a replica.");
         console.println("Ctrl-C stops all processes and deletes their data.");
         DemoTimeline timeline = new DemoTimeline(console, Instant.now());
-        DemoNodes.repeatForever(() -> raftNodes.fleet().ifPresent(timeline::print));
+        DemoRestarts restarts = new DemoRestarts(console, servers);
+        DemoNodes.repeatForever(() -> {
+            raftNodes.fleet().ifPresent(timeline::print);
+            restarts.restartStoppedServers(Instant.now());
+        });
     }
 
     /**

@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "demo",
         mixinStandardHelpOptions = true,
-        description = "Starts a MySQL topology and three Quorate nodes that monitor it.")
+        description = "Starts a replication topology and three Quorate nodes that monitor it.")
 public final class DemoCommand implements Callable<Integer> {
 
     @Spec

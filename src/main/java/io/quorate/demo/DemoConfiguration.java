@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Writes the configuration files of the demo's nodes: a minimal configuration with one discovery seed. */
+/** Writes the configuration files of the demo's nodes. Each has one discovery seed. */
 final class DemoConfiguration {
 
     private static final int DEFAULT_PORT = 3000;
@@ -31,7 +31,7 @@ final class DemoConfiguration {
     record NodeSpec(SandboxHost host, int httpPort, int raftPort, Path file) {}
 
     /**
-     * Writes one file for each node.
+     * Writes one file for each node, with the automation of {@code conf/quorate-recommended.conf.json}.
      *
      * @param port the first node's HTTP port; 0 for the default port or, if that is in use, any free port
      */
@@ -46,6 +46,12 @@ final class DemoConfiguration {
             Path nodeFolder = Files.createDirectories(folder.resolve("node" + (i + 1)));
             Path file = nodeFolder.resolve("quorate.conf.json");
             Map<String, Object> values = values(nodeFolder, httpPorts.get(i), raftPorts.get(i), raftPorts, seed);
+            values.put("Durability", "lossless");
+            values.put("DurabilityOnTooFewReplicas", "continue");
+            values.put("RepairReplication", true);
+            values.put("AutomaticRejoin", "attach");
+            // MariaDB does not reveal the password that the old primary needs to become a replica.
+            values.put("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'");
             Files.writeString(
                     file, new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(values));
             specs.add(new NodeSpec(SandboxHost.LOOPBACK, httpPorts.get(i), raftPorts.get(i), file));
@@ -55,7 +61,7 @@ final class DemoConfiguration {
 
     /**
      * Writes the files for one node in each data center. The MySQL server with {@code server_id} N is assigned to data
-     * center {@code dcN}.
+     * center {@code dcN}. Replication stays asynchronous, so that only fencing stops the writes of an isolated primary.
      */
     static List<NodeSpec> writeForDataCenters(
             Path folder, List<SandboxHost> hosts, InstanceKey seed, Map<String, ?> settings) throws IOException {

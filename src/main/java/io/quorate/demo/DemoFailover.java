@@ -12,6 +12,7 @@ import java.util.stream.StreamSupport;
 
 /**
  * Kills the primary, the Raft leader or both, prints each step of the recovery, and verifies the result with queries.
+ * Then restarts the old primary, and verifies that it rejoins.
  */
 final class DemoFailover {
 
@@ -106,7 +107,8 @@ final class DemoFailover {
             throw new DemoFailed(writableCount + " servers are writable; expected one");
         }
         console.println("Exactly one recovery ran, on " + recovery.path("node").asText() + "; one server is writable.");
-        int replicaCount = servers.replicas().size() - 1;
+        verifyRejoin(promoted, timeline);
+        int replicaCount = servers.replicas().size();
         JsonNode recoveredCluster = DemoNodes.await(
                 "the recovered topology was not discovered",
                 () -> nodes.fleet().stream()
@@ -116,5 +118,18 @@ final class DemoFailover {
                         .findFirst());
         console.println("\nThe topology now:\n");
         console.println(DemoTree.of(recoveredCluster));
+    }
+
+    private void verifyRejoin(SandboxServer promoted, DemoTimeline timeline) throws InterruptedException {
+        SandboxServer oldPrimary = servers.primary();
+        console.println("\nRestarting the old primary " + oldPrimary.key() + " …");
+        oldPrimary.start();
+        DemoNodes.await(
+                "the old primary did not rejoin",
+                () -> oldPrimary.queryOne("SELECT COUNT(*) FROM shop.orders").filter("2"::equals));
+        console.printTimed(
+                timeline.elapsedMillis(clock.instant()),
+                "Quorate has made " + oldPrimary.key() + " a replica, and it has both rows");
+        console.println("Each commit on the new primary waits for " + DemoServers.awaitLossless(nodes, promoted) + ".");
     }
 }

@@ -11,7 +11,7 @@ public enum ServerDistribution {
     MYSQL_5_7("MySQL 5.7.22", "mysql-5.7.22", false),
     /** 8.0.12; before the terminology change of 8.0.22 and 8.0.23, no performance_schema.processlist. */
     MYSQL_8_0_12("MySQL 8.0.12", "mysql-8.0.12", false),
-    /** 8.0.31; the default for the demo and tests. */
+    /** 8.0.31; the default for tests. This build has no plugins. */
     MYSQL_8_0("MySQL 8.0.31", "mysql-8.0.31", false),
     /**
      * The 8.4 LTS release, with the semi-sync, Group Replication and clone plugins, and without the master/slave
@@ -35,7 +35,12 @@ public enum ServerDistribution {
         this.mariaDb = mariaDb;
     }
 
-    /** The versions that the demo tries, in order of preference. */
+    /** The versions that have semi-sync, in order of preference. The first needs no {@code bin/fetch-servers}. */
+    public static List<ServerDistribution> withSemiSync() {
+        return List.of(MARIADB_11_4, MYSQL_8_4, MARIADB_10_11);
+    }
+
+    /** The versions to try when no plugin is needed, in order of preference. */
     public static List<ServerDistribution> preferred() {
         return List.of(MYSQL_8_0, MARIADB_11_4, MYSQL_8_4, MYSQL_9, MARIADB_10_11);
     }

@@ -8,6 +8,7 @@ import io.quorate.sandbox.SandboxFolders;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,7 +49,7 @@ class InterruptedDemoIT {
         Assumptions.assumeTrue(
                 canStartProcessGroup(),
                 "env --default-signal (coreutils) or setsid (util-linux) is not on this machine");
-        ServerDistribution.preferred().stream().limit(1).forEach(TestServers::sandbox);
+        ServerDistribution.withSemiSync().stream().limit(1).forEach(TestServers::sandbox);
         workFolder = Files.createTempDirectory("qd");
         output = workFolder.resolve("output");
         Files.createDirectories(workFolder.resolve("tmp"));
@@ -69,7 +70,7 @@ class InterruptedDemoIT {
     void cleansUpWhenInterruptedWhileUnpackingServers() throws IOException, InterruptedException {
         start("-Dquorate.cache=" + createCacheWithoutServers());
 
-        interruptWhen(() -> isRunning("tar "));
+        interruptWhen(this::isUnpacking);
 
         assertNoProcessesOrFilesRemain();
         assertThat(incompleteCacheEntries(workFolder.resolve("cache"))).isEmpty();
@@ -79,7 +80,7 @@ class InterruptedDemoIT {
     void cleansUpWhenInterruptedWhileInitializingDataDirectories() throws IOException, InterruptedException {
         start("-Dquorate.cache=" + createCacheWithoutServers());
 
-        interruptWhen(() -> isRunning("--initialize"));
+        interruptWhen(() -> isRunning("--bootstrap"));
 
         assertNoProcessesOrFilesRemain();
         assertThat(incompleteCacheEntries(workFolder.resolve("cache"))).isEmpty();
@@ -154,6 +155,7 @@ class InterruptedDemoIT {
         assertThat(output)
                 .content()
                 .contains("Killing the Raft leader", "has both rows", "Exactly one recovery ran, on ")
+                .contains("has set up lossless semi-sync", "a replica, and it has both rows")
                 .doesNotContain(" INFO ")
                 .doesNotContain(" WARN ");
     }
@@ -213,6 +215,14 @@ class InterruptedDemoIT {
             return Files.readString(output).contains(text);
         } catch (IOException notCreatedYet) {
             return false;
+        }
+    }
+
+    private boolean isUnpacking() {
+        try (Stream<Path> entries = Files.list(workFolder.resolve("cache/servers"))) {
+            return entries.anyMatch(entry -> entry.getFileName().toString().contains("unpack"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -47,11 +47,8 @@ class LeaderDiesDuringRecoveryIT {
     @ValueSource(strings = {"started on", "stop the I/O thread", "replicate from"})
     @Tag("long") // Also covered in the simulation by sim.cases.LeaderDiesDuringRecoveryTest
     void theNextLeaderFinishesAnInterruptedRecovery(String step) throws IOException, InterruptedException {
-        ServerDistribution distribution = ServerDistribution.preferred().get(0);
-        try (SandboxTopology servers = TestServers.sandbox(distribution)
-                        .topology(distribution)
-                        .replicas(3)
-                        .start();
+        ServerDistribution distribution = ServerDistribution.withSemiSync().get(0);
+        try (SandboxTopology servers = DemoServers.start(TestServers.sandbox(distribution), distribution, 3);
                 DemoNodes demoNodes = new DemoNodes(NodeOptions.javaCommand())) {
             List<DemoConfiguration.NodeSpec> nodeSpecs =
                     DemoConfiguration.write(folder, 3, servers.replicas().get(0).key(), FreePort.allocate());
@@ -59,6 +56,7 @@ class LeaderDiesDuringRecoveryIT {
             demoNodes.start(nodeSpecs);
             DemoNode leader = demoNodes.awaitLeader();
             DemoNodes.await("not every node has discovered the topology", () -> clusterKnownToAllNodes(demoNodes));
+            DemoServers.awaitLossless(demoNodes, servers.primary());
             servers.primary().execute("CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY)");
             servers.awaitCaughtUp(TIMEOUT);
 
