@@ -53,10 +53,15 @@ final class JdbcClients implements Clients {
     /** {@code ER_NO_SUCH_THREAD}: the connection has already ended. */
     private static final int NO_SUCH_THREAD = 1094;
 
+    /**
+     * The session that waits for semi-sync comes last. On MariaDB, killing it ends the wait of its whole commit group,
+     * and a client that was still connected would be told that its commit succeeded.
+     */
     private static final String CLIENT_CONNECTIONS = "SELECT id FROM information_schema.processlist"
             + " WHERE user NOT IN ('system user', 'event_scheduler', 'unauthenticated user')"
             + " AND command NOT IN ('Binlog Dump', 'Binlog Dump GTID', 'Daemon', 'Connect')"
-            + " AND user <> SUBSTRING_INDEX(USER(), '@', 1)";
+            + " AND user <> SUBSTRING_INDEX(USER(), '@', 1)"
+            + " ORDER BY state LIKE 'Waiting for semi-sync ACK%'";
 
     /**
      * Finds a statement that is setting the server read-only and has to wait. MySQL shows it waiting for a "global read

@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>Start setting {@code read_only}. While that statement waits, no other commit begins.
- *   <li>Disconnect all clients. In MySQL the commit of a killed connection keeps waiting.
+ *   <li>Disconnect all clients. In MySQL the commit of a killed connection keeps waiting. In MariaDB it finishes
+ *       together with its commit group, so that connection is killed last.
  *   <li>Disable semi-sync. The commits finish, and no client receives the result.
  * </ol>
  *
