@@ -276,6 +276,8 @@ final class DurabilityAction {
                 .orElse(Acknowledgers.NONE);
         boolean isStored = commit(new MetadataChange.PutTag(primary, Acknowledgers.TAG, record.toTag()));
         if (isStored) {
+            // A failover compares the record with the primary's number of semi-sync clients.
+            changedServers.add(primary);
             DurabilityMessages.ofRecord(primary, before, record)
                     .ifPresent(message -> report(primary, message, record.count() < before.count()));
         }

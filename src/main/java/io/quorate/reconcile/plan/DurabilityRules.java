@@ -9,6 +9,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.SemiSyncCluster;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
+import io.quorate.operations.plan.move.PendingCopy;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.statemachine.ReplicatedState;
 import java.time.Instant;
@@ -94,6 +95,7 @@ public final class DurabilityRules {
     public static boolean isSuspended(ReplicatedState state, SemiSyncCluster cluster, InstanceKey server, Instant now) {
         return state.recoveries().areRecoveriesDisabled()
                 || state.recoveries().serverStatuses().isFenced(server)
+                || ServerFacts.tag(state, server, PendingCopy.TAG).isPresent()
                 || Stream.of(server, cluster.primary().key())
                         .anyMatch(key -> ServerFacts.isInMaintenance(state, key, now)
                                 || cluster.topology()

@@ -43,8 +43,10 @@ public record RecoveryKindRule(
                         kind,
                         policy.constraints().settingName(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER),
                         policy.otherFailures().operationPolicy().semiSync() != SemiSyncRule.ALL,
-                        "semi-sync adjustment is disabled; " + describeSemiSyncSetting(policy.constraints())
-                                + " enables it");
+                        policy.durability().isManaged()
+                                ? "the durability policy manages semi-sync; onTooFewReplicas decides whether commits wait"
+                                : "semi-sync adjustment is disabled; " + describeSemiSyncSetting(policy.constraints())
+                                        + " enables it");
             case TAKEOVER -> withoutClusterFilter(kind, "", false, "a takeover starts only on request");
             case WRITABILITY ->
                 withoutClusterFilter(
