@@ -11,6 +11,7 @@ import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerLocation;
+import io.quorate.operations.plan.move.PendingCopy;
 import io.quorate.recovery.plan.gate.Gate;
 import io.quorate.recovery.plan.readiness.Readiness;
 import io.quorate.recovery.run.RecoveryOutcome;
@@ -292,6 +293,31 @@ class LosslessFailoverTest {
 
             assertThat(sim.awaitRecovery().successor()).isPresent();
             checks.check();
+        });
+    }
+
+    @Test
+    void aReplicaThatIsBeingRebuiltIsNotPromoted() {
+        Simulation.run(sim -> {
+            startLossless(sim, "db2", "db3", "db4");
+            sim.setPromotionRule("db4", PromotionRule.PREFER);
+            sim.commit(new MetadataChange.PutTag(sim.key("db4"), PendingCopy.TAG, "phase:failed"));
+
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().successor().orElseThrow()).isIn(sim.key("db2"), sim.key("db3"));
+        });
+    }
+
+    @Test
+    void anAcknowledgerThatIsBeingRebuiltIsInDoubt() {
+        Simulation.run(sim -> {
+            startLossless(sim, "db2", "db3");
+            sim.commit(new MetadataChange.PutTag(sim.key("db2"), PendingCopy.TAG, "phase:failed"));
+
+            sim.faults().kill("db1");
+
+            assertRefused(sim, "db2");
         });
     }
 

@@ -12,6 +12,7 @@ import io.quorate.model.Topology;
 import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.SetSemiSync.Side;
+import io.quorate.operations.plan.move.PendingCopy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +55,7 @@ public record SemiSyncRoles(InstanceKey primary, List<InstanceKey> chosen, Optio
         }
         AcknowledgerChoice choice = new AcknowledgerChoice(policy, successor);
         List<InstanceKey> chosen = Stream.of(preferred, reserves)
-                .flatMap(replicas -> choice.choose(withPlugins(replicas)).stream())
+                .flatMap(replicas -> choice.choose(usable(replicas)).stream())
                 .map(Member::key)
                 .limit(choice.wantedReplicas())
                 .toList();
@@ -78,9 +79,10 @@ public record SemiSyncRoles(InstanceKey primary, List<InstanceKey> chosen, Optio
         return Optional.of(new SemiSyncRoles(successor.key(), chosen, Optional.of(record)));
     }
 
-    private static List<Member> withPlugins(List<Member> replicas) {
+    private static List<Member> usable(List<Member> replicas) {
         return replicas.stream()
-                .filter(replica -> SemiSyncCluster.semiSync(replica).isAvailable())
+                .filter(replica -> SemiSyncCluster.semiSync(replica).isAvailable()
+                        && !replica.annotations().tags().containsKey(PendingCopy.TAG))
                 .toList();
     }
 

@@ -12,6 +12,7 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Restarts;
 import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncCluster;
+import io.quorate.operations.plan.move.PendingCopy;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import java.util.ArrayList;
@@ -128,6 +129,9 @@ public final class AcknowledgerQuorum {
         }
         if (!replica.isLastCheckValid()) {
             return Optional.of("is unreachable");
+        }
+        if (replica.annotations().tags().containsKey(PendingCopy.TAG)) {
+            return Optional.of("is being rebuilt");
         }
         // An interrupted failover changes a replica's source only after the replica has applied its relay logs.
         if (!replicatesFromPrimary(replica) && !failure.stoppedByRecovery().contains(key)) {

@@ -3,6 +3,7 @@ package io.quorate.recovery.plan.failover;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.operations.plan.move.PendingCopy;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -102,6 +103,7 @@ record CatchUp(List<Candidate> donors, Optional<ReplicationProgress> reachedProg
                         && candidate.incompleteDataReason().isPresent());
         return isComplete
                 && !donor.hasPermanentGap()
+                && !donor.member().annotations().tags().containsKey(PendingCopy.TAG)
                 && !ClusterScope.isMultiSource(donor.instance())
                 && (!donor.hasErrantTransactions() || mayCopyErrantTransactions(donor, policy))
                 && (donor.instance().binaryLog().canBeIntermediateSource()

@@ -11,6 +11,7 @@ import io.quorate.model.ReplicationGap;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.gtid.GtidSource;
 import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.operations.plan.move.PendingCopy;
 import io.quorate.recovery.plan.Drawback;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.RecoveryPolicy.Constraints;
@@ -180,6 +181,9 @@ final class EligibilityRules {
                                 + hostPattern
                                 + ")")
                         .withTopic(Objection.Topic.PROMOTION_RULE)));
+        if (candidate.member().annotations().tags().containsKey(PendingCopy.TAG)) {
+            objections.add(Objection.forbidden("its data may be incomplete, because a copy to it has not finished"));
+        }
         if (candidate.instance().isBinlogServer()) {
             objections.add(Objection.forbidden("it is a binlog server"));
         }
