@@ -6,6 +6,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.RepairProgress;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
@@ -24,11 +25,14 @@ import io.quorate.operations.plan.Step;
 import io.quorate.operations.run.StatusWriter;
 import io.quorate.reconcile.plan.ReconnectIntent;
 import io.quorate.reconcile.plan.RepointRules;
+import io.quorate.reconcile.plan.ServerFacts;
 import io.quorate.reconcile.plan.ServerRepair;
 import io.quorate.recovery.plan.retry.RetryPlanner;
 import io.quorate.recovery.run.LoweredTimeouts;
 import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.recovery.run.StepJournal;
+import io.quorate.settings.RepairKeys;
+import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -87,6 +91,9 @@ final class RepointAttempts {
         try {
             if (guard.rejectionReason().isEmpty()) {
                 RetryPlanner.Decision decision = decide(repair);
+                if (decision instanceof RetryPlanner.Run && shouldReplicate) {
+                    recordThatThreadsMayBeStopped(repair);
+                }
                 if (decision instanceof RetryPlanner.Run && channelFromOldPrimary.isPresent()) {
                     // The decision holds only if no further event arrives from the old primary.
                     if (!stopIoThread(channelFromOldPrimary.get(), guard)) {
@@ -100,6 +107,20 @@ final class RepointAttempts {
             LOG.warn("Attempt to repoint [{}] failed: [{}]", key, e.toString());
         }
         return retryDelay;
+    }
+
+    /**
+     * The next leader would take threads that this attempt leaves stopped for an operator's decision. With this tag,
+     * {@code RepairReplication} starts them.
+     */
+    private void recordThatThreadsMayBeStopped(ServerRepair.Repoint repair) {
+        InstanceKey clusterMember = RepointRules.target(repair).orElse(key);
+        String progress = RepairProgress.BEFORE_REPOINT.toTag();
+        if (services.policies().of(clusterMember.toString()).values().get(RepairKeys.REPAIR_REPLICATION)
+                && !ServerFacts.tag(services.log().state(), key, RepairProgress.TAG)
+                        .equals(Optional.of(progress))) {
+            services.tasks().await(services.log().propose(new MetadataChange.PutTag(key, RepairProgress.TAG, progress)));
+        }
     }
 
     private boolean stopIoThread(ReplicationChannel channel, StepGuard guard) {

@@ -7,6 +7,7 @@ import io.quorate.model.RepairProgress;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
 import io.quorate.mysql.ReplicationThreads;
+import io.quorate.settings.DurabilityKeys;
 import io.quorate.settings.RepairKeys;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
@@ -61,6 +62,7 @@ class ReplicationRepairSeedsTest {
 
         void run() {
             sim.configure(RepairKeys.GRACE_SECONDS, 5);
+            sim.configure(DurabilityKeys.DURABILITY, random.nextInt(3) == 0 ? "lossless" : "unmanaged");
             for (String host : FAULTY_REPLICAS) {
                 sim.server(host).setRetryLimit(2);
                 sim.server(host).setConnectRetry(Duration.ofSeconds(1));

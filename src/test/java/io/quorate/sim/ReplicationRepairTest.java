@@ -452,6 +452,27 @@ class ReplicationRepairTest {
         }
     }
 
+    @Test
+    void startsAReplicaThatAnInterruptedRetryOfTheFailoverLeftStopped() {
+        Simulation.run(sim -> {
+            RepairScript script = RepairScript.start(sim, Flavor.MYSQL);
+            sim.faults().beginOutage("db3", Outage.ISOLATE);
+            sim.sleep(Duration.ofSeconds(10));
+            sim.faults().kill("db1");
+            sim.awaitRecovery();
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.kind() == CHANGE_SOURCE,
+                            () -> sim.faults().crashLeader(Duration.ofSeconds(2)));
+            sim.faults().endOutage("db3");
+            sim.await("the repoint", () -> sim.server("db3").source().equals(Optional.of(sim.key("db2"))));
+
+            script.awaitRepaired("db3");
+
+            assertThat(audits(sim)).hasSize(1);
+        });
+    }
+
     @ParameterizedTest
     @EnumSource(Flavor.class)
     void setsAReplicaReadOnlyEvenIfItsReplicationIsBroken(Flavor flavor) {
