@@ -90,7 +90,8 @@ final class RepairActions {
         } else if (repair instanceof ServerRepair.MaintainDurability maintain) {
             new DurabilityAction(services, reconnects, durabilitySchedule, maintain.cluster(), lease).run(probeNow);
         } else if (repair instanceof ServerRepair.RepairReplication attempt) {
-            return new ReplicationRepairAction(services, attempt.operation().key(), lease, this::runAndAwait).attempt(attempt);
+            return new ReplicationRepairAction(services, attempt.operation().key(), lease, this::runAndAwait)
+                    .attempt(attempt);
         } else if (repair instanceof ServerRepair.StoreRepairProgress store) {
             new ReplicationRepairAction(services, store.replica(), lease, this::runAndAwait).store(store.progress());
         } else if (repair instanceof ServerRepair.RemoveTag remove) {

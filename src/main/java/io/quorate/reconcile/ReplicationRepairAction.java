@@ -121,14 +121,12 @@ final class ReplicationRepairAction {
     }
 
     private void recordSuccess(ReplicaRepair operation) {
-        String message =
-                switch (operation.problem()) {
-                    case WRITABLE -> "Set the writable replica " + key + " read-only; check it for errant transactions";
-                    case FORMER_PRIMARY ->
-                        "Repointed " + key + " from the former primary " + operation.source() + " to "
-                                + operation.primary();
-                    case STOPPED -> "Restarted replication on " + key;
-                };
+        String message = switch (operation.problem()) {
+            case WRITABLE -> "Set the writable replica " + key + " read-only; check it for errant transactions";
+            case FORMER_PRIMARY ->
+                "Repointed " + key + " from the former primary " + operation.source() + " to " + operation.primary();
+            case STOPPED -> "Restarted replication on " + key;
+        };
         LOG.warn("{}", message);
         RepairAudit.record(services, AUDIT_TYPE, key, message);
     }

@@ -119,7 +119,8 @@ final class RepointAttempts {
         if (services.policies().of(clusterMember.toString()).values().get(RepairKeys.REPAIR_REPLICATION)
                 && !ServerFacts.tag(services.log().state(), key, RepairProgress.TAG)
                         .equals(Optional.of(progress))) {
-            services.tasks().await(services.log().propose(new MetadataChange.PutTag(key, RepairProgress.TAG, progress)));
+            services.tasks()
+                    .await(services.log().propose(new MetadataChange.PutTag(key, RepairProgress.TAG, progress)));
         }
     }
 

@@ -56,11 +56,11 @@ class ReplicationRepairIT {
 
             replica.execute("SET GLOBAL read_only = 0");
             awaitThat("the replica is read-only again").until(replica::reportsReadOnly);
-            awaitThat("both repairs are in the timeline").untilAsserted(() -> assertThat(fixture.operator()
-                            .read("v2/timeline")
-                            .findValuesAsText("server"))
-                    .filteredOn(replica.key().toString()::equals)
-                    .hasSize(2));
+            awaitThat("both repairs are in the timeline")
+                    .untilAsserted(() -> assertThat(
+                                    fixture.operator().read("v2/timeline").findValuesAsText("server"))
+                            .filteredOn(replica.key().toString()::equals)
+                            .hasSize(2));
         }
     }
 
@@ -68,7 +68,8 @@ class ReplicationRepairIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
     void restartsAnIoThreadThatGaveUpButNotOneThatWasStopped(ServerDistribution distribution) {
-        ReplicaSpec weak = ReplicaSpec.named("weak").with("master-retry-count=2").withAccount("weak");
+        ReplicaSpec weak =
+                ReplicaSpec.named("weak").with("master-retry-count=2").withAccount("weak");
         ReplicaSpec stopped = ReplicaSpec.named("stopped").withAccount("stopped");
         try (FailoverFixture fixture = FailoverFixture.start(
                 distribution,
@@ -97,7 +98,8 @@ class ReplicationRepairIT {
             assertThat(RepairProgress.of(fixture.member(replica)))
                     .map(RepairProgress::attempts)
                     .contains(1);
-            awaitChannel(fixture, replica, channel -> channel.ioError().message().contains("1236"));
+            awaitChannel(
+                    fixture, replica, channel -> channel.ioError().message().contains("1236"));
 
             assertThat(RepairProgress.of(fixture.member(stoppedReplica))).isEmpty();
             awaitChannel(fixture, stoppedReplica, channel -> channel.ioThread() == ThreadState.STOPPED);
@@ -127,7 +129,8 @@ class ReplicationRepairIT {
             successor.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (0)");
             awaitRepaired(fixture, lost);
             String count = "SELECT COUNT(*) FROM " + WriteLoad.TABLE;
-            awaitThat("the replica has all rows").until(() -> lost.queryOne(count).equals(successor.queryOne(count)));
+            awaitThat("the replica has all rows")
+                    .until(() -> lost.queryOne(count).equals(successor.queryOne(count)));
             assertThat(repairAudits(fixture)).containsExactly(lost.key());
         }
     }
@@ -145,13 +148,15 @@ class ReplicationRepairIT {
         primary.execute("SET sql_log_bin = 0", "ALTER USER weak@'%' WITH MAX_CONNECTIONS_PER_HOUR 1");
         // The first login after the change is still allowed.
         awaitThat("the I/O thread gives up").until(() -> {
-            if (replica.replication().isRunning() || replica.replication().status("Last_IO_Errno").equals(Optional.of("0"))) {
+            if (replica.replication().isRunning()
+                    || replica.replication().status("Last_IO_Errno").equals(Optional.of("0"))) {
                 replica.replication().reconnect();
             }
             return fixture.member(replica)
                     .instance()
                     .flatMap(Instance::channel)
-                    .filter(channel -> channel.ioThread() == ThreadState.STOPPED && channel.ioError().number() == 1226)
+                    .filter(channel -> channel.ioThread() == ThreadState.STOPPED
+                            && channel.ioError().number() == 1226)
                     .isPresent();
         });
         primary.execute("SET sql_log_bin = 0", "ALTER USER weak@'%' WITH MAX_CONNECTIONS_PER_HOUR 0");
@@ -183,7 +188,8 @@ class ReplicationRepairIT {
         replica.replication().stop();
         replica.execute(
                 "SET GLOBAL innodb_lock_wait_timeout = 1",
-                "SET GLOBAL " + (replica.distribution().isMariaDb() ? "slave" : "replica") + "_transaction_retries = 0");
+                "SET GLOBAL " + (replica.distribution().isMariaDb() ? "slave" : "replica")
+                        + "_transaction_retries = 0");
         replica.replication().start();
         try (Connection reader = replica.connect();
                 Statement statement = reader.createStatement()) {
@@ -195,10 +201,11 @@ class ReplicationRepairIT {
 
     private static void awaitChannel(
             FailoverFixture fixture, SandboxServer replica, Predicate<ReplicationChannel> condition) {
-        awaitThat("the node sees the expected state of " + replica).untilAsserted(() -> assertThat(
-                        fixture.member(replica).instance().flatMap(Instance::channel))
-                .get()
-                .matches(condition));
+        awaitThat("the node sees the expected state of " + replica)
+                .untilAsserted(
+                        () -> assertThat(fixture.member(replica).instance().flatMap(Instance::channel))
+                                .get()
+                                .matches(condition));
     }
 
     private static void awaitRepaired(FailoverFixture fixture, SandboxServer replica) {

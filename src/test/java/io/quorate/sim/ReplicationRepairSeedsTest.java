@@ -106,7 +106,9 @@ class ReplicationRepairSeedsTest {
                 case 2 -> {
                     sim.server(host).setLoginRefused(true);
                     faults.delayReceiver(host, Duration.ofSeconds(5));
-                    faults.runAfter(Duration.ofSeconds(random.nextInt(10, 40)), () -> sim.server(host).setLoginRefused(false));
+                    faults.runAfter(
+                            Duration.ofSeconds(random.nextInt(10, 40)),
+                            () -> sim.server(host).setLoginRefused(false));
                 }
                 case 3 -> sim.server(host).setLockWaitTimeouts(random.nextInt(1, 3));
                 case 4 -> faults.delayReceiver(host, Duration.ofSeconds(random.nextInt(15, 40)));

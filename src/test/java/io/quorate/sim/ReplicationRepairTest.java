@@ -117,7 +117,9 @@ class ReplicationRepairTest {
             assertThat(script.statementsOn("db2").get(1).sentAtNanos()
                             - script.statementsOn("db2").get(0).sentAtNanos())
                     .isGreaterThan(GRACE_PERIOD.multipliedBy(2).toNanos());
-            assertThat(audits(sim)).isNotEmpty().allMatch(audit -> audit.message().startsWith("failed: "));
+            assertThat(audits(sim))
+                    .isNotEmpty()
+                    .allMatch(audit -> audit.message().startsWith("failed: "));
 
             sim.server("db2").setLockWaitTimeouts(0);
             sim.server("db2").startReplication(ReplicationThreads.SQL);
@@ -206,7 +208,8 @@ class ReplicationRepairTest {
             // The I/O thread keeps its connection error, but had attempts left.
             sim.server("db5").setRetryLimit(1000);
             sim.network().cut("db5", "db1");
-            sim.await("a connection error", () -> script.channel("db5").ioError().isPresent());
+            sim.await(
+                    "a connection error", () -> script.channel("db5").ioError().isPresent());
             sim.server("db5").stopReplication(ReplicationThreads.IO);
             sim.network().heal("db5", "db1");
 
@@ -236,9 +239,14 @@ class ReplicationRepairTest {
             Instant now = sim.clock().instant();
             Instant end = now.plus(LONG_WAIT).plusSeconds(10);
             switch (pause) {
-                case DOWNTIME -> sim.commit(new MetadataChange.BeginDowntime(new Downtime(sim.key("db2"), "dba", "test", now, end)));
-                case CLUSTER_DOWNTIME -> sim.commit(new ClusterChange.SetDowntime(clusterId(sim), Optional.of(new ClusterDowntime("dba", "test", now, end))));
-                case MAINTENANCE -> sim.commit(new MetadataChange.BeginMaintenance(sim.key("db2"), "dba", "test", now, Optional.of(end)));
+                case DOWNTIME ->
+                    sim.commit(new MetadataChange.BeginDowntime(new Downtime(sim.key("db2"), "dba", "test", now, end)));
+                case CLUSTER_DOWNTIME ->
+                    sim.commit(new ClusterChange.SetDowntime(
+                            clusterId(sim), Optional.of(new ClusterDowntime("dba", "test", now, end))));
+                case MAINTENANCE ->
+                    sim.commit(
+                            new MetadataChange.BeginMaintenance(sim.key("db2"), "dba", "test", now, Optional.of(end)));
                 case RECOVERIES_DISABLED -> sim.commit(new RecoveryChange.SetRecoveriesDisabled(true));
                 case BACKUP -> sim.server("db2").setBackupLock(true);
             }
@@ -308,7 +316,8 @@ class ReplicationRepairTest {
     void aReplicaIsNotReconnectedToAPrimaryThatLostItsTransactions(Flavor flavor) {
         Simulation.run(sim -> {
             RepairScript script = startWithUnappliedRelayLogs(sim, new RepairScript(sim, flavor, "db2"));
-            int unreceived = sim.server("db1").rows().size() - sim.server("db2").rows().size();
+            int unreceived =
+                    sim.server("db1").rows().size() - sim.server("db2").rows().size();
             sim.faults().kill("db1");
             sim.faults().restart("db1", /* isWritable= */ true, unreceived);
 

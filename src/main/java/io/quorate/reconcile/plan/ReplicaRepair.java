@@ -50,7 +50,8 @@ public record ReplicaRepair(
         implements Operation {
 
     /** The reason to give if {@link #isBlockedBy} is true. */
-    public static final String UNRESOLVED_RECOVERY = "a recovery has fenced its source or the primary, or is replacing it";
+    public static final String UNRESOLVED_RECOVERY =
+            "a recovery has fenced its source or the primary, or is replacing it";
 
     private static final Set<RefusalCode> TEMPORARY_REFUSALS = EnumSet.of(
             RefusalCode.UNREACHABLE,
@@ -75,8 +76,7 @@ public record ReplicaRepair(
 
     /** The repoint that follows {@link #firstHalf}. */
     public ReplicaRepair secondHalf() {
-        return new ReplicaRepair(
-                problem, key, source, primary, /* mayResume= */ true, /* stopsReceivingOnly= */ false);
+        return new ReplicaRepair(problem, key, source, primary, /* mayResume= */ true, /* stopsReceivingOnly= */ false);
     }
 
     /**
@@ -137,12 +137,11 @@ public record ReplicaRepair(
 
     private Optional<Refusal> checkProblemRemains(Replica replica) {
         StoppedThreads stopped = StoppedThreads.of(replica.instance());
-        boolean remains =
-                switch (problem) {
-                    case WRITABLE -> !replica.instance().isReadOnly();
-                    case FORMER_PRIMARY -> true;
-                    case STOPPED -> stopped.threads().isPresent();
-                };
+        boolean remains = switch (problem) {
+            case WRITABLE -> !replica.instance().isReadOnly();
+            case FORMER_PRIMARY -> true;
+            case STOPPED -> stopped.threads().isPresent();
+        };
         return remains && replica.source().equals(source) && (mayResume || !stopped.isDeliberate())
                 ? Optional.empty()
                 : waitBecause("its replication has just been changed");
@@ -188,8 +187,8 @@ public record ReplicaRepair(
                         .flatMap(member -> member.observation().lastSeen())
                         .flatMap(probedAt -> LostTransactions.ReceivedTransactions.of(replica.observation())
                                 .flatMap(received -> received.lostBy(server, probedAt)))
-                        .map(lost -> lasting("it has transactions that " + source + " lost in a restart: "
-                                + lost.toLine())))
+                        .map(lost ->
+                                lasting("it has transactions that " + source + " lost in a restart: " + lost.toLine())))
                 .refusal();
     }
 

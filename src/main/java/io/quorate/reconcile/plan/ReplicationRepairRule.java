@@ -54,8 +54,7 @@ public final class ReplicationRepairRule {
         if (server == null) {
             return Optional.empty();
         }
-        Optional<InstanceKey> successorOfSource =
-                server.upstream().flatMap(source -> successorOfSource(facts, source));
+        Optional<InstanceKey> successorOfSource = server.upstream().flatMap(source -> successorOfSource(facts, source));
         boolean isHealthy =
                 !server.isReplica() || (server.isReplicating() && server.isReadOnly() && successorOfSource.isEmpty());
         if (isHealthy && facts.tag(RepairProgress.TAG).isEmpty()) {
@@ -71,12 +70,13 @@ public final class ReplicationRepairRule {
      */
     private static Optional<InstanceKey> successorOfSource(ServerFacts facts, InstanceKey source) {
         // The source has no status once it has been released or forgotten, but a lost replica's status names it.
-        return successorOf(facts, source).or(() -> facts.status()
-                .filter(status -> status.isLeftBehind()
-                        && status.failed().equals(source)
-                        && !status.primary().equals(source)
-                        && facts.reachableInstance(source).isEmpty())
-                .map(ServerStatus::primary));
+        return successorOf(facts, source)
+                .or(() -> facts.status()
+                        .filter(status -> status.isLeftBehind()
+                                && status.failed().equals(source)
+                                && !status.primary().equals(source)
+                                && facts.reachableInstance(source).isEmpty())
+                        .map(ServerStatus::primary));
     }
 
     private static Optional<InstanceKey> successorOf(ServerFacts facts, InstanceKey server) {
@@ -147,7 +147,8 @@ public final class ReplicationRepairRule {
         String position = RepairProgress.positionOf(server);
         // An SQL thread that has got further has stopped at another transaction. With any other problem, the replica
         // can apply transactions although the repair has had no effect.
-        boolean dependsOnPosition = problem == Problem.STOPPED && StoppedThreads.of(server).isSqlStopped();
+        boolean dependsOnPosition =
+                problem == Problem.STOPPED && StoppedThreads.of(server).isSqlStopped();
         RepairProgress progress = stored.filter(earlier -> earlier.problem() == problem)
                 .filter(earlier -> !dependsOnPosition || earlier.position().equals(position))
                 .orElseGet(() -> new RepairProgress(problem, State.ATTEMPTED, 0, position, mayResume(), ""));
@@ -160,10 +161,12 @@ public final class ReplicationRepairRule {
         Optional<Refusal> obstacle = obstacle(operation);
         Optional<Refusal> lastingObstacle = obstacle.filter(refusal -> !ReplicaRepair.isTemporary(refusal));
         if (lastingObstacle.isPresent()) {
-            return store(subject, progress.with(State.FAILED, lastingObstacle.get().reason()));
+            return store(
+                    subject, progress.with(State.FAILED, lastingObstacle.get().reason()));
         }
         if (progress.attempts() >= MAX_ATTEMPTS) {
-            return store(subject, progress.with(State.FAILED, "the problem remains after " + MAX_ATTEMPTS + " attempts"));
+            return store(
+                    subject, progress.with(State.FAILED, "the problem remains after " + MAX_ATTEMPTS + " attempts"));
         }
         if (obstacle.isPresent()) {
             return store(subject, progress.with(State.WAITING, obstacle.get().reason()));
