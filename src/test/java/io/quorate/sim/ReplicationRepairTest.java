@@ -469,6 +469,8 @@ class ReplicationRepairTest {
             sim.sleep(Duration.ofSeconds(10));
             sim.faults().kill("db1");
             sim.awaitRecovery();
+            // The replica reconnects, so no error shows the next leader that the I/O thread should run.
+            sim.faults().endOutage("db1");
             sim.faults()
                     .beforeStatement(
                             statement -> statement.kind() == CHANGE_SOURCE,
