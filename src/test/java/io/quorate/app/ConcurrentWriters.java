@@ -25,6 +25,7 @@ final class ConcurrentWriters implements AutoCloseable {
     private record Writer(int id, Connection connection, AtomicLong lastAcknowledgedRow) {}
 
     private final List<Writer> writers = new CopyOnWriteArrayList<>();
+    private final AtomicLong failedWriters = new AtomicLong();
     private final AtomicLong longestCommitNanos = new AtomicLong();
 
     /** Creates the table and the account, and starts writing. */
@@ -67,7 +68,12 @@ final class ConcurrentWriters implements AutoCloseable {
             }
         } catch (SQLException e) {
             // Expected: the server has failed or was fenced, or the test has ended.
+            failedWriters.incrementAndGet();
         }
+    }
+
+    boolean haveAllFailed() {
+        return failedWriters.get() == writers.size();
     }
 
     long acknowledgedRows() {

@@ -15,6 +15,7 @@ import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.awaitility.core.ConditionTimeoutException;
@@ -109,6 +110,15 @@ final class DurabilityFixture implements AutoCloseable {
                 .orElse(0L);
     }
 
+    void awaitReadyForFailover() {
+        awaitAsserted("the cluster is ready for a failover", () -> {
+            JsonNode readiness = cluster.operator().read("v2/clusters/" + clusterId + "/readiness");
+            assertThat(readiness.at("/summary/state").asText())
+                    .as("%s", readiness)
+                    .isEqualTo("ready");
+        });
+    }
+
     void awaitMoreRows() {
         long target = writers.acknowledgedRows() + 40;
         awaitAsserted(
@@ -119,7 +129,10 @@ final class DurabilityFixture implements AutoCloseable {
     /** On timeout, the error shows the findings, the timeline and the steps of the last recovery. */
     void awaitAsserted(String description, ThrowingRunnable assertion) {
         try {
-            FailoverFixture.awaitThat(description).untilAsserted(assertion);
+            // A server is briefly missing from the view while it moves to another cluster.
+            FailoverFixture.awaitThat(description)
+                    .ignoreException(NoSuchElementException.class)
+                    .untilAsserted(assertion);
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(e.getMessage() + describe(), e);
         }
