@@ -70,8 +70,9 @@ final class DurabilityFindings {
         if (ready < wanted) {
             boolean isBlocked = cluster.acknowledging().size() < cluster.awaitedCount();
             // A replica that Quorate cannot reach may still be acknowledging.
-            String effectOnCommits =
-                    cluster.primary().semiSync().hasTooFewReplicas() ? "its commits wait" : "its commits may be waiting";
+            String effectOnCommits = cluster.primary().semiSync().hasTooFewReplicas()
+                    ? "its commits wait"
+                    : "its commits may be waiting";
             return Optional.of(degraded(
                     facts,
                     primary.key() + " has " + ready + " of the " + Plurals.of(wanted, "acknowledging replica")

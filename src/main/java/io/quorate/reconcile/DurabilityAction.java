@@ -190,7 +190,8 @@ final class DurabilityAction {
             if (mayChange(server)) {
                 changedServers.add(server);
                 if (apply(change, connections.to(server))) {
-                    DurabilityMessages.ofChange(change).ifPresent(message -> report(server, message, /* isWarning= */ false));
+                    DurabilityMessages.ofChange(change)
+                            .ifPresent(message -> report(server, message, /* isWarning= */ false));
                 }
             }
         } catch (ServerException e) {

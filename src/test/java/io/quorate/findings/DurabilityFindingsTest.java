@@ -36,7 +36,8 @@ class DurabilityFindingsTest {
             lossless          | 1 | db1 LOSSLESS clients=1; + db2 ACK set=relay_log_recovery:ON   | durability_at_risk
             lossless          | 1 | db1 LOSSLESS clients=1; + db2 ACK set=replica_skip_errors:all | durability_at_risk
             """)
-    void reportsAGuaranteeThatDoesNotHoldOrCouldFail(String mode, int recordedCount, String servers, @Nullable String code) {
+    void reportsAGuaranteeThatDoesNotHoldOrCouldFail(
+            String mode, int recordedCount, String servers, @Nullable String code) {
         TestFleet fleet = new TestFleet();
         fleet.setDurability(new DurabilityPolicy(DurabilityPolicy.Mode.of(mode), 1, true));
         fleet.apply(new MetadataChange.PutTag(

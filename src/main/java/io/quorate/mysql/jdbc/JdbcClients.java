@@ -72,8 +72,8 @@ final class JdbcClients implements Clients {
             + " WHERE info LIKE 'SET GLOBAL %read_only = 1%' AND state LIKE 'Waiting for % lock'";
 
     /** One session waits for its whole commit group. */
-    private static final String SEMI_SYNC_WAITS = "SELECT query_id FROM information_schema.processlist"
-            + " WHERE state LIKE 'Waiting for semi-sync ACK%'";
+    private static final String SEMI_SYNC_WAITS =
+            "SELECT query_id FROM information_schema.processlist" + " WHERE state LIKE 'Waiting for semi-sync ACK%'";
 
     private final SessionRunner calls;
     private final BlockageReader blockageReader;

@@ -44,7 +44,8 @@ public final class DurabilityMessages {
         } else if (change instanceof DurabilityStep.DisableReplica) {
             return Optional.of("Disabled replica-side semi-sync on " + server);
         } else if (change instanceof DurabilityStep.ReleaseCommits || change instanceof DurabilityStep.EndWait) {
-            return Optional.of("Released the commits of " + server + " that waited although replicas had received them");
+            return Optional.of(
+                    "Released the commits of " + server + " that waited although replicas had received them");
         }
         return Optional.empty();
     }

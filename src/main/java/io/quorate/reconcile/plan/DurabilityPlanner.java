@@ -179,7 +179,8 @@ public final class DurabilityPlanner {
         return before.semiSync().waitingCommits() > 0
                 && primary.semiSync().waitingCommits() > 0
                 && (before.binaryLog().coordinates().equals(primary.binaryLog().coordinates())
-                        || (executed.isPresent() && executed.equals(before.gtid().executed())));
+                        || (executed.isPresent()
+                                && executed.equals(before.gtid().executed())));
     }
 
     /** A replica never acknowledges a commit that it had received before it connected with semi-sync. */

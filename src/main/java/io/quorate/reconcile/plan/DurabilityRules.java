@@ -28,7 +28,11 @@ public final class DurabilityRules {
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
         // A server that is not registered as a member yet is handled at the next probe of another member.
         boolean mayApply = facts.tag(Acknowledgers.TAG).isPresent()
-                || facts.policies().of(facts.key().toString()).recovery().durability().isManaged();
+                || facts.policies()
+                        .of(facts.key().toString())
+                        .recovery()
+                        .durability()
+                        .isManaged();
         return mayApply ? facts.topology().flatMap(topology -> nextRepair(facts, topology)) : Optional.empty();
     }
 
