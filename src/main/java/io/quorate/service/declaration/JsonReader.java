@@ -21,6 +21,10 @@ final class JsonReader {
     /** Matches the start of an object with a quoted key, or a comment that YAML does not have. */
     private static final Pattern START = Pattern.compile("\\s*+(\\{\\s*+[\"/]|/[/*])");
 
+    /** The ends of Jackson's messages that describe its own input source or options. */
+    private static final Pattern PARSER_DETAILS =
+            Pattern.compile("(?s)( \\((start marker|for \\w+ starting) at |: enable `).*");
+
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS, JsonReadFeature.ALLOW_YAML_COMMENTS)
             .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
@@ -62,8 +66,7 @@ final class JsonReader {
             throw messages.fatal(
                     parser.currentLocation().getLineNr(),
                     "invalid JSON: "
-                            + e.getOriginalMessage()
-                                    .replaceFirst("(?s) \\((start marker|for \\w+ starting) at .*", ""));
+                            + PARSER_DETAILS.matcher(e.getOriginalMessage()).replaceFirst(""));
         }
     }
 

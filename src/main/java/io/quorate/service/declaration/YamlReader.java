@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.events.AliasEvent;
@@ -36,6 +37,8 @@ final class YamlReader {
     private static final int CHARS_PER_NODE = 8;
     private static final Set<String> ALLOWED_TAGS = Set.of(Tag.STR.getValue(), Tag.MAP.getValue(), Tag.SEQ.getValue());
 
+    private static final Pattern MISPLACED_NO_BREAK_SPACE = Pattern.compile("(^[ -]*+|:)\\u00A0");
+
     private record Anchored(Node node, long expandedChars) {}
 
     private final Iterator<Event> events;
@@ -60,7 +63,7 @@ final class YamlReader {
         try {
             return reader.document();
         } catch (MarkedYamlEngineException e) {
-            throw reader.syntaxError(e);
+            throw reader.syntaxError(e, text);
         } catch (ReaderException e) {
             String before = text.substring(0, Math.max(0, text.indexOf(e.getCodePoint())));
             throw messages.fatal(
@@ -71,10 +74,20 @@ final class YamlReader {
         }
     }
 
-    private Rejected syntaxError(MarkedYamlEngineException e) {
+    private Rejected syntaxError(MarkedYamlEngineException e, String text) {
         int problemLine = e.getProblemMark().map(YamlReader::lineOf).orElse(line);
         int contextLine = e.getContextMark().map(YamlReader::lineOf).orElse(problemLine);
         String problem = e.getProblem();
+        // Text that was copied from a web page can have these, and the parser's message would not explain them.
+        List<String> lines = text.lines().limit(problemLine).toList();
+        for (int number = Math.max(1, problemLine - 1); number <= lines.size(); number++) {
+            if (MISPLACED_NO_BREAK_SPACE.matcher(lines.get(number - 1)).find()) {
+                return messages.fatal(number, "invalid YAML: replace the no-break space (U+00A0) with a space");
+            }
+        }
+        if (problem.startsWith("found character '`'")) {
+            return messages.fatal(problemLine, "invalid YAML: remove the backticks, or put the value in quotes");
+        }
         // The parser notices these two mistakes only on a later line.
         if (problem.startsWith("could not find expected ':'")) {
             return messages.fatal(contextLine, "invalid YAML: a key needs a colon, and a space before its value");
