@@ -39,7 +39,7 @@ export function addReplica(cluster) {
  * @param {Request} request
  */
 async function planForNewServer(request) {
-    const { instance } = request.body;
+    const { instance } = /** @type {{instance: string}} */ (request.body);
     const known = await send({ method: "GET", path: path`instances/${instance}` });
     const discovered = known.problem ? await send({ method: "POST", path: "instances", body: { instance } }) : known;
     return discovered.problem ? discovered : dryRun(request);

@@ -38,7 +38,7 @@ public final class CopyHosts implements AutoCloseable {
     /**
      * Aborts the test if the version's copy tool is not installed.
      *
-     * @param distribution MySQL 8.0.17 or later, or {@code MARIADB_10_11}, which matches Debian's mariadb-backup
+     * @param distribution for MariaDB, {@code MARIADB_10_11}, which matches Debian's mariadb-backup
      */
     public CopyHosts(ServerDistribution distribution, Path folder) {
         assumeTrue(
@@ -73,6 +73,23 @@ public final class CopyHosts implements AutoCloseable {
         }
     }
 
+    /** A hook for any version: stops both servers and copies the donor's files, except for its identity. */
+    String coldCopyHook(SandboxServer donor, SandboxServer target) {
+        return String.join(
+                " && ",
+                request("stop", donor),
+                request("stop", target),
+                "rm -r " + target.dataFolder(),
+                "cp -a " + donor.dataFolder() + " " + target.dataFolder(),
+                "rm " + target.dataFolder().resolve("auto.cnf"),
+                request("start", donor),
+                request("start", target));
+    }
+
+    private String request(String action, SandboxServer server) {
+        return "(" + request(action).replace("%PORT%", String.valueOf(server.port())) + ")";
+    }
+
     /** A command that creates a file, and waits until {@link #serve} has deleted it. */
     private String request(String action) {
         return "touch %1$s; while test -e %1$s; do sleep 0.05; done".replace("%1$s", folder + "/" + action + "-%PORT%");
@@ -80,7 +97,7 @@ public final class CopyHosts implements AutoCloseable {
 
     /** Grants Quorate's account what copies and the semi-sync plugins need. On a primary, the grants replicate. */
     public static void grant(SandboxServer server) {
-        if (server.distribution().isMariaDb()) {
+        if (server.distribution().isMariaDb() || server.version() < 80_017) {
             server.execute("GRANT REFERENCES ON *.* TO quorate@'%'");
         } else {
             server.execute(

@@ -139,6 +139,23 @@ class ProvisioningIT {
 
     @Test
     @Tag("long")
+    void mySql57NeedsAHook() throws IOException {
+        FailoverFixture fixture = start(ServerDistribution.MYSQL_5_7, 1, Map.of());
+        SandboxServer added = hosts().startEmptyServer();
+        String path = "add-replica/" + fixture.primary().key() + "/127.0.0.1/" + added.port();
+        assertRefused(fixture, path, "CopyProcesses");
+        fixture.node()
+                .editConfiguration(
+                        Map.of("CopyProcesses", List.of(hosts().coldCopyHook(fixture.server("replica1"), added))));
+        fixture.node().reload();
+
+        fixture.operator().command(path);
+
+        assertSameRows(fixture, added, fixture.primary());
+    }
+
+    @Test
+    @Tag("long")
     void theHookKeepsAServerThatCommitsDuringTheCopy() {
         FailoverFixture fixture = start(ServerDistribution.MARIADB_10_11, 2, Map.of());
         SandboxServer broken = fixture.server("replica2");
