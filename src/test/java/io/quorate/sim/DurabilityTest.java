@@ -19,6 +19,7 @@ import io.quorate.sim.server.Write;
 import io.quorate.statemachine.ClusterChange;
 import io.quorate.statemachine.RecoveryChange;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -310,6 +311,46 @@ class DurabilityTest {
         });
     }
 
+    @Test
+    void theRecordChangesBeforeTheServers() {
+        Simulation.run(sim -> {
+            sim.configure(DurabilityKeys.ON_TOO_FEW_REPLICAS, "continue");
+            startLossless(sim, "db2", "db3", "db4");
+            List<Acknowledgers> falseRecords = new ArrayList<>();
+            collectFalseRecords(sim, falseRecords);
+
+            sim.faults().kill("db2");
+            sim.await("the spare", () -> semiSync(sim, "db4").replicaActive());
+            sim.faults().kill("db3");
+            sim.faults().kill("db4");
+            sim.await("commits continue", () -> !semiSync(sim, "db1").sourceEnabled());
+
+            assertThat(falseRecords).isEmpty();
+        });
+    }
+
+    /** Checks often enough to see the state between a commit in the log and the next statement. */
+    private static void collectFalseRecords(Simulation sim, List<Acknowledgers> falseRecords) {
+        if (!isRecordEnforced(sim)) {
+            falseRecords.add(record(sim, "db1"));
+        }
+        sim.faults().runAfter(Duration.ofNanos(500_000), () -> collectFalseRecords(sim, falseRecords));
+    }
+
+    @Test
+    void aDeadReplicaStaysRecordedUntilAnotherHasItsCommits() {
+        Simulation.run(sim -> {
+            startLossless(sim, "db2", "db3");
+            sim.faults().delayReceiver("db3", SEVERAL_PROBES.plusSeconds(5));
+            sim.sleep(Duration.ofSeconds(1));
+            sim.faults().kill("db2");
+
+            assertThat(sim.waitUntil(() -> !isRecordTrue(sim), SEVERAL_PROBES)).isFalse();
+            awaitRecord(sim, "db1", 1, "db3");
+            assertThat(isRecordTrue(sim)).isTrue();
+        });
+    }
+
     static LongStream seeds() {
         return LongStream.rangeClosed(1, Long.getLong("durability.seeds", 20));
     }
@@ -359,8 +400,22 @@ class DurabilityTest {
         }
     }
 
-    /** Checks the newest acknowledged commit. A replica that has received it has received all earlier commits. */
     private static boolean isRecordTrue(Simulation sim) {
+        return isRecordEnforced(sim) && isNewestCommitOnRecordedReplicas(sim);
+    }
+
+    /** Whether the next commit will satisfy the record, whichever replicas acknowledge it. */
+    private static boolean isRecordEnforced(Simulation sim) {
+        Acknowledgers record = record(sim, "db1");
+        return !record.isGuaranteed()
+                || (record.count() <= DurabilityPolicy.enforcedCount(sim.server("db1").instance())
+                        && sim.servers().stream()
+                                .filter(server -> server.isUp() && semiSync(sim, server.name()).replicaActive())
+                                .allMatch(replica -> record.servers().contains(sim.key(replica.name()))));
+    }
+
+    /** A replica that has received the newest acknowledged commit has received all earlier commits. */
+    private static boolean isNewestCommitOnRecordedReplicas(Simulation sim) {
         Acknowledgers record = record(sim, "db1");
         SimServer primary = sim.server("db1");
         return sim.network().writes().stream()
