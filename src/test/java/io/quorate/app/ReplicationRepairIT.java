@@ -78,10 +78,20 @@ class ReplicationRepairIT {
             SandboxServer primary = fixture.primary();
             StallableLink link = primary.link().orElseThrow();
             SandboxServer stoppedReplica = fixture.server("stopped");
+            // The primary has just started, so without the downtime a forced reconnect would race with the stop.
+            String path = stoppedReplica.key().host() + "/" + stoppedReplica.port();
+            fixture.operator().command("begin-downtime/" + path + "/dba/test");
+            fixture.awaitProbeRounds(1);
             link.reject("stopped");
             awaitChannel(fixture, stoppedReplica, channel -> channel.ioError().isPresent());
             FailoverFixture.stopIoThread(stoppedReplica);
+            awaitChannel(
+                    fixture,
+                    stoppedReplica,
+                    channel -> channel.ioThread() == ThreadState.STOPPED
+                            && channel.ioError().isPresent());
             link.resume();
+            fixture.operator().command("end-downtime/" + path);
 
             SandboxServer replica = fixture.server("weak");
             replica.replication().retryEvery(Duration.ofSeconds(1));
@@ -102,7 +112,8 @@ class ReplicationRepairIT {
                     fixture, replica, channel -> channel.ioError().message().contains("1236"));
 
             assertThat(RepairProgress.of(fixture.member(stoppedReplica))).isEmpty();
-            awaitChannel(fixture, stoppedReplica, channel -> channel.ioThread() == ThreadState.STOPPED);
+            assertThat(repairAudits(fixture)).containsExactly(replica.key());
+            assertThat(stoppedReplica.replication().isRunning()).isFalse();
         }
     }
 
