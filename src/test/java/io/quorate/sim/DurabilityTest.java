@@ -408,9 +408,12 @@ class DurabilityTest {
     private static boolean isRecordEnforced(Simulation sim) {
         Acknowledgers record = record(sim, "db1");
         return !record.isGuaranteed()
-                || (record.count() <= DurabilityPolicy.enforcedCount(sim.server("db1").instance())
+                || (record.count()
+                                <= DurabilityPolicy.enforcedCount(
+                                        sim.server("db1").instance())
                         && sim.servers().stream()
-                                .filter(server -> server.isUp() && semiSync(sim, server.name()).replicaActive())
+                                .filter(server -> server.isUp()
+                                        && semiSync(sim, server.name()).replicaActive())
                                 .allMatch(replica -> record.servers().contains(sim.key(replica.name()))));
     }
 
