@@ -177,6 +177,12 @@ public interface ServerGateway extends AutoCloseable {
     /** Installs whichever of the two semi-sync plugins is missing. MariaDB has both built in. */
     void loadSemiSyncPlugins() throws ServerException;
 
+    /**
+     * Limits to one second how long a semi-sync replica waits for a hung source when its I/O thread stops. Only MariaDB
+     * has such a wait: it connects to the source to end its binlog dump thread.
+     */
+    default void limitSemiSyncStopWait() throws ServerException {}
+
     /** Sets how the source side of semi-sync waits; does not enable it. */
     void configureSemiSync(SemiSyncSettings settings) throws ServerException;
 

@@ -226,10 +226,13 @@ final class DurabilityAction {
             services.gateways().rereadVariableNames(server);
         } else if (change instanceof DurabilityStep.PresetSource) {
             gateway.configureSemiSync(DurabilityPolicy.sourceSettings(1));
+            gateway.limitSemiSyncStopWait();
         } else if (change instanceof DurabilityStep.DisableSource) {
             gateway.setSemiSyncSource(false);
         } else if (change instanceof DurabilityStep.WaitForReplicas wait) {
             if (wait.count() > 0) {
+                // A takeover can make this server a semi-sync replica.
+                gateway.limitSemiSyncStopWait();
                 gateway.configureSemiSync(DurabilityPolicy.sourceSettings(wait.count()));
                 if (!mayChange(server)) {
                     return false;
@@ -238,6 +241,7 @@ final class DurabilityAction {
             gateway.setSemiSyncSource(wait.count() > 0);
         } else if (change instanceof DurabilityStep.EnableReplica enable) {
             gateway.requireRestartable(enable.channel().name());
+            gateway.limitSemiSyncStopWait();
             if (!mayChange(server)) {
                 return false;
             }

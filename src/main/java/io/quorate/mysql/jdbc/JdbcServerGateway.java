@@ -355,6 +355,14 @@ final class JdbcServerGateway implements ServerGateway {
     }
 
     @Override
+    public void limitSemiSyncStopWait() throws ServerException {
+        call(callTimeout, connection -> {
+            SemiSyncPlugins.limitStopWait(connection, script.loadProfile(connection));
+            return true;
+        });
+    }
+
+    @Override
     public void configureSemiSync(SemiSyncSettings semiSyncSettings) throws ServerException {
         call(callTimeout, connection -> {
             commands.configureSemiSync(connection, semiSyncSettings);

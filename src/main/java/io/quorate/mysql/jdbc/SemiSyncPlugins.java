@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Installs the semi-sync plugins. {@code INSTALL PLUGIN} is not written to the binary log, and survives a restart. */
+/** Installs and prepares the semi-sync plugins. {@code INSTALL PLUGIN} is not written to the binary log, and survives a restart. */
 final class SemiSyncPlugins {
 
     private SemiSyncPlugins() {}
@@ -34,6 +34,13 @@ final class SemiSyncPlugins {
             if (isSuperReadOnly) {
                 session.query(Statements.setGlobal("super_read_only", true));
             }
+        }
+    }
+
+    /** The variable counts whole seconds. Its default is 5. */
+    static void limitStopWait(Session session, ServerProfile profile) throws SQLException {
+        if (profile.version().isMariaDb() && profile.version().isAtLeast(10, 3, 3)) {
+            session.query("SET GLOBAL rpl_semi_sync_slave_kill_conn_timeout = 1");
         }
     }
 
