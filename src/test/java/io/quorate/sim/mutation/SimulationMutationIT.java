@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.fail;
 
 import ch.qos.logback.classic.LoggerContext;
 import io.quorate.mutation.MutatedCode;
+import io.quorate.sim.Invariant;
+import io.quorate.sim.LosslessSeedRunner;
 import io.quorate.sim.SeedRunner;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +41,8 @@ class SimulationMutationIT {
     @ParameterizedTest(name = "{0}")
     @MethodSource("mutants")
     void aSeedCatchesTheBug(Mutant mutant) {
-        LongFunction<String> mutatedRunner = MutatedCode.load(mutant.patches(), "io.quorate.", SeedRunner.class);
+        LongFunction<String> mutatedRunner = MutatedCode.load(
+                mutant.patches(), "io.quorate.", isLossless(mutant) ? LosslessSeedRunner.class : SeedRunner.class);
         try {
             findCatchingSeed(mutant, mutatedRunner);
         } finally {
@@ -47,7 +50,12 @@ class SimulationMutationIT {
         }
     }
 
+    private static boolean isLossless(Mutant mutant) {
+        return mutant.invariant() == Invariant.LOSSLESS;
+    }
+
     private static void findCatchingSeed(Mutant mutant, LongFunction<String> mutatedRunner) {
+        LongFunction<String> originalRunner = isLossless(mutant) ? new LosslessSeedRunner() : new SeedRunner();
         Map<Long, String> otherFailures = new TreeMap<>();
         long[] seeds = LongStream.concat(LongStream.of(mutant.seed()), LongStream.rangeClosed(1, MAX_SEEDS))
                 .distinct()
@@ -55,7 +63,7 @@ class SimulationMutationIT {
         for (long seed : seeds) {
             String failure = mutatedRunner.apply(seed);
             if (failure.startsWith(mutant.invariant() + ":")
-                    && new SeedRunner().apply(seed).isEmpty()) {
+                    && originalRunner.apply(seed).isEmpty()) {
                 System.out.printf("%s: seed %d (recorded: %d): %s%n", mutant, seed, mutant.seed(), failure);
                 return;
             }
