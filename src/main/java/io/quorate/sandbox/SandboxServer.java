@@ -19,6 +19,7 @@ public final class SandboxServer implements AutoCloseable {
 
     private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
+    private static final int MAX_QUERY_ATTEMPTS = 3;
 
     private final Installation installation;
     private final ServerSpec spec;
@@ -142,8 +143,7 @@ public final class SandboxServer implements AutoCloseable {
     }
 
     /**
-     * Whether the server reports {@code read_only}; meant for polling. Returns false if the query fails, because
-     * fencing a server also kills client connections, possibly including this one.
+     * Whether the server reports {@code read_only}; meant for polling. Returns false if the query fails.
      */
     public boolean reportsReadOnly() {
         try {
@@ -157,14 +157,25 @@ public final class SandboxServer implements AutoCloseable {
         return query(sql, row -> row.getString(column));
     }
 
+    /** Fencing a server disconnects its clients, so a query that loses its connection is repeated. */
     private Optional<String> query(String sql, ColumnReader reader) {
-        try (Connection connection = connect();
-                Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(sql)) {
-            return rows.next() ? Optional.ofNullable(reader.read(rows)) : Optional.empty();
-        } catch (SQLException e) {
-            throw new SandboxException(this + " failed to run `" + sql + "`: " + e.getMessage(), e);
+        for (int attempt = 1; ; attempt++) {
+            try (Connection connection = connect();
+                    Statement statement = connection.createStatement();
+                    ResultSet rows = statement.executeQuery(sql)) {
+                return rows.next() ? Optional.ofNullable(reader.read(rows)) : Optional.empty();
+            } catch (SQLException e) {
+                if (attempt == MAX_QUERY_ATTEMPTS || !wasDisconnected(e)) {
+                    throw new SandboxException(this + " failed to run `" + sql + "`: " + e.getMessage(), e);
+                }
+            }
         }
+    }
+
+    /** SQL state class 08 is a lost connection; 70100 is a statement that KILL interrupted. */
+    private boolean wasDisconnected(SQLException e) {
+        String state = String.valueOf(e.getSQLState());
+        return (state.startsWith("08") || state.equals("70100")) && isRunning() && !isPaused;
     }
 
     private interface ColumnReader {

@@ -12,6 +12,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,28 @@ class SandboxIT {
             replica.restart();
             SandboxTopology.awaitReplicating(replica, TIMEOUT);
             assertThat(countOrders(replica)).contains("3");
+        }
+    }
+
+    @Test
+    void aQueryIsRepeatedIfItsConnectionIsKilled() throws SQLException {
+        try (SandboxTopology topology =
+                TestServers.topology(ServerDistribution.MYSQL_8_0).replicas(0).start()) {
+            SandboxServer server = topology.primary();
+            server.execute("CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY)");
+            String query = "SELECT COUNT(*) FROM shop.orders";
+            String waitingSession = "SELECT id FROM information_schema.processlist WHERE info = '" + query + "'";
+            CompletableFuture<Optional<String>> count;
+            try (Connection locker = server.connect();
+                    Statement lock = locker.createStatement()) {
+                lock.execute("LOCK TABLES shop.orders WRITE");
+                count = CompletableFuture.supplyAsync(() -> server.queryOne(query));
+                String id = await().atMost(TIMEOUT)
+                        .until(() -> server.queryOne(waitingSession), Optional::isPresent)
+                        .orElseThrow();
+                server.execute("KILL " + id);
+            }
+            assertThat(count.join()).contains("0");
         }
     }
 
