@@ -20,9 +20,10 @@ final class LeftBehindRules {
         DraftFinding state = state(facts, server);
         // A server with errant transactions cannot rejoin, so the suggestion to rejoin is left out.
         boolean isStateRelevant = errant.isEmpty() || state.code() == FindingCode.FENCED_SERVER_WRITABLE;
-        return Stream.concat(isStateRelevant ? Stream.of(state) : Stream.empty(), errant.stream())
-                .map(finding -> finding.withSince(server.since())
-                        .silencedIf(facts.topology().downtimeAt(facts.now()).isPresent()))
+        return Stream.concat(
+                        isStateRelevant ? Stream.of(state.withSince(server.since())) : Stream.empty(), errant.stream())
+                .map(finding -> finding.silencedIf(
+                        facts.topology().downtimeAt(facts.now()).isPresent()))
                 .toList();
     }
 

@@ -154,8 +154,10 @@ class ClusterFindingsTest {
     void aFormerPrimaryWithErrantTransactionsIsOfferedTheExportAndNoRejoin() {
         fleet.returnFormerPrimary(fleet.failOver(), "read-only gtid=1-907");
         fleet.acknowledgeAll();
+        fleet.advance(Duration.ofSeconds(1));
 
         assertThat(codes()).containsExactly("errant_transactions");
+        assertThat(findings().get(0).since()).isEqualTo(fleet.now());
         assertThat(findings().get(0).message()).startsWith("2 transactions");
         assertThat(findings().get(0).action().kind()).isEqualTo(Kind.EXPORT_TRANSACTIONS);
     }
