@@ -65,7 +65,10 @@ export function clusterHealth(cluster, running, doubt = "") {
     const word = healthOf(cluster.severity);
     if (word !== "ok") {
         const findings = cluster.findings.filter((f) => !f.isSilenced && f.severity === cluster.severity);
-        return { word, reason: findings[0]?.message ?? "The node has not assessed this cluster.", findings };
+        // A primary that is down matters more than a warning, even during a downtime.
+        const worse = word === "warning" ? cluster.findings.filter((f) => f.severity === "critical") : [];
+        const reason = findings[0]?.message ?? "The node has not assessed this cluster.";
+        return { word, reason, findings: [...worse, ...findings] };
     }
     if (doubt) {
         return { word: "unknown", reason: doubt, findings: [] };

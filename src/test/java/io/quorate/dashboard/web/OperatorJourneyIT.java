@@ -325,6 +325,7 @@ class OperatorJourneyIT {
         user.save();
         user.click(".notices [data-command=switch-recoveries]");
         user.save();
+        user.sees(".verdict.warning");
         cancelAfterFailoverWarning("end-downtime");
         user.assertAccessible("silenced");
         assertThat(replica2.reportsReadOnly()).isTrue();
