@@ -40,7 +40,7 @@ final class HistoryEvents {
         long firstNewId = before.nextId();
         newEntries(after.detections(), d -> d.id() >= firstNewId)
                 .forEach(d -> listener.accept(new FleetEvent.FailureDetected(d)));
-        newEntries(after.recoveries(), r -> r.id() >= firstNewId).stream()
+        newEntries(after.recoveries(), r -> r.id() >= before.nextRecoveryId()).stream()
                 .filter(r -> !r.isImported())
                 .forEach(r -> listener.accept(new FleetEvent.RecoveryStarted(r)));
         newEntries(after.steps(), step -> step.id() >= firstNewId)
@@ -58,7 +58,7 @@ final class HistoryEvents {
 
     private static boolean wasRunningOrIsNew(RecoveryHistory before, RecoveryRecord recovery) {
         return before.recovery(recovery.uid()).map(RecoveryRecord::isRunning).orElse(true)
-                && (recovery.id() >= before.nextId()
+                && (recovery.id() >= before.nextRecoveryId()
                         || before.recovery(recovery.uid()).isPresent());
     }
 

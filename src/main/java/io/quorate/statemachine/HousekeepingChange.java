@@ -58,7 +58,11 @@ public sealed interface HousekeepingChange extends Change {
     record ActivateFormat(int version) implements HousekeepingChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
-            return Transition.done(state.withFormat(version));
+            ReplicatedState activated = state.withFormat(version);
+            return Transition.done(
+                    version >= Formats.V5
+                            ? activated.with(activated.recoveries().withRecoverySequence())
+                            : activated);
         }
 
         @Override

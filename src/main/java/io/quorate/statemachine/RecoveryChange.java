@@ -76,7 +76,7 @@ public sealed interface RecoveryChange extends Change {
             if (blocker.isPresent()) {
                 return Transition.refused(state, describeBlocker(blocker.get()));
             }
-            long id = history.nextId();
+            long id = history.nextRecoveryId();
             RecoveryRecord recovery = new RecoveryRecord(
                     id,
                     uid,

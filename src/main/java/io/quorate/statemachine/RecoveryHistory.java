@@ -23,7 +23,9 @@ import org.pcollections.PSequence;
  * count.
  *
  * @param areRecoveriesDisabled whether automatic recoveries are disabled globally
- * @param nextId the ID of the next detection, recovery or step; all three share one sequence
+ * @param nextId the ID of the next detection or step
+ * @param recoverySequence the ID of the next recovery; 0 before log format 5, while recoveries use {@code nextId}. Read
+ *     {@link #nextRecoveryId()} instead, which works in both cases.
  * @param statuses the stored server statuses; empty until the state has been migrated from log format 1. Read
  *     {@link #serverStatuses()} instead, which works in both cases.
  */
@@ -33,6 +35,7 @@ public record RecoveryHistory(
         List<RecoveryStep> steps,
         @JsonProperty("areDisabled") boolean areRecoveriesDisabled,
         long nextId,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) long recoverySequence,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ServerStatuses> statuses) {
 
     static final int MAX_DETECTIONS = 5_000;
@@ -40,7 +43,7 @@ public record RecoveryHistory(
     static final int MAX_STEPS = 40_000;
 
     public static final RecoveryHistory EMPTY =
-            new RecoveryHistory(List.of(), List.of(), List.of(), false, 1, Optional.empty());
+            new RecoveryHistory(List.of(), List.of(), List.of(), false, 1, 0, Optional.empty());
 
     public RecoveryHistory {
         detections = IndexedList.of(detections, RecoveryHistory::detectionKeys);
@@ -83,9 +86,29 @@ public record RecoveryHistory(
         return statuses.orElseGet(() -> StatusMigration.derive(recoveries, steps));
     }
 
+    public long nextRecoveryId() {
+        return hasRecoverySequence() ? recoverySequence : nextId;
+    }
+
+    /** From now on, recoveries are numbered consecutively, starting above every ID used so far. */
+    RecoveryHistory withRecoverySequence() {
+        return new RecoveryHistory(
+                detections, recoveries, steps, areRecoveriesDisabled, nextId, nextRecoveryId(), statuses);
+    }
+
+    public boolean hasRecoverySequence() {
+        return recoverySequence > 0;
+    }
+
     RecoveryHistory with(ServerStatuses newStatuses) {
         return new RecoveryHistory(
-                detections, recoveries, steps, areRecoveriesDisabled, nextId, Optional.of(newStatuses));
+                detections,
+                recoveries,
+                steps,
+                areRecoveriesDisabled,
+                nextId,
+                recoverySequence,
+                Optional.of(newStatuses));
     }
 
     /**
@@ -178,12 +201,19 @@ public record RecoveryHistory(
         if (updatedDetections.size() > MAX_DETECTIONS) {
             updatedDetections.remove(0);
         }
-        return new RecoveryHistory(updatedDetections, recoveries, steps, areRecoveriesDisabled, nextId + 1, statuses);
+        return new RecoveryHistory(
+                updatedDetections, recoveries, steps, areRecoveriesDisabled, nextId + 1, recoverySequence, statuses);
     }
 
     RecoveryHistory withRecovery(RecoveryRecord added) {
         return new RecoveryHistory(
-                detections, appendRecovery(added), steps, areRecoveriesDisabled, nextId + 1, statuses);
+                detections,
+                appendRecovery(added),
+                steps,
+                areRecoveriesDisabled,
+                hasRecoverySequence() ? nextId : nextId + 1,
+                hasRecoverySequence() ? recoverySequence + 1 : 0,
+                statuses);
     }
 
     /**
@@ -213,6 +243,7 @@ public record RecoveryHistory(
                 appendBounded(steps, step, MAX_STEPS),
                 areRecoveriesDisabled,
                 nextId + 1,
+                recoverySequence,
                 statuses);
     }
 
@@ -220,18 +251,20 @@ public record RecoveryHistory(
         List<RecoveryRecord> changed = recoveries.stream()
                 .map(r -> filter.test(r) ? change.apply(r) : r)
                 .toList();
-        return new RecoveryHistory(detections, changed, steps, areRecoveriesDisabled, nextId, statuses);
+        return new RecoveryHistory(
+                detections, changed, steps, areRecoveriesDisabled, nextId, recoverySequence, statuses);
     }
 
     RecoveryHistory withDetections(Predicate<DetectionRecord> filter, UnaryOperator<DetectionRecord> change) {
         List<DetectionRecord> changed = detections.stream()
                 .map(d -> filter.test(d) ? change.apply(d) : d)
                 .toList();
-        return new RecoveryHistory(changed, recoveries, steps, areRecoveriesDisabled, nextId, statuses);
+        return new RecoveryHistory(
+                changed, recoveries, steps, areRecoveriesDisabled, nextId, recoverySequence, statuses);
     }
 
     RecoveryHistory withDisabled(boolean disabled) {
-        return new RecoveryHistory(detections, recoveries, steps, disabled, nextId, statuses);
+        return new RecoveryHistory(detections, recoveries, steps, disabled, nextId, recoverySequence, statuses);
     }
 
     /**
@@ -249,7 +282,8 @@ public record RecoveryHistory(
         List<RecoveryStep> keptSteps = steps.stream()
                 .filter(s -> !s.at().isBefore(cutoff) || keptUids.contains(s.recoveryUid()))
                 .toList();
-        return new RecoveryHistory(keptDetections, keptRecoveries, keptSteps, areRecoveriesDisabled, nextId, statuses);
+        return new RecoveryHistory(
+                keptDetections, keptRecoveries, keptSteps, areRecoveriesDisabled, nextId, recoverySequence, statuses);
     }
 
     /** If the list is full, drops the oldest element regardless of the retention, to keep snapshots small. */

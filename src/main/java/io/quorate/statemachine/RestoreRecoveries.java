@@ -14,12 +14,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
  * Adds records from a backup to the recovery history. It never adds a running recovery or pending hooks, and changes no
  * existing record or status. Repeating it has no effect. The added records normally keep their IDs. If any of those
- * IDs could collide with an existing ID, the same offset is added to all of them.
+ * IDs could collide with an existing ID, the same offset is added to all IDs of that sequence.
  *
  * @param fences the statuses of fenced servers. A server is skipped if it already has a status, or if its successor
  *     is also fenced
@@ -83,14 +84,18 @@ public record RestoreRecoveries(
     }
 
     private RecoveryHistory addTo(RecoveryHistory history) {
-        LongSummaryStatistics ids = Stream.of(
-                        detections.stream().map(DetectionRecord::id),
-                        recoveries.stream().map(RecoveryRecord::id),
-                        steps.stream().map(RecoveryStep::id))
-                .flatMap(Function.identity())
-                .mapToLong(Long::longValue)
+        LongSummaryStatistics recoveryIds =
+                recoveries.stream().mapToLong(RecoveryRecord::id).summaryStatistics();
+        LongSummaryStatistics ids = LongStream.concat(
+                        detections.stream().mapToLong(DetectionRecord::id),
+                        steps.stream().mapToLong(RecoveryStep::id))
                 .summaryStatistics();
-        long idOffset = ids.getCount() == 0 ? 0 : Math.max(0, history.nextId() - ids.getMin());
+        if (!history.hasRecoverySequence()) {
+            ids.combine(recoveryIds);
+        }
+        long idOffset = offset(ids, history.nextId());
+        long recoveryIdOffset =
+                history.hasRecoverySequence() ? offset(recoveryIds, history.nextRecoveryId()) : idOffset;
         List<DetectionRecord> allDetections = mergeByTime(
                 detections.stream()
                         .map(d -> new DetectionRecord(
@@ -115,8 +120,10 @@ public record RestoreRecoveries(
                         recoveries.stream()
                                 .map(r -> withIds(
                                         r,
-                                        r.id() + idOffset,
-                                        detectionIds.getOrDefault(r.uid(), idOffset == 0 ? r.detectionId() : 0))),
+                                        r.id() + recoveryIdOffset,
+                                        detectionIds.getOrDefault(
+                                                r.uid(),
+                                                idOffset == 0 && recoveryIdOffset == 0 ? r.detectionId() : 0))),
                         history.recoveries(),
                         RecoveryRecord::startedAt),
                 Stream.concat(
@@ -127,8 +134,15 @@ public record RestoreRecoveries(
                         .toList(),
                 history.areRecoveriesDisabled(),
                 Math.max(history.nextId(), ids.getMax() + idOffset + 1),
+                history.hasRecoverySequence()
+                        ? Math.max(history.nextRecoveryId(), recoveryIds.getMax() + recoveryIdOffset + 1)
+                        : 0,
                 // Always store the statuses. Otherwise StatusMigration would derive fences from the restored timelines.
                 Optional.of(statuses));
+    }
+
+    private static long offset(LongSummaryStatistics ids, long nextId) {
+        return ids.getCount() == 0 ? 0 : Math.max(0, nextId - ids.getMin());
     }
 
     private static <T> List<T> mergeByTime(Stream<T> added, List<T> existing, Function<T, Instant> time) {

@@ -43,6 +43,68 @@ class RecoveryChangeTest {
                 .isTrue();
     }
 
+    @Test
+    void fromFormat5RecoveriesAreNumberedConsecutivelyAboveAllEarlierIds() {
+        recoverInTurn("u1", 0);
+        recoverInTurn("u2", 2);
+        activateFormat5();
+        recoverInTurn("u3", 4);
+        activateFormat5();
+        recoverInTurn("u4", 6);
+        assertThat(recoveryIds()).containsExactly(2L, 4L, 5L, 6L);
+    }
+
+    @Test
+    void theNumbersOfExpiredRecoveriesAreNotReused() {
+        activateFormat5();
+        recoverInTurn("u1", 0);
+        Instant later = NOW.plus(HOUR.multipliedBy(2));
+        state = state.with(state.recoveries().withoutOlderThan(later, later));
+        recoverInTurn("u2", 2);
+        assertThat(recoveryIds()).containsExactly(2L);
+    }
+
+    @Test
+    void aRestoreKeepsTheIdsInAnEmptyHistoryAndAvoidsThoseInUseOtherwise() {
+        activateFormat5();
+        recoverInTurn("u1", 0);
+        recoverInTurn("u2", 2);
+        RecoveryHistory saved = state.recoveries();
+
+        state = ReplicatedState.EMPTY;
+        activateFormat5();
+        restoreInTwoBatches(saved);
+        assertThat(state.recoveries().recoveries()).isEqualTo(saved.recoveries());
+        assertThat(state.recoveries().detections()).isEqualTo(saved.detections());
+
+        state = ReplicatedState.EMPTY;
+        activateFormat5();
+        recoverInTurn("u3", 4);
+        restoreInTwoBatches(saved);
+        recoverInTurn("u4", 6);
+        assertThat(recoveryIds()).containsExactly(2L, 3L, 1L, 4L);
+    }
+
+    private void restoreInTwoBatches(RecoveryHistory saved) {
+        apply(new RestoreRecoveries(saved.detections(), List.of(), saved.steps(), List.of()));
+        apply(new RestoreRecoveries(List.of(), saved.recoveries(), List.of(), List.of()));
+    }
+
+    private void activateFormat5() {
+        apply(new HousekeepingChange.ActivateFormat(Formats.V5));
+    }
+
+    private void recoverInTurn(String uid, int hoursLater) {
+        Instant at = NOW.plus(HOUR.multipliedBy(hoursLater));
+        registerDetection(DB1, at);
+        registerRecovery(uid, DB1, "db1:3306", /* forced= */ false, at);
+        resolve(uid, Optional.empty());
+    }
+
+    private List<Long> recoveryIds() {
+        return state.recoveries().recoveries().stream().map(RecoveryRecord::id).toList();
+    }
+
     /** Two concurrent recoveries could promote two primaries. */
     @Test
     void aRunningRecoveryBlocksOtherRecoveriesEvenAfterTheBlockPeriod() {

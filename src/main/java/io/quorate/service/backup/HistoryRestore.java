@@ -136,6 +136,10 @@ record HistoryRestore(RestorePlan plan, LiveServers servers) {
         missingRecords.recoveries().forEach(recovery -> records.add(new NumberedRecord(recovery.id(), recovery)));
         missingRecords.steps().forEach(step -> records.add(new NumberedRecord(step.id(), step)));
         records.sort(Comparator.comparingLong(NumberedRecord::id));
+        if (plan.currentState.recoveries().hasRecoverySequence()) {
+            // A recovery is linked to its detection, so the detection must be restored first.
+            records.sort(Comparator.comparing(record -> record.value() instanceof RecoveryRecord));
+        }
         plan.addBatches(
                 records,
                 batch -> new RestoreRecoveries(
