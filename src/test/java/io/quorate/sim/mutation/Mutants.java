@@ -12,6 +12,7 @@ final class Mutants {
 
     private static final String FAILOVER = "recovery/run/failover/PrimaryFailover";
     private static final String FAILED_PRIMARY = "recovery/run/failover/FailedPrimary";
+    private static final String QUORUM = "recovery/plan/failover/AcknowledgerQuorum";
     private static final String TAKEOVER = "recovery/run/takeover/PlannedTakeover";
 
     static final List<Mutant> ALL = List.of(
@@ -87,6 +88,25 @@ final class Mutants {
                     Invariant.HEALTHY_PRIMARY_KEPT,
                     52,
                     new Patch("analysis/StallPolicy", "failure.kind() == ProbeFailure.Kind.TIMEOUT", "false")),
+            new Mutant(
+                    "A lossless failover promotes although too many acknowledging replicas are in doubt",
+                    Invariant.LOSSLESS,
+                    12,
+                    new Patch(
+                            QUORUM,
+                            "doubts.size() + unknownClients < count",
+                            "doubts.size() + unknownClients <= count")),
+            new Mutant(
+                    "A lossless failover ignores that an acknowledging replica has restarted",
+                    Invariant.LOSSLESS,
+                    22,
+                    new Patch(QUORUM, "Restarts.mayHaveStartedAfter(replica.observation(), probedAt)", "false"),
+                    new Patch(QUORUM, "RestartedReplicas.of(failure).replicaKeys().contains(key)", "false")),
+            new Mutant(
+                    "A new primary takes writes before it waits for replicas",
+                    Invariant.LOSSLESS,
+                    2,
+                    new Patch("recovery/plan/SemiSyncRoles", "Side.SOURCE, count() > 0", "Side.SOURCE, false")),
             new Mutant(
                     "A server rejoins despite errant transactions",
                     Invariant.TABLES_AGREE,
