@@ -13,6 +13,7 @@ import io.quorate.operations.plan.move.PendingCopy;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.statemachine.ReplicatedState;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -45,8 +46,7 @@ public final class DurabilityRules {
                 || facts.state().recoveries().running().stream().anyMatch(recovery -> involves(recovery, topology))) {
             return Optional.empty();
         }
-        if (!durability.isManaged()
-                || topology.member(facts.key()).filter(Member::isCoPrimary).isPresent()) {
+        if (!durability.isManaged() || isConfirmedCoPrimary(facts, topology)) {
             // A record that is no longer maintained would mislead a failover.
             return hasRecord && !isPrimaryInDoubt(facts.state(), facts.key())
                     ? Optional.of(new ServerRepair.RemoveTag(facts.key(), Acknowledgers.TAG))
@@ -60,6 +60,26 @@ public final class DurabilityRules {
                         .nextStep()
                         .isPresent())
                 .map(ServerRepair.MaintainDurability::new);
+    }
+
+    /**
+     * After a takeover, an outdated probe of the new primary makes both servers look like co-primaries. So both must
+     * have been probed since the server's last recovery.
+     */
+    private static boolean isConfirmedCoPrimary(ServerFacts facts, Topology topology) {
+        Optional<Member> server = topology.member(facts.key()).filter(Member::isCoPrimary);
+        if (server.isEmpty()) {
+            return false;
+        }
+        Instant lastRecoveryEnd = facts.state().recoveries().involving(facts.key()).stream()
+                .flatMap(recovery -> recovery.ended().stream())
+                .max(Comparator.naturalOrder())
+                .orElse(Instant.MIN);
+        return Stream.concat(server.stream(), topology.sourceOf(facts.key()).stream())
+                .allMatch(member -> member.observation()
+                        .lastSeen()
+                        .filter(lastRecoveryEnd::isBefore)
+                        .isPresent());
     }
 
     /** The published topology may not contain the observation that triggered the rule yet. */
