@@ -328,7 +328,7 @@ public final class SimGateway implements ServerGateway {
 
     @Override
     public Cloning cloning() {
-        throw connection.unmodelledCall("cloning");
+        return new SimCloning(connection);
     }
 
     @Override
