@@ -60,7 +60,7 @@ class LayersTest {
             readmodel log statemachine publishing
             readiness: audit service config api analysis operations.plan operations recovery.plan policy supervision readmodel \
             log statemachine
-            findings: service analysis recovery.plan statemachine readmodel log
+            findings: service analysis operations.plan recovery.plan statemachine readmodel log
             timeline: service api statemachine readmodel
             http: timeline service policy analysis statemachine operations.plan operations api readmodel log audit publishing
             metrics: service analysis recovery.plan statemachine api readmodel log

@@ -34,6 +34,7 @@ final class ClusterRules {
             findings.addAll(DurabilityFindings.evaluate(facts));
             findings.addAll(RepairFindings.evaluate(facts));
         }
+        CopyFindings.addTo(findings, facts);
         staleData(facts).ifPresent(findings::add);
         facts.cluster().aliasConflict().ifPresent(conflict -> findings.add(aliasConflict(facts, conflict)));
         if (!facts.hasQuorum()) {

@@ -32,6 +32,7 @@ enum FindingCode {
     DURABILITY_AT_RISK(WARNING, "A setting or an unknown semi-sync client could lose a commit of a lossless cluster."),
     SERVER_LEFT_BEHIND(WARNING, "A former primary or lost replica has not rejoined its cluster."),
     ERRANT_TRANSACTIONS(WARNING, "A server has transactions that its source or the current primary lacks."),
+    COPY_FAILED(WARNING, "An `add-replica` or `rebuild` failed, and the server's data may be incomplete."),
     SERVER_UNREACHABLE(WARNING, "A replica does not answer probes."),
     REPLICATION_STOPPED(WARNING, "A replication thread is not running. Info while the server is in maintenance."),
     REPAIR_FAILED(WARNING, "`RepairReplication` cannot repair a replica, and makes no further attempt."),
@@ -49,6 +50,7 @@ enum FindingCode {
     FAILOVER_UNAVAILABLE(INFO, "The cluster cannot fail over, because the service has the finding `no_quorum`."),
     RECOVERY_RUNNING(INFO, "A takeover or another recovery is running. A warning if a takeover exceeds two minutes."),
     REPAIR_WAITING(INFO, "`RepairReplication` waits, for example for a backup to end or for the primary to return."),
+    COPY_RUNNING(INFO, "An `add-replica` or `rebuild` is under way. The message shows its progress."),
     STRUCTURE_WARNING(INFO, "The topology has a structure warning, such as mixed binary log formats."),
 
     NO_QUORUM(CRITICAL, "The node has no leader or no healthy majority, so no failover is possible."),

@@ -1,6 +1,5 @@
 package io.quorate.reconcile;
 
-import io.quorate.policy.ClusterPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerStatus;
 import io.quorate.operations.plan.Operation;
@@ -13,9 +12,10 @@ import io.quorate.operations.plan.server.StopReplica;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationRequest;
 import io.quorate.operations.run.StatusWriter;
+import io.quorate.policy.ClusterPolicy;
 import io.quorate.reconcile.plan.ServerRepair;
-import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.settings.RecoveryKeys;
 import io.quorate.statemachine.RecoveryChange.RecordSteps;
 import java.time.Duration;
 import java.time.Instant;
@@ -131,7 +131,11 @@ final class RejoinAction {
         return switch (policy().recovery().lostServers().rejoinMode()) {
             case NEVER, ATTACH -> Optional.empty();
             case CLONE -> Optional.of(new Rejoin(key, status.primary(), /* isCloned= */ true));
-            case REBUILD -> Optional.of(new Rebuild(key, status.primary(), CopyOptions.automatic(0)));
+            case REBUILD ->
+                Optional.of(new Rebuild(
+                        key,
+                        status.primary(),
+                        CopyOptions.automatic(policy().values().get(RecoveryKeys.AUTOMATIC_REBUILD_BANDWIDTH))));
         };
     }
 

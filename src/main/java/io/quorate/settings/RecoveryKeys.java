@@ -179,6 +179,11 @@ public final class RecoveryKeys {
             .doc("Directory in which the leader saves a server's errant transactions before a"
                     + " [rebuild](../operations/replicas.md). If it is not set, a server with errant transactions"
                     + " is rebuilt only with `--discard-errant`.");
+    public static final Key<Integer> AUTOMATIC_REBUILD_BANDWIDTH = AREA.nonNegativeInteger(
+                    "AutomaticRebuildBandwidth", 0)
+            .from(Origin.QUORATE)
+            .perCluster("rebuildBandwidth")
+            .doc("The limit of an automatic [rebuild](../operations/replicas.md) in MiB per second; 0 for no limit.");
     public static final Key<Integer> MASTER_FAILOVER_LOST_INSTANCES_DOWNTIME_MINUTES = AREA.nonNegativeInteger(
                     "MasterFailoverLostInstancesDowntimeMinutes", 525_600)
             .doc("How long the dead primary and the lost replicas stay in downtime after a failover. If the key is"

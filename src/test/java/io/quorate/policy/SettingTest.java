@@ -57,6 +57,7 @@ class SettingTest {
             Map.entry("durability", "lossless"),
             Map.entry("acknowledgements", "2"),
             Map.entry("onTooFewReplicas", "continue"),
+            Map.entry("rebuildBandwidth", "50"),
             Map.entry("repairReplication", "true"),
             Map.entry("repairGraceSeconds", "5"),
             Map.entry("hookSet", "payments"),

@@ -170,6 +170,7 @@ class CatalogueTest {
                         "AwaitFailedPrimaryHours=24",
                         "AutomaticRejoin=never",
                         "ErrantTransactionsDirectory=",
+                        "AutomaticRebuildBandwidth=0",
                         "CopyProcesses=[]",
                         "Durability=unmanaged",
                         "DurabilityAcknowledgements=1",
