@@ -27,6 +27,10 @@ class ClientDryRunTest {
             Map.entry("process", "7"),
             Map.entry("pattern", "db"),
             Map.entry("owner", "eva"),
+            Map.entry("erase", "true"),
+            Map.entry("discard-errant", "true"),
+            Map.entry("bandwidth", "10"),
+            Map.entry("donor", "db3:3306"),
             Map.entry("promotion-rule", "neutral"),
             Map.entry("hostname", "db2.internal"));
 
