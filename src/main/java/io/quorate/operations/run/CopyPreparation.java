@@ -17,7 +17,7 @@ import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.move.PendingCopy;
 import io.quorate.operations.plan.move.PendingCopy.Phase;
 import io.quorate.operations.plan.move.Provisioning;
-import io.quorate.operations.plan.move.RepeatCopy;
+import io.quorate.operations.plan.move.ResumedCopy.RepeatCopy;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.random.RandomGenerator;

@@ -14,7 +14,7 @@ import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.move.Provisioning;
-import io.quorate.operations.plan.move.RepeatCopy;
+import io.quorate.operations.plan.move.ResumedCopy.RepeatCopy;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

@@ -13,7 +13,7 @@ import java.util.Optional;
  * Fills a server with a copy of a donor and makes it a replica. Unlike a {@link Rejoin} with a clone, this erases data only
  * with {@link CopyOptions#mayErase}, and only after the server's errant transactions have been exported.
  */
-public sealed interface Provisioning extends Operation permits AddReplica, Rebuild, RepeatCopy {
+public sealed interface Provisioning extends Operation permits AddReplica, Rebuild, ResumedCopy.RepeatCopy {
 
     InstanceKey server();
 
