@@ -37,7 +37,7 @@ final class CommandArguments implements PathTemplate.Resolver {
             if (REMAINING_ARGUMENTS_VARIABLES.contains(variable.name())) {
                 commandArguments.remainingArguments = List.copyOf(positionals);
                 positionals.clear();
-            } else if (!commandArguments.isOptionOnly(variable.name()) && !commandArguments.isGiven(variable.name())) {
+            } else if (variable.isPositional() && !commandArguments.isGiven(variable.name())) {
                 commandArguments.put(variable.name(), positionals.remove(0));
             }
         }
@@ -46,24 +46,6 @@ final class CommandArguments implements PathTemplate.Resolver {
                     + "'. See help " + command.name());
         }
         return commandArguments;
-    }
-
-    /** Whether the variable can be set only by an option, never by a positional argument. */
-    private boolean isOptionOnly(String name) {
-        return switch (name) {
-            case "owner",
-                    "duration",
-                    "length",
-                    "reason",
-                    "pattern",
-                    "clone",
-                    "force",
-                    "erase",
-                    "discard-errant",
-                    "bandwidth",
-                    "donor" -> true;
-            default -> false;
-        };
     }
 
     private boolean isGiven(String name) {

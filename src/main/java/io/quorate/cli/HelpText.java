@@ -192,30 +192,13 @@ final class HelpText {
         };
     }
 
-    private static boolean isPositional(String name) {
-        return switch (name) {
-            case "owner",
-                    "duration",
-                    "length",
-                    "reason",
-                    "pattern",
-                    "clone",
-                    "force",
-                    "erase",
-                    "discard-errant",
-                    "bandwidth",
-                    "donor" -> false;
-            default -> true;
-        };
-    }
-
     private static String positionalSyntax(Command command) {
         StringBuilder arguments = new StringBuilder();
         for (PathTemplate.Variable variable : command.path().variables()) {
             String syntax = variable.name().equals("cluster-filter")
                     ? "CLUSTER"
                     : variable.name().toUpperCase(Locale.ROOT);
-            if (isPositional(variable.name())) {
+            if (variable.isPositional()) {
                 arguments.append(variable.isRequired() ? " " + syntax : " [" + syntax + "]");
             } else if (variable.name().equals("reason")) {
                 arguments.append(" --reason TEXT");

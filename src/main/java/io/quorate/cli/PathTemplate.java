@@ -4,6 +4,7 @@ import io.quorate.client.ApiPath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -12,7 +13,26 @@ import java.util.function.Function;
  */
 record PathTemplate(String text) {
 
-    record Variable(String name, boolean isRequired) {}
+    record Variable(String name, boolean isRequired) {
+
+        private static final Set<String> OPTION_ONLY = Set.of(
+                "owner",
+                "duration",
+                "length",
+                "reason",
+                "pattern",
+                "clone",
+                "force",
+                "erase",
+                "discard-errant",
+                "bandwidth",
+                "donor");
+
+        /** Whether a positional argument can set the variable. Otherwise only an option can. */
+        boolean isPositional() {
+            return !OPTION_ONLY.contains(name);
+        }
+    }
 
     /** Resolves a variable to its path elements: host and port for a server, and usually one element otherwise. */
     interface Resolver extends Function<String, Optional<List<String>>> {}
