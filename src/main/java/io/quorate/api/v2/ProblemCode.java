@@ -18,6 +18,7 @@ public enum ProblemCode {
             404, "Unknown server", "GET /api/v2/instances lists the known servers; POST to that path to add one."),
     UNKNOWN_RECOVERY(404, "Unknown recovery", "GET /api/v2/recoveries lists the recorded recoveries."),
     UNKNOWN_DETECTION(404, "Unknown detection", "GET /api/v2/detections lists the recorded detections."),
+    UNKNOWN_JOB(404, "Unknown job", "GET /api/v2/jobs lists the recorded jobs."),
     /** No topology snapshot exists for the requested time. */
     NOT_RECORDED(
             404,
