@@ -1,0 +1,34 @@
+package io.quorate.model.proxies;
+
+import io.quorate.model.Secret;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * One configured proxy.
+ *
+ * @param type the kind of proxy, such as {@code haproxy}
+ * @param clusters the clusters behind the proxy, as entries of a {@link io.quorate.model.ClusterFilter}
+ * @param address the administrative interface: {@code host:port}, or the path of a Unix socket
+ * @param writerAddress the {@code host:port} at which applications reach the primary; empty if not configured
+ * @param options the fields that only this type has; numbers and booleans are given as text
+ */
+public record ProxyDefinition(
+        String name,
+        String type,
+        List<String> clusters,
+        String address,
+        Optional<String> writerAddress,
+        Secret password,
+        Map<String, String> options) {
+
+    public ProxyDefinition {
+        clusters = List.copyOf(clusters);
+        options = Map.copyOf(options);
+    }
+
+    public Optional<String> option(String field) {
+        return Optional.ofNullable(options.get(field));
+    }
+}

@@ -1,0 +1,38 @@
+package io.quorate.model.proxies;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The result of this node's latest check of one proxy for one cluster.
+ *
+ * @param cluster the cluster's alias
+ * @param address the proxy's administrative interface
+ * @param state empty if the proxy could not be read
+ * @param problem a sentence that says what is wrong; empty if the condition is {@code OK}
+ * @param since when the proxy entered this condition
+ */
+public record ProxyStatus(
+        String name,
+        String type,
+        String cluster,
+        String address,
+        Optional<String> writerAddress,
+        Condition condition,
+        Optional<ProxyState> state,
+        Optional<String> problem,
+        Instant since,
+        Instant checkedAt) {
+
+    /** The lower-case names are part of the HTTP API. */
+    public enum Condition {
+        /** The proxy sends writes to the primary only. */
+        OK,
+        /** New writer connections wait for a takeover. */
+        HELD,
+        /** The proxy answers, but does not send writes to exactly the primary. */
+        MISROUTED,
+        /** The proxy does not answer, or refuses Quorate's commands. */
+        FAILING
+    }
+}
