@@ -33,6 +33,9 @@ final class EventJson {
             event.set("target", key(copy.target()));
             event.set("donor", key(copy.donor()));
             event.put("bandwidth", copy.maxBandwidth());
+        } else if (values instanceof ServerRestart restart) {
+            event.set("target", key(restart.target()));
+            event.put("targetVersion", restart.version());
         }
         return event.toString();
     }

@@ -21,7 +21,9 @@ public enum HookPoint {
     POST_UNSUCCESSFUL_FAILOVER("PostUnsuccessfulFailoverProcesses", false),
     POST_GRACEFUL_TAKEOVER("PostGracefulTakeoverProcesses", false),
     /** Replaces the data of a server that has no clone plugin; see {@link DataCopy}. */
-    COPY("CopyProcesses", true);
+    COPY("CopyProcesses", true),
+    /** Restarts or upgrades one server in a rolling restart; see {@link ServerRestart}. */
+    RESTART("RestartProcesses", true);
 
     private final String key;
     private final boolean canVeto;

@@ -23,6 +23,9 @@ public final class HookRunner {
     /** Copying terabytes takes hours. */
     private static final Duration COPY_TIMEOUT = Duration.ofDays(2);
 
+    /** An upgrade downloads packages and converts the data dictionary, and should not be killed halfway. */
+    private static final Duration RESTART_TIMEOUT = Duration.ofHours(1);
+
     private final HookSettings settings;
     private final Executor backgroundExecutor;
 
@@ -54,7 +57,7 @@ public final class HookRunner {
      * Runs the hooks of a hook point.
      *
      * @param values a {@link RoleSwap} for {@link HookPoint#POST_TAKE_PRIMARY}, a {@link DataCopy} for
-     *     {@link HookPoint#COPY}, otherwise a {@link HookContext}
+     *     {@link HookPoint#COPY}, a {@link ServerRestart} for {@link HookPoint#RESTART}, otherwise a {@link HookContext}
      * @param afterFailure whether the remaining hooks run after a veto
      * @param listener receives each event immediately; must be fast and must not throw
      */
@@ -103,7 +106,11 @@ public final class HookRunner {
                     hook.point(), runWithRetries(hook, values, hook.timeout(ASYNCHRONOUS_HOOK_TIMEOUT), listener))));
             return new HookOutcome(hook, new HookOutcome.Detached(), Duration.ZERO, "");
         }
-        Duration defaultTimeout = hook.point() == HookPoint.COPY ? COPY_TIMEOUT : settings.timeout();
+        Duration defaultTimeout = switch (hook.point()) {
+            case COPY -> COPY_TIMEOUT;
+            case RESTART -> RESTART_TIMEOUT;
+            default -> settings.timeout();
+        };
         HookOutcome outcome = runWithRetries(hook, values, hook.timeout(defaultTimeout), listener);
         listener.accept(new HookEvent.Finished(hook.point(), outcome));
         return outcome;

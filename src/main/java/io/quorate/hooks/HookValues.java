@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The input of a hook list: placeholder values, environment variables and script arguments. */
-public sealed interface HookValues permits HookContext, RoleSwap, DataCopy {
+public sealed interface HookValues permits HookContext, RoleSwap, DataCopy, ServerRestart {
 
     /** Returns the placeholder's value; empty if the placeholder should stay unchanged. */
     Optional<String> value(Placeholder placeholder);

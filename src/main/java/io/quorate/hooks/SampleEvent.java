@@ -34,6 +34,10 @@ public record SampleEvent(InstanceKey failedServer, InstanceKey successor, Strin
             // Never the servers that the user named, because this hook erases its target.
             return new DataCopy(UID, DEFAULT.failedServer(), DEFAULT.successor(), 0);
         }
+        if (point == HookPoint.RESTART) {
+            // Never a server that the user named, because this hook stops its target.
+            return new ServerRestart(UID, DEFAULT.failedServer(), "");
+        }
         if (point.isRoleSwap()) {
             return new RoleSwap(UID, successor, failedServer);
         }
@@ -57,7 +61,7 @@ public record SampleEvent(InstanceKey failedServer, InstanceKey successor, Strin
 
     private static boolean hasSuccessor(HookPoint point) {
         return switch (point) {
-            case ON_FAILURE_DETECTION, PRE_FAILOVER, POST_UNSUCCESSFUL_FAILOVER, COPY -> false;
+            case ON_FAILURE_DETECTION, PRE_FAILOVER, POST_UNSUCCESSFUL_FAILOVER, COPY, RESTART -> false;
             case PRE_GRACEFUL_TAKEOVER,
                     FENCING,
                     POST_TAKE_PRIMARY,

@@ -55,5 +55,10 @@ public final class HookKeys {
             .doc("[Copy a donor's data](replicas.md#copy-hooks) to a server that has no clone plugin, for"
                     + " `add-replica` and `rebuild`. The default timeout is two days.");
 
+    public static final Key<List<?>> RESTART_PROCESSES = AREA.commands("RestartProcesses")
+            .from(Origin.QUORATE)
+            .doc("[Restart or upgrade one server](rolling-restart.md#the-hook) in a rolling restart. Without this hook,"
+                    + " Quorate runs `RESTART`. The default timeout is one hour.");
+
     private HookKeys() {}
 }

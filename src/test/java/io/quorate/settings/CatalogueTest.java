@@ -172,6 +172,7 @@ class CatalogueTest {
                         "ErrantTransactionsDirectory=",
                         "AutomaticRebuildBandwidth=0",
                         "CopyProcesses=[]",
+                        "RestartProcesses=[]",
                         "Durability=unmanaged",
                         "DurabilityAcknowledgements=1",
                         "DurabilityOnTooFewReplicas=block",
