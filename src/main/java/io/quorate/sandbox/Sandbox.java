@@ -143,6 +143,11 @@ public final class Sandbox implements AutoCloseable {
         return server;
     }
 
+    /** Makes a stopped server use another version from its next start, at which MySQL upgrades the data directory. */
+    public void install(SandboxServer server, ServerDistribution distribution) {
+        server.install(installation(distribution));
+    }
+
     /** Returns a builder for a topology whose servers have this version. */
     public TopologyBuilder topology(ServerDistribution distribution) {
         return new TopologyBuilder(this, ServerSpec.of(distribution));

@@ -21,7 +21,7 @@ public final class SandboxServer implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
     private static final int MAX_QUERY_ATTEMPTS = 3;
 
-    private final Installation installation;
+    private volatile Installation installation;
     private final ServerSpec spec;
     private final Path folder;
     private final SandboxHost host;
@@ -66,7 +66,7 @@ public final class SandboxServer implements AutoCloseable {
         }
         ServerOptions options = new ServerOptions(installation, folder);
         ServerProcess serverProcess = ServerProcess.start(
-                host, installation, folder, options.forReplication(directPort, port(), spec.options()));
+                host, installation, folder, options.forReplication(directPort, port(), spec.options()), spec.isSupervised());
         process = Optional.of(serverProcess);
         return serverProcess;
     }
@@ -105,6 +105,18 @@ public final class SandboxServer implements AutoCloseable {
     public void restart() {
         stop();
         start();
+    }
+
+    /** Whether the server has shut down because of {@code RESTART}, and has not been started again. */
+    boolean hasExitedForRestart() {
+        return process.map(ServerProcess::hasExitedForRestart).orElse(false);
+    }
+
+    void install(Installation newInstallation) {
+        if (isRunning()) {
+            throw new SandboxException(this + " is running; stop it before you change its version");
+        }
+        installation = newInstallation;
     }
 
     public boolean isRunning() {

@@ -16,6 +16,7 @@ final class ServerProcess {
     private static final Duration KILL_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration PAUSE_TIMEOUT = Duration.ofMinutes(1);
     private static final int TAIL_BYTES = 3000;
+    private static final int RESTART_EXIT_CODE = 16;
 
     private final Process process;
     private final Path log;
@@ -27,10 +28,11 @@ final class ServerProcess {
 
     /** Starts the server in the folder, and appends both output streams to {@code error.log} there. */
     static ServerProcess start(Installation installation, Path folder, List<String> options) {
-        return start(SandboxHost.LOOPBACK, installation, folder, options);
+        return start(SandboxHost.LOOPBACK, installation, folder, options, /* isSupervised= */ false);
     }
 
-    static ServerProcess start(SandboxHost host, Installation installation, Path folder, List<String> options) {
+    static ServerProcess start(
+            SandboxHost host, Installation installation, Path folder, List<String> options, boolean isSupervised) {
         Path log = folder.resolve("error.log");
         List<String> command = new ArrayList<>(installation.program());
         command.addAll(options);
@@ -39,6 +41,11 @@ final class ServerProcess {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         builder.environment().putAll(InstallationFinder.environment(installation));
+        if (isSupervised) {
+            // MySQL accepts RESTART only if this variable names its parent.
+            builder.environment()
+                    .put("MYSQLD_PARENT_PID", String.valueOf(ProcessHandle.current().pid()));
+        }
         try {
             return new ServerProcess(Launcher.start(builder), log);
         } catch (IOException e) {
@@ -52,6 +59,10 @@ final class ServerProcess {
 
     boolean isAlive() {
         return process.isAlive();
+    }
+
+    boolean hasExitedForRestart() {
+        return !process.isAlive() && process.exitValue() == RESTART_EXIT_CODE;
     }
 
     /** Sends SIGTERM and waits for the exit. On timeout, sends SIGKILL and returns false. */

@@ -10,25 +10,30 @@ import java.util.List;
  *     the sandbox's own
  * @param isBehindLink whether all clients connect through a {@link StallableLink}, whose port is then the server's
  *     public port
+ * @param isSupervised whether the server accepts {@code RESTART}; a {@link ServiceManager} must then start it again
  */
-public record ServerSpec(ServerDistribution distribution, List<String> options, boolean isBehindLink) {
+public record ServerSpec(ServerDistribution distribution, List<String> options, boolean isBehindLink, boolean isSupervised) {
 
     public ServerSpec {
         options = List.copyOf(options);
     }
 
     public static ServerSpec of(ServerDistribution distribution) {
-        return new ServerSpec(distribution, List.of(), false);
+        return new ServerSpec(distribution, List.of(), false, false);
     }
 
     /** Returns a copy with these options added. */
     public ServerSpec with(String... extraOptions) {
         List<String> allOptions = new ArrayList<>(options);
         allOptions.addAll(List.of(extraOptions));
-        return new ServerSpec(distribution, allOptions, isBehindLink);
+        return new ServerSpec(distribution, allOptions, isBehindLink, isSupervised);
     }
 
     public ServerSpec behindLink() {
-        return new ServerSpec(distribution, options, true);
+        return new ServerSpec(distribution, options, true, isSupervised);
+    }
+
+    public ServerSpec supervised() {
+        return new ServerSpec(distribution, options, isBehindLink, true);
     }
 }

@@ -39,6 +39,12 @@ public final class TopologyBuilder {
         return this;
     }
 
+    /** Lets all servers accept {@code RESTART}; see {@link ServiceManager}. */
+    public TopologyBuilder supervised() {
+        commonSpec = commonSpec.supervised();
+        return this;
+    }
+
     /** Modifies the primary's spec. */
     public TopologyBuilder primary(UnaryOperator<ServerSpec> change) {
         primary = change;
@@ -113,7 +119,7 @@ public final class TopologyBuilder {
     private static ServerSpec readOnly(ServerSpec spec) {
         List<String> options = new ArrayList<>(List.of("read-only=ON", "loose-super-read-only=ON"));
         options.addAll(spec.options());
-        return new ServerSpec(spec.distribution(), options, spec.isBehindLink());
+        return new ServerSpec(spec.distribution(), options, spec.isBehindLink(), spec.isSupervised());
     }
 
     private Map<String, SandboxServer> startAll(Map<String, ServerSpec> specs) {
