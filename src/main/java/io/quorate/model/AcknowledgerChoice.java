@@ -59,6 +59,9 @@ public record AcknowledgerChoice(DurabilityPolicy policy, Instance primary) {
         if (server == null) {
             return Optional.of("has never been probed");
         }
+        if (PendingRestart.isSetOn(replica)) {
+            return Optional.of("is being restarted by a job");
+        }
         if (server.isBinlogServer() || !server.binaryLog().isEnabled()) {
             return Optional.of(server.isBinlogServer() ? "is a binlog server" : "has no binary log");
         }

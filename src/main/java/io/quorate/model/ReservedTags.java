@@ -14,6 +14,7 @@ public final class ReservedTags {
             Acknowledgers.TAG,
             LostTransactions.REUSED_TAG,
             OriginalNetTimeout.TAG,
+            PendingRestart.TAG,
             PrimaryRole.TAG,
             RepairProgress.TAG,
             ReplicationGap.TAG,
