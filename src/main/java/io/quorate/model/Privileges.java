@@ -41,15 +41,7 @@ public final class Privileges {
      * @param grants the output of {@code SHOW GRANTS}
      */
     public static List<String> missingPrivileges(List<String> grants, ServerVersion version) {
-        Set<String> grantedPrivileges = new HashSet<>();
-        for (String grant : grants) {
-            Matcher globalGrant = GLOBAL_GRANT.matcher(grant);
-            if (globalGrant.find()) {
-                Arrays.stream(globalGrant.group(1).split(","))
-                        .map(name -> name.strip().toUpperCase(Locale.ROOT))
-                        .forEach(grantedPrivileges::add);
-            }
-        }
+        Set<String> grantedPrivileges = globalPrivileges(grants);
         List<String> missingPrivileges = new ArrayList<>();
         if (!grantedPrivileges.contains("ALL PRIVILEGES") && !grantedPrivileges.contains("ALL")) {
             addIfMissing(missingPrivileges, grantedPrivileges, RESET_PRIVILEGES, "RELOAD");
@@ -76,6 +68,24 @@ public final class Privileges {
             }
         }
         return missingPrivileges.stream().distinct().toList();
+    }
+
+    /** @param grants the output of {@code SHOW GRANTS} */
+    public static boolean allowsShutdown(List<String> grants) {
+        return globalPrivileges(grants).stream().anyMatch(List.of("SHUTDOWN", "ALL PRIVILEGES", "ALL")::contains);
+    }
+
+    private static Set<String> globalPrivileges(List<String> grants) {
+        Set<String> grantedPrivileges = new HashSet<>();
+        for (String grant : grants) {
+            Matcher globalGrant = GLOBAL_GRANT.matcher(grant);
+            if (globalGrant.find()) {
+                Arrays.stream(globalGrant.group(1).split(","))
+                        .map(name -> name.strip().toUpperCase(Locale.ROOT))
+                        .forEach(grantedPrivileges::add);
+            }
+        }
+        return grantedPrivileges;
     }
 
     /**

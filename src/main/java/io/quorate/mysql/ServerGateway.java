@@ -211,6 +211,8 @@ public interface ServerGateway extends AutoCloseable {
 
     Cloning cloning();
 
+    ServerLifecycle lifecycle();
+
     /** Closes the connection; the next call reconnects. Never throws, and blocks only briefly. */
     @Override
     void close();

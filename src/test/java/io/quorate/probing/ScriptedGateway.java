@@ -24,6 +24,7 @@ import io.quorate.mysql.ReplicationCredentials;
 import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.ServerLifecycle;
 import io.quorate.mysql.SourceChange;
 import io.quorate.mysql.TransactionHistory;
 import io.quorate.mysql.sql.ServerException;
@@ -243,6 +244,11 @@ final class ScriptedGateway implements ServerGateway {
 
     @Override
     public Clients clients() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public ServerLifecycle lifecycle() {
         throw new UnsupportedOperationException();
     }
 

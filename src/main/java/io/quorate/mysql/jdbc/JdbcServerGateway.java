@@ -18,6 +18,7 @@ import io.quorate.mysql.ReplicationCredentials;
 import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.ServerLifecycle;
 import io.quorate.mysql.SourceChange;
 import io.quorate.mysql.TransactionHistory;
 import io.quorate.mysql.UserQuery;
@@ -407,6 +408,11 @@ final class JdbcServerGateway implements ServerGateway {
     @Override
     public Clients clients() {
         return clients;
+    }
+
+    @Override
+    public ServerLifecycle lifecycle() {
+        return new JdbcServerLifecycle(new TimedCalls());
     }
 
     @Override

@@ -25,6 +25,7 @@ import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.ServerGateways;
+import io.quorate.mysql.ServerLifecycle;
 import io.quorate.mysql.SourceChange;
 import io.quorate.mysql.TransactionHistory;
 import io.quorate.mysql.sql.ServerException;
@@ -308,6 +309,11 @@ public final class FakeServers implements ServerGateways {
         @Override
         public TransactionHistory history() {
             return new FakeHistory();
+        }
+
+        @Override
+        public ServerLifecycle lifecycle() {
+            throw new UnsupportedOperationException();
         }
 
         @Override

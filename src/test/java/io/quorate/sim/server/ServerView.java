@@ -31,7 +31,7 @@ final class ServerView {
     private record CacheKey(long version, long uptime, ReplicationLag lag, Optional<BinlogStart> binlogStart) {}
 
     private final SimServer server;
-    private final ServerVersion version;
+    private ServerVersion version;
     private @Nullable CacheKey cacheKey;
     private @Nullable Instance cachedInstance;
     private int cachedSettingsFlags = -1;
@@ -40,6 +40,11 @@ final class ServerView {
     ServerView(SimServer server) {
         this.server = server;
         this.version = server.flavor().version();
+    }
+
+    void setVersion(ServerVersion newVersion) {
+        version = newVersion;
+        cachedInstance = null;
     }
 
     /** The start of the current binary log file. Empty on a read-only replica, where probes skip this value. */

@@ -16,6 +16,7 @@ import io.quorate.mysql.ReplicationCredentials;
 import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.ServerLifecycle;
 import io.quorate.mysql.SourceChange;
 import io.quorate.mysql.TransactionHistory;
 import io.quorate.mysql.sql.ServerException;
@@ -324,6 +325,11 @@ public final class SimGateway implements ServerGateway {
     @Override
     public Clients clients() {
         return new SimSessions(connection);
+    }
+
+    @Override
+    public ServerLifecycle lifecycle() {
+        return new SimLifecycle(connection);
     }
 
     @Override

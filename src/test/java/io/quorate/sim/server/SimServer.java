@@ -53,6 +53,7 @@ public final class SimServer {
 
     private final InstanceKey key;
     private final Flavor flavor;
+    private final SimLifecycle.Behavior restartBehavior = new SimLifecycle.Behavior();
     private Status status = Status.UP;
     /** Counts how often the process has ended, so that work scheduled by an earlier process can be dropped. */
     private int incarnation;
@@ -105,6 +106,10 @@ public final class SimServer {
 
     public Flavor flavor() {
         return flavor;
+    }
+
+    public SimLifecycle.Behavior restartBehavior() {
+        return restartBehavior;
     }
 
     // Configuration and an operator's statements.

@@ -26,7 +26,8 @@ public record Statement(String node, SimServer server, Kind kind, String text, l
         /** Changes the GTID state, or commits an empty transaction. */
         CHANGE_HISTORY,
         FLUSH_LOGS,
-        PURGE_LOGS
+        PURGE_LOGS,
+        RESTART
     }
 
     @Override
