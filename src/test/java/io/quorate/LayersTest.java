@@ -51,19 +51,26 @@ class LayersTest {
             readmodel log audit
             supervision: analysis operations.plan recovery.plan policy statemachine mysql hooks probing recovery.run \
             operations readmodel audit log reconcile reconcile.plan
+            proxy: connector
+            proxy.control: proxy publishing readmodel log statemachine recovery.run policy audit
+            jobs.plan: analysis operations.plan recovery.plan reconcile.plan policy statemachine
+            jobs: jobs.plan analysis operations.plan recovery.plan reconcile.plan policy statemachine hooks mysql operations \
+            recovery.run readmodel log audit proxy
             discovery: statemachine log readmodel supervision
             publishing: statemachine readmodel
             publishing.external: publishing config hooks kv log readmodel recovery.run statemachine
-            api: analysis operations.plan recovery.plan policy statemachine readmodel log
-            service: analysis operations.plan recovery.plan policy statemachine operations api readmodel log audit publishing
+            api: jobs.plan analysis operations.plan recovery.plan policy statemachine readmodel log
+            service: analysis operations.plan recovery.plan policy statemachine operations api readmodel log audit publishing \
+            jobs.plan proxy
             service.local: service config analysis operations.plan operations recovery.plan recovery.run supervision \
-            readmodel log statemachine publishing
-            readiness: audit service config api analysis operations.plan operations recovery.plan policy supervision readmodel \
+            readmodel log statemachine publishing jobs proxy
+            readiness: jobs.plan audit service config api analysis operations.plan operations recovery.plan policy supervision readmodel \
             log statemachine
-            findings: service analysis operations.plan recovery.plan statemachine readmodel log
+            findings: jobs.plan proxy service analysis operations.plan recovery.plan statemachine readmodel log
             timeline: service api statemachine readmodel
-            http: timeline service policy analysis statemachine operations.plan operations api readmodel log audit publishing
-            metrics: service analysis recovery.plan statemachine api readmodel log
+            http: timeline service policy analysis statemachine operations.plan operations api readmodel log audit publishing \
+            jobs.plan proxy
+            metrics: proxy service analysis recovery.plan statemachine api readmodel log
             jmx: metrics service analysis recovery.plan statemachine api readmodel log
             alerts.plan: statemachine
             alerts: alerts.plan service statemachine log
@@ -79,6 +86,7 @@ class LayersTest {
             "recovery.plan",
             "reconcile.plan",
             "alerts.plan",
+            "jobs.plan",
             "raft.core",
             "statemachine",
             "policy");
@@ -216,7 +224,7 @@ class LayersTest {
                 "CompletableFuture.get",
                 "ThreadTasks.<init>");
         Pattern controlPlanePackages = Pattern.compile(
-                "io\\.quorate\\.(supervision(\\.isolation)?|(recovery\\.run|reconcile|operations)(\\..+)?)");
+                "io\\.quorate\\.(supervision(\\.isolation)?|(recovery\\.run|reconcile|operations|jobs)(\\..+)?)");
         assertThat(classes.stream()
                         .filter(type -> controlPlanePackages
                                 .matcher(type.getPackageName())

@@ -3,6 +3,7 @@ package io.quorate.service;
 import io.quorate.api.v2.ProblemCode;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.jobs.Job;
 import io.quorate.model.users.Role;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
@@ -10,6 +11,7 @@ import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.ClusterChange;
 import io.quorate.statemachine.FleetChange;
+import io.quorate.statemachine.JobChange;
 import io.quorate.statemachine.KeyValueChange;
 import io.quorate.statemachine.MetadataChange;
 import io.quorate.statemachine.RecoveryChange;
@@ -88,6 +90,15 @@ public record Authorizer(FleetLookup fleet) {
             requireOperatorOfRecoveries(requester, acknowledge);
         } else if (change instanceof ClusterChange.SetDowntime downtime) {
             requireOnClusterId(requester, Role.OPERATOR, downtime.id());
+        } else if (change instanceof JobChange.CreateJob create) {
+            requireOperator(requester, create.job());
+        } else if (change instanceof JobChange.OperatorCommand command) {
+            fleet.state()
+                    .jobRegistry()
+                    .find(command.id())
+                    .ifPresentOrElse(
+                            job -> requireOperator(requester, job),
+                            () -> requireOnAllClusters(requester, Role.OPERATOR));
         } else if (change instanceof ClusterChange.ApplyDeclaration declaration) {
             // The rules for the parts do not depend on the cluster's name.
             declaration.clusters().forEach(edit -> edit.parts("").forEach(part -> require(requester, part)));
@@ -126,7 +137,11 @@ public record Authorizer(FleetLookup fleet) {
         return Optional.empty();
     }
 
-    private void requireOnClusterId(Requester requester, Role role, String id) {
+    private void requireOperator(Requester requester, Job job) {
+        job.clusters().forEach(work -> requireOnClusterId(requester, Role.OPERATOR, work.clusterId()));
+    }
+
+    void requireOnClusterId(Requester requester, Role role, String id) {
         fleet.view()
                 .clusterById(id)
                 .ifPresentOrElse(

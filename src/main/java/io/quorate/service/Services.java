@@ -70,6 +70,10 @@ public record Services(Ports ports, Options options) {
         return new Recoveries(fleet(), changes(), ports);
     }
 
+    public Jobs jobs() {
+        return new Jobs(fleet(), changes(), ports);
+    }
+
     public Publication publication() {
         return new Publication(fleet(), changes(), ports, options.keyPrefix());
     }

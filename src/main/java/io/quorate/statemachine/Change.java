@@ -12,6 +12,7 @@ public sealed interface Change
                 KeyValueChange,
                 AuditChange,
                 AlertChange,
+                JobChange,
                 TopologyChange,
                 OperationChange,
                 ClusterChange {

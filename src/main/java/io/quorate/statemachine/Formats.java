@@ -20,8 +20,10 @@ public final class Formats {
 
     public static final int V5 = 5;
 
+    public static final int V6 = 6;
+
     /** The newest format that this build reads and writes. */
-    public static final int CURRENT = V5;
+    public static final int CURRENT = V6;
 
     private Formats() {}
 

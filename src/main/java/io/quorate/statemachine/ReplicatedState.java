@@ -25,6 +25,7 @@ import java.util.function.Function;
  * @param clusters the identities and settings of replication clusters
  * @param activatedFormat the log format that was last activated; empty while format 1 is in use
  * @param alerts empty until an alert state is stored, which needs format 4; read {@link #alertState()} instead
+ * @param jobs empty until a job is stored, which needs format 6; read {@link #jobRegistry()} instead
  */
 public record ReplicatedState(
         FleetState fleet,
@@ -37,7 +38,8 @@ public record ReplicatedState(
         OperationRegistry operations,
         ClusterRegistry clusters,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> activatedFormat,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<AlertState> alerts) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<AlertState> alerts,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<JobRegistry> jobs) {
 
     public static final ReplicatedState EMPTY = new ReplicatedState(
             FleetState.EMPTY,
@@ -60,7 +62,7 @@ public record ReplicatedState(
         activatedFormat.ifPresent(Formats::requireSupported);
     }
 
-    /** Creates a state without alerts. */
+    /** Creates a state without alerts and jobs. */
     public ReplicatedState(
             FleetState fleet,
             ServerMetadata metadata,
@@ -83,11 +85,16 @@ public record ReplicatedState(
                 operations,
                 clusters,
                 activatedFormat,
+                Optional.empty(),
                 Optional.empty());
     }
 
     public AlertState alertState() {
         return alerts.orElse(AlertState.EMPTY);
+    }
+
+    public JobRegistry jobRegistry() {
+        return jobs.orElse(JobRegistry.EMPTY);
     }
 
     /** The log format in use (see {@link Formats}); never decreases. */
@@ -109,7 +116,8 @@ public record ReplicatedState(
                         operations,
                         clusters,
                         Optional.of(format),
-                        alerts);
+                        alerts,
+                        jobs);
     }
 
     /** Returns a lookup for the annotations of each server in a cluster, including the cluster's downtime. */
@@ -131,7 +139,8 @@ public record ReplicatedState(
                 operations,
                 clusters,
                 activatedFormat,
-                alerts);
+                alerts,
+                jobs);
     }
 
     ReplicatedState with(ServerMetadata newMetadata) {
@@ -146,7 +155,8 @@ public record ReplicatedState(
                 operations,
                 clusters,
                 activatedFormat,
-                alerts);
+                alerts,
+                jobs);
     }
 
     ReplicatedState with(RecoveryHistory newRecoveries) {
@@ -161,7 +171,8 @@ public record ReplicatedState(
                 operations,
                 clusters,
                 activatedFormat,
-                alerts);
+                alerts,
+                jobs);
     }
 
     ReplicatedState with(KeyValues newKeyValues) {
@@ -176,7 +187,8 @@ public record ReplicatedState(
                 operations,
                 clusters,
                 activatedFormat,
-                alerts);
+                alerts,
+                jobs);
     }
 
     ReplicatedState with(Registrations newRegistrations) {
@@ -191,7 +203,8 @@ public record ReplicatedState(
                 operations,
                 clusters,
                 activatedFormat,
-                alerts);
+                alerts,
+                jobs);
     }
 
     ReplicatedState with(AuditHistory newAudits) {
@@ -206,7 +219,8 @@ public record ReplicatedState(
                 operations,
                 clusters,
                 activatedFormat,
-                alerts);
+                alerts,
+                jobs);
     }
 
     ReplicatedState with(TopologyHistory newTopologies) {
@@ -221,7 +235,8 @@ public record ReplicatedState(
                 operations,
                 clusters,
                 activatedFormat,
-                alerts);
+                alerts,
+                jobs);
     }
 
     ReplicatedState with(OperationRegistry newOperations) {
@@ -236,7 +251,8 @@ public record ReplicatedState(
                 newOperations,
                 clusters,
                 activatedFormat,
-                alerts);
+                alerts,
+                jobs);
     }
 
     ReplicatedState with(ClusterRegistry newClusters) {
@@ -251,7 +267,8 @@ public record ReplicatedState(
                 operations,
                 newClusters,
                 activatedFormat,
-                alerts);
+                alerts,
+                jobs);
     }
 
     ReplicatedState with(AlertState newAlerts) {
@@ -266,6 +283,23 @@ public record ReplicatedState(
                 operations,
                 clusters,
                 activatedFormat,
-                Optional.of(newAlerts));
+                Optional.of(newAlerts),
+                jobs);
+    }
+
+    ReplicatedState with(JobRegistry newJobs) {
+        return new ReplicatedState(
+                fleet,
+                metadata,
+                recoveries,
+                keyValues,
+                registrations,
+                audits,
+                topologies,
+                operations,
+                clusters,
+                activatedFormat,
+                alerts,
+                Optional.of(newJobs));
     }
 }

@@ -120,6 +120,16 @@ public final class StateCodec {
         names.put("apply-declaration", ClusterChange.ApplyDeclaration.class);
         names.put("set-cluster-policy", ClusterChange.SetPolicy.class);
         names.put("set-cluster-downtime", ClusterChange.SetDowntime.class);
+        names.put("create-job", JobChange.CreateJob.class);
+        names.put("pause-job", JobChange.PauseJob.class);
+        names.put("resume-job", JobChange.ResumeJob.class);
+        names.put("cancel-job", JobChange.CancelJob.class);
+        names.put("release-job", JobChange.ReleaseJob.class);
+        names.put("expire-job", JobChange.ExpireJob.class);
+        names.put("begin-job-step", JobChange.BeginJobStep.class);
+        names.put("record-job-step", JobChange.RecordJobStep.class);
+        names.put("stop-job", JobChange.StopJob.class);
+        names.put("end-job-clean-up", JobChange.EndJobCleanUp.class);
         return Collections.unmodifiableMap(names);
     }
 

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -52,7 +53,9 @@ public record Backup(Instant takenAt, ReplicatedState state) {
                         fullState.topologies(),
                         fullState.operations(),
                         fullState.clusters(),
-                        fullState.activatedFormat()));
+                        fullState.activatedFormat(),
+                        Optional.empty(),
+                        fullState.jobs()));
     }
 
     /** Writes the backup and closes the stream. Returns the size in bytes before compression. */

@@ -114,6 +114,12 @@ public record Restore(
         history.addAudits(log.supports(Formats.V4));
         history.addTopologies();
         metadata.addKeyValues(primaryKeyPrefix);
+        // The servers may have changed in any way since the backup, so a job must not continue from its recorded step.
+        plan.savedState
+                .jobRegistry()
+                .open()
+                .forEach(job -> plan.warn("Jobs are not restored, and " + job.label() + " was "
+                        + job.state().apiName() + " at the time of the backup; start it again if you still need it"));
         if (!plan.keysToRemove(
                         "recoveriesDisabled",
                         recoverySwitchAsMap(plan.savedState),

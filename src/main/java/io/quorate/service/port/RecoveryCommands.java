@@ -30,6 +30,10 @@ public interface RecoveryCommands {
         return TakeoverCommands.NONE;
     }
 
+    default JobCommands jobs() {
+        return JobCommands.NONE;
+    }
+
     default ReadinessQueries readinessQueries() {
         return ReadinessQueries.NONE;
     }

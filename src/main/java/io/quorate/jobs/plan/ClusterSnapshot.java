@@ -1,0 +1,18 @@
+package io.quorate.jobs.plan;
+
+import io.quorate.model.Member;
+import io.quorate.model.Topology;
+import io.quorate.model.jobs.Job;
+import io.quorate.policy.ClusterPolicy;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * What a planner or a safety check knows about one cluster.
+ *
+ * @param topology as last observed
+ * @param primary the primary of that topology
+ * @param jobs the stored jobs of all clusters, oldest first
+ */
+public record ClusterSnapshot(
+        String id, String alias, Topology topology, Member primary, ClusterPolicy policy, List<Job> jobs, Instant now) {}

@@ -1,0 +1,22 @@
+package io.quorate.jobs.plan;
+
+import io.quorate.model.jobs.Job;
+import io.quorate.model.jobs.JobRequest;
+import java.util.List;
+
+/** Plans one kind of job. Implementations are pure functions. */
+public interface JobPlanner {
+
+    /** The names of the parameters that this kind accepts. A request with any other parameter is refused. */
+    List<String> parameters();
+
+    /**
+     * What is wrong with the parameters, as sentences that name the remedy. {@link #plan} is called only if the list is
+     * empty.
+     *
+     * @param jobs the stored jobs
+     */
+    List<String> problems(JobRequest request, List<Job> jobs);
+
+    ClusterPlan plan(JobRequest request, ClusterSnapshot cluster);
+}

@@ -1,0 +1,93 @@
+package io.quorate.model.jobs;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A plan of work on one cluster or many, and its progress. Jobs are stored in the replicated log, so the next leader
+ * continues them.
+ *
+ * @param id numbers the jobs from 1; 0 for a job that is not stored
+ * @param owner the user who started the job; empty if callers are anonymous
+ * @param requestId identifies the request that started the job, so that a retry starts no second job
+ * @param message why the job is in its state; may be empty
+ * @param updatedAt the time of the last change; for a job that has ended, its end
+ * @param clusters the clusters that have work, in the order in which the job takes them
+ */
+public record Job(
+        long id,
+        JobRequest request,
+        String owner,
+        String requestId,
+        Instant createdAt,
+        JobState state,
+        String message,
+        Instant updatedAt,
+        List<JobCluster> clusters) {
+
+    public Job {
+        clusters = List.copyOf(clusters);
+    }
+
+    public JobKind kind() {
+        return request.kind();
+    }
+
+    /** Such as "job 7 (evacuate)". */
+    public String label() {
+        return "job " + id + " (" + kind().apiName() + ")";
+    }
+
+    public Optional<JobCluster> cluster(String clusterId) {
+        return clusters.stream()
+                .filter(cluster -> cluster.clusterId().equals(clusterId))
+                .findFirst();
+    }
+
+    public boolean hasBegun() {
+        return clusters.stream().anyMatch(JobCluster::hasBegun);
+    }
+
+    /** Whether the next step on the cluster may begin, as far as the states of the job and of its work go. */
+    public boolean mayRun(JobCluster work) {
+        return switch (state) {
+            case RUNNING -> work.state() == WorkState.PENDING || work.state() == WorkState.RUNNING;
+            case PAUSED, STOPPED -> work.mustContinue();
+            default -> false;
+        };
+    }
+
+    public Optional<Instant> startedAt() {
+        return clusters.stream()
+                .flatMap(cluster -> cluster.steps().stream())
+                .flatMap(step -> step.progress().startedAt().stream())
+                .min(Instant::compareTo);
+    }
+
+    public Optional<Instant> endedAt() {
+        return state.hasEnded() ? Optional.of(updatedAt) : Optional.empty();
+    }
+
+    public int stepCount() {
+        return clusters.stream().mapToInt(cluster -> cluster.steps().size()).sum();
+    }
+
+    public int doneStepCount() {
+        return clusters.stream()
+                .mapToInt(cluster -> cluster.nextStep().orElse(cluster.steps().size()))
+                .sum();
+    }
+
+    public Job withState(JobState newState, String newMessage, Instant at) {
+        return new Job(id, request, owner, requestId, createdAt, newState, newMessage, at, clusters);
+    }
+
+    public Job withClusters(List<JobCluster> newClusters, Instant at) {
+        return new Job(id, request, owner, requestId, createdAt, state, message, at, newClusters);
+    }
+
+    public Job withId(long newId) {
+        return new Job(newId, request, owner, requestId, createdAt, state, message, updatedAt, clusters);
+    }
+}

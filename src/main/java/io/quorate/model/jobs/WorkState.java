@@ -1,0 +1,17 @@
+package io.quorate.model.jobs;
+
+import java.util.Locale;
+
+/** The state of one step, or of a job's work on one cluster. The names are stored in the replicated log. */
+public enum WorkState {
+    PENDING,
+    RUNNING,
+    DONE,
+    /** Failed, or met something unexpected. Resuming the job repeats the step. */
+    STOPPED,
+    CANCELLED;
+
+    public String apiName() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

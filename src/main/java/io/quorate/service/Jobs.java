@@ -1,0 +1,132 @@
+package io.quorate.service;
+
+import io.quorate.api.v2.ProblemCode;
+import io.quorate.model.findings.Finding;
+import io.quorate.model.findings.FindingSeverity;
+import io.quorate.model.jobs.Job;
+import io.quorate.model.jobs.JobCluster;
+import io.quorate.model.jobs.JobPreview;
+import io.quorate.model.jobs.JobRequest;
+import io.quorate.model.jobs.WorkState;
+import io.quorate.model.users.Role;
+import io.quorate.service.port.Ports;
+import io.quorate.statemachine.Formats;
+import io.quorate.statemachine.JobChange;
+import io.quorate.statemachine.ReplicatedState;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Previews, starts and controls jobs. Every change needs the role operator on all clusters of the job. */
+public record Jobs(FleetLookup fleet, Changes changes, Ports ports) {
+
+    /** Fails with {@link Rejected} if the request itself is wrong. Obstacles on clusters are part of the result. */
+    public CompletionStage<JobPreview> preview(Requester requester, JobRequest request) {
+        if (request.clusterIds().isEmpty()) {
+            Authorizer.requireOnAllClusters(requester, Role.OPERATOR);
+        }
+        request.clusterIds().forEach(id -> changes.authorizer().requireOnClusterId(requester, Role.OPERATOR, id));
+        return ports.recovery().jobs().preview(request).thenApply(preview -> {
+            if (!preview.problems().isEmpty()) {
+                throw new Rejected(
+                        ProblemCode.INVALID_REQUEST, preview.refusal().orElseThrow());
+            }
+            return preview;
+        });
+    }
+
+    /**
+     * Stores the job, once for each request ID. The leader then runs it.
+     *
+     * @param planId from a preview; the job starts only if its plan is unchanged
+     */
+    public CompletionStage<Job> start(Requester requester, JobRequest request, Optional<String> planId) {
+        ObserveOnly.refuseUnlessDryRun(ports, requester);
+        if (!ports.log().supports(Formats.V6)) {
+            throw new Rejected(
+                    ProblemCode.REFUSED_BY_STATE,
+                    "jobs need log format 6, which not every Quorate node supports yet",
+                    "Upgrade all nodes, then repeat the request.");
+        }
+        // A retry must not be planned again, because the job of the first request has changed the clusters.
+        String requestId = requester.idempotentRequest("").changeId();
+        Optional<Job> earlier = list().stream()
+                .filter(job -> job.requestId().equals(requestId))
+                .findFirst();
+        if (earlier.isPresent()) {
+            changes.authorizer().require(requester, new JobChange.CreateJob(earlier.get()));
+            return CompletableFuture.completedFuture(earlier.get());
+        }
+        return preview(requester, request).thenCompose(preview -> {
+            preview.refusal().ifPresent(reason -> {
+                throw new Rejected(ProblemCode.REFUSED, reason);
+            });
+            if (planId.isPresent() && !planId.get().equals(preview.planId())) {
+                throw new Rejected(
+                        ProblemCode.REFUSED_BY_STATE,
+                        "the clusters have changed since that plan was shown; the current plan ID is "
+                                + preview.planId(),
+                        "Repeat the dry run.");
+            }
+            Job job = preview.toJob(fleet.owner(requester), requestId, fleet.now());
+            return changes.apply(requester, new JobChange.CreateJob(job))
+                    .thenApply(result -> find(result.state(), Changes.valueOrThrow(result.outcome())));
+        });
+    }
+
+    /** Newest first. */
+    public List<Job> list() {
+        return fleet.state().jobRegistry().jobs().stream()
+                .sorted(Comparator.comparingLong(Job::id).reversed())
+                .toList();
+    }
+
+    public Job get(long id) {
+        return find(fleet.state(), id);
+    }
+
+    /** Steps that have begun still finish, and a server that is out of service is first returned. */
+    public CompletionStage<Job> pause(Requester requester, long id) {
+        return send(requester, new JobChange.PauseJob(id, fleet.owner(requester), fleet.now()));
+    }
+
+    /** @param acceptsWarnings whether the warnings that the stopped clusters have now no longer stop the job */
+    public CompletionStage<Job> resume(Requester requester, long id, boolean acceptsWarnings) {
+        ObserveOnly.refuseUnlessDryRun(ports, requester);
+        SortedMap<String, List<String>> accepted = new TreeMap<>();
+        for (JobCluster work : get(id).clusters()) {
+            if (acceptsWarnings && work.state() == WorkState.STOPPED) {
+                accepted.put(work.clusterId(), warningsOf(work));
+            }
+        }
+        return send(requester, new JobChange.ResumeJob(id, accepted, fleet.now()));
+    }
+
+    /** Undoes no step. The leader removes what the job set, such as a downtime, and then ends the job. */
+    public CompletionStage<Job> cancel(Requester requester, long id) {
+        return send(requester, new JobChange.CancelJob(id, fleet.owner(requester), fleet.now()));
+    }
+
+    private List<String> warningsOf(JobCluster work) {
+        return fleet.view().clusterById(work.clusterId()).stream()
+                .flatMap(cluster -> ports.findings().ofCluster(cluster).stream())
+                .filter(finding -> finding.severity() == FindingSeverity.WARNING)
+                .map(Finding::id)
+                .toList();
+    }
+
+    private CompletionStage<Job> send(Requester requester, JobChange.OperatorCommand command) {
+        long id = get(command.id()).id();
+        return changes.propose(requester, command).thenApply(state -> find(state, id));
+    }
+
+    private static Job find(ReplicatedState state, long id) {
+        return state.jobRegistry()
+                .find(id)
+                .orElseThrow(() -> new Rejected(ProblemCode.UNKNOWN_JOB, "there is no job " + id));
+    }
+}

@@ -1,0 +1,18 @@
+package io.quorate.service.port;
+
+import io.quorate.model.jobs.JobPreview;
+import io.quorate.model.jobs.JobRequest;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The port for planning jobs. Implementations must not block. */
+public interface JobCommands {
+
+    /** For a node that monitors no servers. */
+    JobCommands NONE = request -> CompletableFuture.completedFuture(
+            new JobPreview(request, "", List.of("this node runs as 'quorate kv' and monitors no servers"), List.of()));
+
+    /** Plans the job and runs its preflight checks. Changes nothing. */
+    CompletionStage<JobPreview> preview(JobRequest request);
+}
