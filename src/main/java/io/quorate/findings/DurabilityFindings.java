@@ -49,7 +49,11 @@ final class DurabilityFindings {
                             Actions.showServer(
                                     "Change the setting in the server's option file, and restart the server."))));
         }
-        if (cluster.hasUnknownClients()) {
+        // A replica is recorded before it acknowledges, so the record also covers one whose last probe is older than
+        // that.
+        int recordedCount =
+                Acknowledgers.of(primary).map(record -> record.servers().size()).orElse(0);
+        if (cluster.hasUnknownClients() && cluster.primary().semiSync().sourceClients() > recordedCount) {
             findings.add(facts.finding(
                     FindingCode.DURABILITY_AT_RISK,
                     primary,
@@ -68,6 +72,15 @@ final class DurabilityFindings {
                 DurabilityPolicy.enforcedCount(cluster.primary()),
                 Acknowledgers.of(primary).map(Acknowledgers::count).orElse(0));
         if (ready < wanted) {
+            if (!cluster.primary().semiSync().isAvailable()
+                    && !cluster.directReplicas().isEmpty()) {
+                return Optional.of(
+                        degraded(
+                                facts,
+                                "The semi-sync plugins are not loaded on " + primary.key()
+                                        + ", so a failover can lose commits",
+                                "Check that the plugin files are in plugin_dir, and grant Quorate INSERT on mysql.plugin. The audit log has the server's error."));
+            }
             boolean isBlocked = cluster.acknowledging().size() < cluster.awaitedCount();
             // A replica that Quorate cannot reach may still be acknowledging.
             String effectOnCommits = cluster.primary().semiSync().hasTooFewReplicas()
@@ -99,10 +112,6 @@ final class DurabilityFindings {
 
     /** Names one reason for the lack of replicas that no other finding shows; empty if there is none. */
     private static String obstacle(SemiSyncCluster cluster) {
-        if (!cluster.primary().semiSync().isAvailable()
-                && !cluster.directReplicas().isEmpty()) {
-            return "; its semi-sync plugins are not loaded, for which Quorate needs INSERT on mysql.plugin";
-        }
         return cluster.directReplicas().stream()
                 .flatMap(replica ->
                         cluster

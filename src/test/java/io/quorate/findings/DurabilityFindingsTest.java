@@ -32,6 +32,7 @@ class DurabilityFindingsTest {
             lossless          | 1 | db1 LOSSLESS clients=1; + db2 ACK filtered                    | durability_degraded
             lossless-cross-dc | 1 | db1 LOSSLESS clients=1 dc=a; + db2 ACK dc=a                   | durability_degraded
             lossless-cross-dc | 1 | db1 LOSSLESS clients=1 dc=a; + db2 ACK dc=b                   |
+            lossless          | 1 | db1 LOSSLESS clients=1; + db2                                 | durability_degraded
             lossless          | 1 | db1 LOSSLESS clients=2; + db2 ACK                             | durability_at_risk
             lossless          | 1 | db1 LOSSLESS clients=1; + db2 ACK set=relay_log_recovery:ON   | durability_at_risk
             lossless          | 1 | db1 LOSSLESS clients=1; + db2 ACK set=replica_skip_errors:all | durability_at_risk
