@@ -66,13 +66,6 @@ class DeclaredStateIT {
     /** Kills or hangs the primary in turn. The server returns once clients write to its successor. */
     private SandboxServer failAndAwaitSuccessor(DurabilityFixture fixture, SandboxServer primary, int failure) {
         boolean isKilled = failure % 2 == 1;
-        // A failover is refused if a replica may have restarted after the primary's last probe, and uptime is coarse.
-        fixture.awaitAsserted(
-                "no server has just restarted",
-                () -> assertThat(servers)
-                        .map(server -> server.queryColumn("SHOW GLOBAL STATUS LIKE 'Uptime'", "Value")
-                                .orElseThrow())
-                        .allMatch(seconds -> Long.parseLong(seconds) > 5));
         fixture.awaitReadyForFailover();
         fixture.awaitMoreRows();
         long failedAt = System.nanoTime();

@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.readiness;
 
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.Annotations;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -25,6 +26,12 @@ final class SimulatedFailure {
 
     /** Longer than any realistic confirmation window. */
     private static final Duration FAILURE_AGE = Duration.ofDays(30);
+
+    /**
+     * A failover of a lossless cluster is refused if a replica may have started after the primary's last probe. It
+     * probes the replicas again, and a start time computed from the rounded uptime can then be this much later.
+     */
+    private static final Duration START_TIME_ERROR = Duration.ofSeconds(4);
 
     private static final int FAILED_ATTEMPTS = 1_000_000;
 
@@ -52,12 +59,16 @@ final class SimulatedFailure {
 
     private static Observation failedObservation(Member member, Instant now) {
         Observation observation = member.observation();
+        Duration margin =
+                Acknowledgers.of(member).filter(Acknowledgers::isGuaranteed).isPresent()
+                        ? START_TIME_ERROR
+                        : Duration.ZERO;
         return new Observation(
                 observation.key(),
                 observation.instance(),
                 Optional.of(now),
                 Optional.of(now),
-                observation.lastSeen(),
+                observation.lastSeen().map(probedAt -> probedAt.minus(margin)),
                 false,
                 Optional.of(REFUSED),
                 Optional.of(now.minus(FAILURE_AGE)),
