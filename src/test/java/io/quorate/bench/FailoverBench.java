@@ -55,6 +55,11 @@ public final class FailoverBench implements Callable<Integer> {
     @Option(names = "--writes", description = "Seconds of begin-downtime load on three new nodes; 0 skips the load.")
     int writeSeconds = 10;
 
+    @Option(
+            names = "--unreachable",
+            description = "After each SIGSTOP, also drop the primary's packets. Needs root and nft.")
+    boolean dropsPackets;
+
     @Option(names = "--lossless", description = "Set Durability to lossless, so that Quorate manages semi-sync.")
     boolean isLossless;
 
@@ -124,6 +129,14 @@ public final class FailoverBench implements Callable<Integer> {
             if (includesHungPrimary) {
                 recordResult(
                         nodeCount + "-node SIGSTOP", installation, cluster.failPrimary(SandboxServer::pause, nodes));
+            }
+            if (includesHungPrimary && dropsPackets) {
+                try (PacketFilter filter = new PacketFilter()) {
+                    recordResult(
+                            nodeCount + "-node unreachable",
+                            installation,
+                            cluster.failPrimary(filter::dropBriefly, nodes));
+                }
             }
         }
     }
