@@ -21,6 +21,11 @@ public record ForcedReconnect(
         CONNECTED,
         /** The replica could not reach its source. */
         FAILED,
+        /**
+         * While its I/O thread stopped, a MariaDB semi-sync replica tried to log in to its source and timed out. The
+         * thread stays stopped for a moment, so that a failover need not wait for a second attempt to time out.
+         */
+        TIMED_OUT_WHILE_STOPPING,
         /** Not attempted, or failed for a reason that says nothing about the source. */
         INCONCLUSIVE
     }

@@ -89,6 +89,10 @@ public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
                 .isPresent()) {
             return Optional.of(ReplicaEvidence.STALE);
         }
+        if (replica.instance().map(IoState::of).equals(Optional.of(IoState.STOPPED))
+                && failure.isConfirmedBy(replica.key(), ForcedReconnect.Result.TIMED_OUT_WHILE_STOPPING)) {
+            return Optional.of(ReplicaEvidence.CANNOT_CONNECT);
+        }
         return replica.instance()
                 .flatMap(Instance::channel)
                 .filter(channel ->

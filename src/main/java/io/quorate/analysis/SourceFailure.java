@@ -116,18 +116,30 @@ final class SourceFailure {
                 .minus(settings.reconnectTimeout());
     }
 
+    /** Whether the replica's last forced reconnect had this result, and began late enough to confirm this failure. */
+    boolean isConfirmedBy(InstanceKey replica, ForcedReconnect.Result result) {
+        return hasReconnectSince(replica, result, earliestAttemptAfterStall());
+    }
+
+    private Instant earliestAttemptAfterStall() {
+        return later(lastAlive, lastAlive.plus(stallDelay).minus(settings.reconnectTimeout()));
+    }
+
+    private boolean hasReconnectSince(InstanceKey replica, ForcedReconnect.Result result, Instant earliestStart) {
+        return memory.sourceHistory()
+                .reconnectOf(replica)
+                .filter(attempt ->
+                        attempt.result() == result && !attempt.startedAt().isBefore(earliestStart))
+                .isPresent();
+    }
+
     /** Whether the channel's connection error comes from an attempt that confirms this failure. */
     boolean isConfirmedBy(InstanceKey replica, ReplicationChannel channel) {
         // A connection attempt that failed early in a stall does not show that the stall continued, so only late
         // attempts count. The exception is a stopped I/O thread, which makes no further attempts.
-        Instant earliestConfirmingAttempt = channel.ioThread() == ThreadState.STOPPED
-                ? lastAlive
-                : later(lastAlive, lastAlive.plus(stallDelay).minus(settings.reconnectTimeout()));
-        if (memory.sourceHistory()
-                .reconnectOf(replica)
-                .filter(attempt -> attempt.result() == ForcedReconnect.Result.FAILED
-                        && !attempt.startedAt().isBefore(earliestConfirmingAttempt))
-                .isPresent()) {
+        Instant earliestConfirmingAttempt =
+                channel.ioThread() == ThreadState.STOPPED ? lastAlive : earliestAttemptAfterStall();
+        if (hasReconnectSince(replica, ForcedReconnect.Result.FAILED, earliestConfirmingAttempt)) {
             return true;
         }
         boolean isRefused = source.failure()

@@ -124,7 +124,9 @@ public record StallPolicy(Kind kind, Duration delay) {
                 || primarySemiSync.sourceTimeout().compareTo(MIN_SAFE_SEMI_SYNC_TIMEOUT) < 0) {
             return Kind.MAY_FALL_BACK;
         }
-        return uncontrolledReplicaCount(primarySemiSync, topology.replicasOf(primary), canBeStopped)
+        Acknowledgers record =
+                topology.member(primary).flatMap(Acknowledgers::of).orElse(Acknowledgers.NONE);
+        return uncontrolledReplicaCount(primarySemiSync, record, topology.replicasOf(primary), canBeStopped)
                         < primarySemiSync.waitForReplicas()
                 ? Kind.CANNOT_ACKNOWLEDGE
                 : Kind.UNCONTROLLED_REPLICAS;
@@ -135,22 +137,30 @@ public record StallPolicy(Kind kind, Duration delay) {
      * be stopped, plus semi-sync clients of the primary that Quorate does not monitor.
      */
     private static long uncontrolledReplicaCount(
-            SemiSync primarySemiSync, List<Member> replicas, Predicate<Member> canBeStopped) {
+            SemiSync primarySemiSync, Acknowledgers record, List<Member> replicas, Predicate<Member> canBeStopped) {
         List<Member> semiSyncReplicas = replicas.stream()
                 .filter(replica ->
                         semiSync(replica).replicaEnabled() || semiSync(replica).replicaActive())
                 .toList();
         // Count distinct server IDs, because one server may be monitored under two names.
         long knownClients = semiSyncReplicas.stream()
+                .filter(replica -> wasClient(replica, record))
                 .flatMap(replica -> replica.instance().stream())
-                .filter(replica -> replica.channel()
-                        .filter(channel -> channel.ioThread() != ThreadState.STOPPED)
-                        .isPresent())
                 .map(Instance::serverId)
                 .distinct()
                 .count();
         return semiSyncReplicas.stream().filter(canBeStopped.negate()).count()
                 + Math.max(0, primarySemiSync.sourceClients() - knownClients);
+    }
+
+    /** A stopped replica was a client at the primary's last probe only if a forced reconnect has stopped it since. */
+    private static boolean wasClient(Member replica, Acknowledgers record) {
+        boolean isReconnecting = record.servers().contains(replica.key())
+                && replica.annotations().tags().containsKey(ForcedReconnect.TAG);
+        return replica.instance()
+                .flatMap(Instance::channel)
+                .filter(channel -> isReconnecting || channel.ioThread() != ThreadState.STOPPED)
+                .isPresent();
     }
 
     private static SemiSync semiSync(Member member) {

@@ -37,6 +37,9 @@ public interface ServerGateway extends AutoCloseable {
     /** The value to which a forced reconnect lowers {@code replica_net_timeout}. */
     int RECONNECT_TIMEOUT_SECONDS = 1;
 
+    /** The value that {@link #limitSemiSyncStopWait} sets. */
+    Duration SEMI_SYNC_STOP_WAIT = Duration.ofSeconds(1);
+
     /** The address that this gateway connects to. */
     InstanceKey key();
 
@@ -178,8 +181,8 @@ public interface ServerGateway extends AutoCloseable {
     void loadSemiSyncPlugins() throws ServerException;
 
     /**
-     * Limits to one second how long a semi-sync replica waits for a hung source when its I/O thread stops. Only MariaDB
-     * has such a wait: it connects to the source to end its binlog dump thread.
+     * Limits to {@link #SEMI_SYNC_STOP_WAIT} how long a semi-sync replica waits for a hung source when its I/O thread
+     * stops. Only MariaDB has such a wait: it connects to the source to end its binlog dump thread.
      */
     default void limitSemiSyncStopWait() throws ServerException {}
 

@@ -21,6 +21,9 @@ public final class ForcedReconnects {
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
+    /** The time for a failover to start. Commits wait meanwhile if the source resumes, so it is short. */
+    private static final Duration FAILOVER_START_TIME = Duration.ofMillis(500);
+
     /** @param retryAt {@link Instant#MAX} while an attempt is running */
     private record Entry(ReplicaReconnect reconnect, Consumer<ForcedReconnect> onEnded, Instant retryAt) {
         Entry withRetryAt(Instant time) {
@@ -106,12 +109,16 @@ public final class ForcedReconnects {
 
     private void attempt(InstanceKey replica, Entry entry, Instant startedAt) {
         ForcedReconnect.Result result = ForcedReconnect.Result.INCONCLUSIVE;
+        services.activity().beginReconnect(replica);
         try {
             result = entry.reconnect().run();
         } finally {
+            services.activity().endReconnect(replica);
             Instant endedAt = services.tasks().instant();
             if (entry.reconnect().isUnfinished()) {
-                unfinishedReconnects.put(replica, entry.withRetryAt(endedAt.plus(RETRY_DELAY)));
+                Duration delay =
+                        result == ForcedReconnect.Result.TIMED_OUT_WHILE_STOPPING ? FAILOVER_START_TIME : RETRY_DELAY;
+                unfinishedReconnects.put(replica, entry.withRetryAt(endedAt.plus(delay)));
             } else {
                 unfinishedReconnects.remove(replica);
             }

@@ -4,6 +4,8 @@ import io.quorate.analysis.ForcedReconnect;
 import io.quorate.analysis.IoThreadStopReason;
 import io.quorate.concurrent.Tasks;
 import io.quorate.log.ReplicatedLog;
+import io.quorate.model.Acknowledgers;
+import io.quorate.model.Blockage;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
@@ -13,6 +15,7 @@ import io.quorate.mysql.ServerGateways;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.reconcile.plan.ReconnectIntent;
 import io.quorate.reconcile.plan.RepointRules;
+import io.quorate.reconcile.plan.ServerFacts;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.MetadataChange;
 import io.quorate.statemachine.RecoveryHistory;
@@ -34,6 +37,8 @@ final class ReplicaReconnect {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(ServerGateway.RECONNECT_TIMEOUT_SECONDS);
 
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration MAX_STOP_OVERHEAD = Duration.ofMillis(300);
 
     /** Whether a replica may be reconnected to its source. */
     enum Permission {
@@ -105,15 +110,21 @@ final class ReplicaReconnect {
 
     private ForcedReconnect.Result attempt() throws ServerException {
         replica.restoreNetTimeout();
-        Optional<ReplicationChannel> channelBefore = readChannel();
         Optional<ReconnectIntent> interruptedIntent = storedIntent();
+        // The other process's STOP REPLICA outlives that process. If it ends between these reads, the channel shows
+        // that.
+        boolean isStopPending = interruptedIntent.isPresent()
+                && !isUnfinished
+                && replica.clients().findBlockage(/* hasBacklog= */ true).equals(Optional.of(Blockage.STOP_PENDING));
+        Optional<ReplicationChannel> channelBefore = readChannel();
         if (interruptedIntent.isPresent() && !isUnfinished) {
             replica.restoreNetTimeout(
                     CONNECT_TIMEOUT.toSeconds(), interruptedIntent.get().netTimeoutSeconds());
             isUnfinished = interruptedIntent.get().source().equals(source())
                     && channelBefore
-                            .filter(currentChannel -> currentChannel.ioThread() == ThreadState.STOPPED
-                                    && currentChannel.sqlThread().isRunning())
+                            .filter(currentChannel ->
+                                    (isStopPending || currentChannel.ioThread() == ThreadState.STOPPED)
+                                            && currentChannel.sqlThread().isRunning())
                             .isPresent();
             if (!isUnfinished) {
                 return ForcedReconnect.Result.INCONCLUSIVE;
@@ -141,7 +152,13 @@ final class ReplicaReconnect {
         if (!isUnfinished && !log.leadership().isLeader()) {
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
+        boolean logsInWhileStopping = !isUnfinished && logsInWhileStopping(channelBefore.get());
+        long stopStartedAt = tasks.nanoTime();
         stopIoThread();
+        if (logsInWhileStopping && isLoginTimeout(Duration.ofNanos(tasks.nanoTime() - stopStartedAt))) {
+            LOG.info("{} got no answer from its source while its I/O thread stopped", replica.key());
+            return ForcedReconnect.Result.TIMED_OUT_WHILE_STOPPING;
+        }
         // Check again: stopping the thread can take a minute, in which a recovery may have started.
         if (permission.get() != Permission.GRANTED) {
             return ForcedReconnect.Result.INCONCLUSIVE;
@@ -163,6 +180,23 @@ final class ReplicaReconnect {
                         .map(channelAfter ->
                                 ForcedReconnect.resultOf(channelAfter, gateways.isHostNameUnresolved(source())))
                         .orElse(ForcedReconnect.Result.INCONCLUSIVE);
+    }
+
+    /** Whether this is a connected MariaDB replica that has {@link ServerGateway#limitSemiSyncStopWait} applied. */
+    private boolean logsInWhileStopping(ReplicationChannel currentChannel) {
+        return currentChannel.gtidMode() == ReplicationChannel.Positioning.MARIADB_GTID
+                && currentChannel.ioThread().isRunning()
+                && ServerFacts.tag(log.state(), source(), Acknowledgers.TAG)
+                        .flatMap(Acknowledgers::parse)
+                        .filter(record ->
+                                record.isGuaranteed() && record.servers().contains(replica.key()))
+                        .isPresent();
+    }
+
+    /** A stop takes milliseconds if the source answers. One that takes much longer than the timeout has another cause. */
+    private static boolean isLoginTimeout(Duration stopTime) {
+        Duration excess = stopTime.minus(ServerGateway.SEMI_SYNC_STOP_WAIT);
+        return !excess.isNegative() && excess.compareTo(MAX_STOP_OVERHEAD) < 0;
     }
 
     private boolean isRepointPending() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.analysis.ForcedReconnect;
 import io.quorate.concurrent.Tasks;
 import io.quorate.concurrent.ThreadTasks;
+import io.quorate.model.Blockage;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -59,6 +60,18 @@ class ReplicaReconnectTest {
         assertThat(replica.isIoThreadRunning()).isTrue();
         assertThat(replica.calls()).contains("restoreNetTimeout 47");
         assertThat(ReconnectIntent.of(log.state(), DB2)).isEmpty();
+    }
+
+    @Test
+    void anotherProcessStartsTheThreadAfterAStopThatIsStillPending() {
+        replica.failOn("stop", ProbeFailure.Kind.TIMEOUT);
+        reconnect.run();
+        replica.stopFailing("stop");
+        replica.blockSqlThread(Blockage.STOP_PENDING);
+
+        newReconnect().run();
+
+        assertThat(replica.calls()).contains("start IO");
     }
 
     @Test

@@ -36,8 +36,10 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Failovers and takeovers of clusters with a managed durability. */
 class LosslessFailoverTest {
@@ -338,9 +340,70 @@ class LosslessFailoverTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"HANG", "ISOLATE", "POWER_OFF"})
-    void anUnresponsivePrimaryIsReplacedWithoutTheStallWait(Outage outage) {
+    @ValueSource(ints = {0, 1, 2, 3, 4})
+    void aClusterThatIsReadyAfterAReplicaRestartFailsOver(int secondsIntoPollInterval) {
         Simulation.run(sim -> {
+            startLossless(sim, "db2", "db3");
+            sim.server("db2").setRelayLogRecovery(true);
+            sim.sleep(Duration.ofSeconds(secondsIntoPollInterval));
+            sim.faults().kill("db2");
+            sim.faults().endOutage("db2");
+            sim.await(
+                    "semi-sync on the restarted replica",
+                    () -> acknowledging(sim).contains("db2"));
+            sim.sleep(Duration.ofMillis(100));
+            sim.await("readiness", () -> sim.readiness("db1").state() == Readiness.State.READY);
+
+            sim.server("db2").understateUptime(Duration.ofSeconds(2));
+            sim.faults().kill("db1");
+
+            assertThat(isSuccessful(sim.awaitRecovery())).isTrue();
+        });
+    }
+
+    @Test
+    void mariaDbReplicasResumeIfThePrimaryReturnsBeforeTheFailover() {
+        Simulation.run(sim -> {
+            sim.setFlavor(Flavor.MARIADB);
+            sim.hooks().set(HookPoint.PRE_FAILOVER, Duration.ofMillis(500), values -> true);
+            LosslessChecks checks = startLossless(sim, "db2", "db3");
+            sim.faults().beginOutage("db1", Outage.HANG);
+            sim.await("the recovery", () -> !sim.recoveries().isEmpty());
+
+            sim.faults().endOutage("db1");
+
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            sim.sleep(Duration.ofSeconds(3));
+            assertThat(acknowledging(sim)).containsExactly("db2", "db3");
+            assertThat(write(sim, "db1").wasAcknowledgedByReplicas()).isTrue();
+            checks.check();
+        });
+    }
+
+    @Test
+    void aMariaDbPrimaryThatOnlyQuorateCannotReachIsKept() {
+        Simulation.run(sim -> {
+            sim.setFlavor(Flavor.MARIADB);
+            sim.configure(DurabilityKeys.DURABILITY, "lossless");
+            sim.addCluster("db1", "db2", "db3");
+            sim.start();
+            sim.await("the guarantee", () -> record(sim, "db1").isGuaranteed());
+            sim.sleep(SEVERAL_PROBES);
+
+            sim.faults().beginOutage("db1", Outage.CUT_FROM_NODES);
+            sim.sleep(Duration.ofMinutes(1));
+
+            assertThat(sim.recoveries()).isEmpty();
+            assertThat(acknowledging(sim)).containsExactly("db2", "db3");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL,HANG", "MYSQL,ISOLATE", "MYSQL,POWER_OFF", "MARIADB,HANG", "MARIADB,ISOLATE", "MARIADB,POWER_OFF"
+    })
+    void anUnresponsivePrimaryIsReplacedWithoutTheStallWait(Flavor flavor, Outage outage) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
             LosslessChecks checks = startLossless(sim, "db2", "db3");
             sim.setPromotionRule("db2", PromotionRule.PREFER);
 

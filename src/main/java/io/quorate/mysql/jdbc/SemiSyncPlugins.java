@@ -1,5 +1,6 @@
 package io.quorate.mysql.jdbc;
 
+import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.probe.ServerProfile;
 import io.quorate.mysql.sql.Session;
 import java.sql.SQLException;
@@ -40,7 +41,8 @@ final class SemiSyncPlugins {
     /** The variable counts whole seconds. Its default is 5. */
     static void limitStopWait(Session session, ServerProfile profile) throws SQLException {
         if (profile.version().isMariaDb() && profile.version().isAtLeast(10, 3, 3)) {
-            session.query("SET GLOBAL rpl_semi_sync_slave_kill_conn_timeout = 1");
+            session.query("SET GLOBAL rpl_semi_sync_slave_kill_conn_timeout = "
+                    + ServerGateway.SEMI_SYNC_STOP_WAIT.toSeconds());
         }
     }
 

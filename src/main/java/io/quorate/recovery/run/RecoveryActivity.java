@@ -15,6 +15,7 @@ import java.util.function.BiConsumer;
 public final class RecoveryActivity {
 
     private final Set<InstanceKey> movingReplicas = ConcurrentHashMap.newKeySet();
+    private final Set<InstanceKey> reconnectingReplicas = ConcurrentHashMap.newKeySet();
     private final Map<String, PromotionPoint> promotionPoints = new ConcurrentHashMap<>();
     private final FenceAttempts fences = new FenceAttempts();
     private final BiConsumer<String, Duration> phaseDurationListener;
@@ -46,6 +47,20 @@ public final class RecoveryActivity {
 
     public boolean isMoving(InstanceKey replica) {
         return movingReplicas.contains(replica);
+    }
+
+    /** Call before checking that no recovery runs. A recovery that starts after that check then sees the mark. */
+    public void beginReconnect(InstanceKey replica) {
+        reconnectingReplicas.add(replica);
+    }
+
+    public void endReconnect(InstanceKey replica) {
+        reconnectingReplicas.remove(replica);
+    }
+
+    /** Whether a forced reconnect may be about to start the replica's I/O thread. */
+    public boolean isReconnecting(InstanceKey replica) {
+        return reconnectingReplicas.contains(replica);
     }
 
     /**

@@ -21,7 +21,9 @@ final class Receiver {
         CONNECTING,
         /** Sleeps between two connection attempts. */
         SLEEPING,
-        CONNECTED
+        CONNECTED,
+        /** Was asked to stop and receives nothing more, but is still shown as running. */
+        DISCONNECTING
     }
 
     private final SimServer server;
@@ -66,7 +68,7 @@ final class Receiver {
         return switch (phase) {
             case STOPPED -> ThreadState.STOPPED;
             case CONNECTING, SLEEPING -> ThreadState.CONNECTING;
-            case CONNECTED -> ThreadState.RUNNING;
+            case CONNECTED, DISCONNECTING -> ThreadState.RUNNING;
         };
     }
 
@@ -91,10 +93,19 @@ final class Receiver {
             if (!server.isMariaDb()) {
                 scheduleUnlessPhaseChanges(MYSQL_STOP_DELAY_NANOS, () -> enterPhase(Phase.STOPPED));
             }
+        } else if (phase == Phase.CONNECTED && server.isMariaDb() && isSemiSyncActive && isSourceSilent()) {
+            // MariaDB connects to the source once more, to end its binlog dump thread.
+            enterPhase(Phase.DISCONNECTING);
+            scheduleUnlessPhaseChanges(server.semiSyncStopWait.toNanos(), () -> stop(callback));
         } else {
             enterPhase(Phase.STOPPED);
             callback.run();
         }
+    }
+
+    private boolean isSourceSilent() {
+        return source().filter(source -> !canReach(source) || !source.hasPower() || source.isHung())
+                .isPresent();
     }
 
     void crash() {

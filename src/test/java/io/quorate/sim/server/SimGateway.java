@@ -283,6 +283,16 @@ public final class SimGateway implements ServerGateway {
     }
 
     @Override
+    public void limitSemiSyncStopWait() throws ServerException {
+        if (connection.read(SimServer::isMariaDb)) {
+            connection.change(
+                    Statement.Kind.SET_SEMI_SYNC,
+                    "SET GLOBAL rpl_semi_sync_slave_kill_conn_timeout = 1",
+                    server -> server.semiSyncStopWait = SEMI_SYNC_STOP_WAIT);
+        }
+    }
+
+    @Override
     public void configureSemiSync(SemiSyncSettings settings) throws ServerException {
         connection.change(
                 Statement.Kind.SET_SEMI_SYNC, "SET GLOBAL rpl_semi_sync_source_* = " + settings.toTag(), server -> {

@@ -32,6 +32,8 @@ public final class SimServer {
 
     static final String REPLICATION_USER = "repl";
 
+    private static final Duration DEFAULT_SEMI_SYNC_STOP_WAIT = Duration.ofSeconds(5);
+
     private enum Status {
         UP,
         HUNG,
@@ -65,6 +67,9 @@ public final class SimServer {
     long startedAt;
     /** {@code replica_net_timeout} in seconds. */
     long netTimeout = 60;
+
+    /** MariaDB's {@code rpl_semi_sync_slave_kill_conn_timeout}. */
+    Duration semiSyncStopWait = DEFAULT_SEMI_SYNC_STOP_WAIT;
 
     boolean isNetTimeoutSetByQuorate;
     boolean isGtidStrict = true;
@@ -213,6 +218,11 @@ public final class SimServer {
         network.eventQueue.applyChange(() -> channel.applier.delay = delay);
     }
 
+    /** Later probes read a lower uptime, as they can on a real server because the value is rounded twice. */
+    public void understateUptime(Duration error) {
+        network.eventQueue.applyChange(() -> startedAt += error.toNanos());
+    }
+
     /** Sets {@code replica_net_timeout} for the next connection, and the heartbeat period to half of it. */
     public void setNetTimeout(Duration timeout) {
         network.eventQueue.applyChange(() -> {
@@ -358,6 +368,7 @@ public final class SimServer {
             startedAt = now();
             storage.binlog.rotate();
             netTimeout = configuredNetTimeout;
+            semiSyncStopWait = DEFAULT_SEMI_SYNC_STOP_WAIT;
             isNetTimeoutSetByQuorate = false;
             commits.isReadOnly = !writable;
             commits.isSuperReadOnly = !writable && !isMariaDb();

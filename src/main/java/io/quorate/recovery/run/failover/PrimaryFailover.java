@@ -125,6 +125,7 @@ public final class PrimaryFailover implements Procedure {
         awaitIntent();
         stopWritesOnLivePrimary();
         releaseSemiSyncWaits();
+        AcknowledgerRecheck.awaitReconnects(context, state.failure);
 
         Candidate candidate;
         do {
