@@ -65,36 +65,30 @@ public final class PublishingKeys {
             AREA.text("EtcdKeyFile").from(Origin.QUORATE).requiresRestart().doc("Client private key for etcd (PEM).");
     public static final Key<String> PROXYSQL_ADMIN_ADDRESS = AREA.text("ProxySQLAdminAddress")
             .from(Origin.PROXYSQL)
-            .unsupported(Status.Unsupported.PROXYSQL)
-            .doc("Host of the ProxySQL administration interface; empty = none.");
+            .doc("Host of the admin interface of a [ProxySQL](recovery/proxysql.md) that serves the only monitored"
+ + " cluster; empty = none. For several proxies or clusters, use `Proxies`.");
     public static final Key<Integer> PROXYSQL_ADMIN_PORT = AREA.port("ProxySQLAdminPort", 6032)
             .from(Origin.PROXYSQL)
-            .unsupported(Status.Unsupported.PROXYSQL)
             .doc("ProxySQL admin port.");
     public static final Key<String> PROXYSQL_ADMIN_USER = AREA.text("ProxySQLAdminUser", "admin")
             .from(Origin.PROXYSQL)
-            .unsupported(Status.Unsupported.PROXYSQL)
             .doc("ProxySQL admin user.");
     public static final Key<Secret> PROXYSQL_ADMIN_PASSWORD = AREA.secret("ProxySQLAdminPassword")
             .from(Origin.PROXYSQL)
-            .unsupported(Status.Unsupported.PROXYSQL)
             .doc("ProxySQL admin password.");
     public static final Key<Boolean> PROXYSQL_ADMIN_USE_TLS = AREA.flag("ProxySQLAdminUseTLS", false)
             .from(Origin.PROXYSQL)
-            .unsupported(Status.Unsupported.PROXYSQL)
-            .doc("Use TLS to ProxySQL.");
+            .doc("Use TLS to ProxySQL. Its certificate is verified against the JDK's trust store.");
     public static final Key<Integer> PROXYSQL_WRITER_HOSTGROUP = AREA.nonNegativeInteger("ProxySQLWriterHostgroup", 0)
             .from(Origin.PROXYSQL)
-            .unsupported(Status.Unsupported.PROXYSQL)
             .doc("Host group of the primary; 0 = do not update ProxySQL.");
     public static final Key<Integer> PROXYSQL_READER_HOSTGROUP = AREA.nonNegativeInteger("ProxySQLReaderHostgroup", 0)
             .from(Origin.PROXYSQL)
-            .unsupported(Status.Unsupported.PROXYSQL)
             .doc("Host group of the replicas; 0 = none.");
     public static final Key<String> PROXYSQL_PRE_FAILOVER_ACTION = AREA.choice(
                     "ProxySQLPreFailoverAction", "offline_soft", "offline_soft", "weight_zero", "none")
             .from(Origin.PROXYSQL)
-            .unsupported(Status.Unsupported.PROXYSQL)
+            .noEffect("The old primary is always set `OFFLINE_HARD` in the writer hostgroup.")
             .doc("What is done to the old primary in ProxySQL before a recovery.");
 
     private PublishingKeys() {}

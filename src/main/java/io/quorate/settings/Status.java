@@ -11,8 +11,6 @@ public sealed interface Status {
         static final Unsupported AGENTS =
                 new Unsupported("Quorate does not use orchestrator-agent; rebuild servers with the clone plugin.");
         static final Unsupported POSTGRESQL = new Unsupported("Quorate monitors only MySQL and MariaDB.");
-        static final Unsupported PROXYSQL =
-                new Unsupported("Quorate does not update ProxySQL; use `mysql_replication_hostgroups` or a hook.");
     }
 
     /** Accepted so that old files keep working, but will never have an effect. {@code reason} is a full sentence. */

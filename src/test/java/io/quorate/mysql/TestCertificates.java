@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 
 /** A certificate authority and its certificates, generated in a folder by {@code openssl}. */
-record TestCertificates(Path folder, String authority) {
+public record TestCertificates(Path folder, String authority) {
 
-    static TestCertificates create(Path folder, String authority) throws IOException, InterruptedException {
+    public static TestCertificates create(Path folder, String authority) throws IOException, InterruptedException {
         Files.createDirectories(folder);
         TestCertificates certificates = new TestCertificates(folder, authority);
         certificates.runOpenssl(List.of(
@@ -35,7 +35,7 @@ record TestCertificates(Path folder, String authority) {
      * Creates {@code name.pem} and the PKCS#8 key {@code name-key.pem} for a subject alternative name such as
      * {@code IP:127.0.0.1}.
      */
-    TestCertificates issueCertificate(String name, String alternativeName) throws IOException, InterruptedException {
+    public TestCertificates issueCertificate(String name, String alternativeName) throws IOException, InterruptedException {
         Path extensions = Files.writeString(folder.resolve(name + ".ext"), "subjectAltName=" + alternativeName + "\n");
         runOpenssl(List.of(
                 "req",
@@ -79,7 +79,7 @@ record TestCertificates(Path folder, String authority) {
         return folder.resolve(name + "-key1.pem");
     }
 
-    Path path(String file) {
+    public Path path(String file) {
         return folder.resolve(file);
     }
 
