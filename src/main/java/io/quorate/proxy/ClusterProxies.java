@@ -1,11 +1,10 @@
 package io.quorate.proxy;
 
 import io.quorate.model.InstanceKey;
-import io.quorate.model.proxies.ProxyStatus;
 import java.time.Duration;
 import java.util.List;
 
-/** The proxies of all clusters, as jobs and the API use them. Thread-safe. */
+/** The proxies of all clusters, as jobs use them. Thread-safe. */
 public interface ClusterProxies {
 
     /**
@@ -33,7 +32,4 @@ public interface ClusterProxies {
 
     /** The configured addresses at which applications reach the primary of the server's cluster. Does not block. */
     List<InstanceKey> writerAddresses(InstanceKey member);
-
-    /** The latest check of every proxy, by cluster alias and then by name. Does not block. */
-    List<ProxyStatus> statuses();
 }

@@ -37,6 +37,7 @@ public final class LiveReadModel implements ReadModel, ViewPublisher {
     private final CopyOnWriteArrayList<Consumer<FleetEvent>> listeners = new CopyOnWriteArrayList<>();
     private final HistoryEvents historyEvents;
     private final LagHistory lagHistory = new LagHistory();
+    private final ProxyStatuses proxies = new ProxyStatuses();
 
     /** Guarded by {@code this}. Maps a cluster name to its update, or to empty if the cluster was withdrawn. */
     private final Map<String, Optional<Update>> pendingUpdates = new LinkedHashMap<>();
@@ -66,6 +67,11 @@ public final class LiveReadModel implements ReadModel, ViewPublisher {
         this.historyEvents = new HistoryEvents(log.state(), this::emit);
         log.onApplied(historyEvents::onStateApplied);
         log.onLeadership(leadership -> emit(new FleetEvent.LeadershipChanged(leadership)));
+    }
+
+    @Override
+    public ProxyStatuses proxies() {
+        return proxies;
     }
 
     @Override

@@ -31,6 +31,8 @@ public interface ReadModel {
 
     LagHistory lagHistory();
 
+    ProxyStatuses proxies();
+
     /**
      * Calls the listener for each later event, on the thread that causes the event. The listener must be quick and must
      * not throw.
