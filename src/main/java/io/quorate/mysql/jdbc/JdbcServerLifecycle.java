@@ -34,7 +34,7 @@ final class JdbcServerLifecycle implements ServerLifecycle {
             List<List<Row>> results = session.queryAll(List.of(NOW, "SHOW GLOBAL STATUS LIKE 'Uptime'", NOW));
             long now = number(results.get(0), "now");
             if (now == number(results.get(2), "now")) {
-                return now - number(results.get(1), "Value");
+                return now - number(results.get(1), "value");
             }
         }
         throw new SQLException("the server answers too slowly to tell its start time");
@@ -64,7 +64,7 @@ final class JdbcServerLifecycle implements ServerLifecycle {
     @Override
     public boolean isLoadingBufferPool() throws ServerException {
         return calls.call(session -> session.query("SHOW GLOBAL STATUS LIKE 'Innodb_buffer_pool_load_status'").stream()
-                .map(row -> row.textOrEmpty("Value"))
+                .map(row -> row.textOrEmpty("value"))
                 .anyMatch(status -> status.startsWith("Loading buffer pool") || status.startsWith("Loaded ")));
     }
 }
