@@ -232,8 +232,8 @@ class ConfigurationLoaderTest {
                  "ServeAgentsHttp": true, "ProxySQLAdminAddress": "proxy"}""");
         assertThat(result.warnings())
                 .extracting(finding -> finding.key().orElse(""))
-                .contains("PostgreSQLTopologyUser", "ServeAgentsHttp", "ProxySQLAdminAddress")
-                .doesNotContain("TLSCacheTTLFactor", "AgentPollMinutes");
+                .contains("PostgreSQLTopologyUser", "ServeAgentsHttp")
+                .doesNotContain("TLSCacheTTLFactor", "AgentPollMinutes", "ProxySQLAdminAddress");
     }
 
     @Test
