@@ -89,6 +89,11 @@ public final class QuorateClient {
         return new Recoveries(this);
     }
 
+    /** Scheduled takeovers, rolling restarts, evacuations and drills. */
+    public Jobs jobs() {
+        return new Jobs(this);
+    }
+
     /** Per-cluster overrides of the configuration. */
     public Policies policies() {
         return new Policies(this);

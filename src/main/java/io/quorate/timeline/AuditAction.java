@@ -29,6 +29,11 @@ enum AuditAction {
     RELEASE_FENCE("release the fence", "release-fence", "DELETE v2/instances/fence"),
     RUN_OPERATION("run an operation", "POST v2/operations"),
 
+    START_JOB("start a job", "POST v2/jobs"),
+    PAUSE_JOB("pause a job", "POST v2/jobs/pause"),
+    RESUME_JOB("resume a job", "POST v2/jobs/resume"),
+    CANCEL_JOB("cancel a job", "POST v2/jobs/cancel"),
+
     DISCOVER("discover the server", "discover", "async-discover", "POST v2/instances"),
     REFRESH("probe the server", "refresh", "POST v2/instances/refresh"),
     FORGET("forget the server", "forget", "DELETE v2/instances"),
@@ -82,6 +87,11 @@ enum AuditAction {
 
     static Optional<AuditAction> ofAuditType(String type) {
         return Optional.ofNullable(BY_AUDIT_TYPE.get(type));
+    }
+
+    /** Whether the message of a successful request is already a sentence. */
+    boolean hasOwnSentence() {
+        return this == APPLY_FILE || this == START_JOB || this == PAUSE_JOB || this == RESUME_JOB || this == CANCEL_JOB;
     }
 
     /** Completes the words "failed to". */

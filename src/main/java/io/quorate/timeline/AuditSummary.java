@@ -84,7 +84,7 @@ final class AuditSummary {
         if (request.isFailure()) {
             return failure(phrase, request.message());
         }
-        if (action == AuditAction.APPLY_FILE) {
+        if (action.hasOwnSentence()) {
             return request.message();
         }
         if (request.argument("count").equals(Optional.of("0"))) {

@@ -26,6 +26,7 @@ import io.quorate.service.Failures;
 import io.quorate.service.Requester;
 import io.quorate.service.Services;
 import io.quorate.statemachine.ClusterChange;
+import io.quorate.statemachine.JobChange;
 import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.util.Comparator;
@@ -86,6 +87,7 @@ class RolesOnEveryRouteTest {
             Map.entry("POST:recoveries", "{'instance':'$FIRST','candidate':'$SECOND'}"),
             Map.entry("POST:clusters/takeover", "{'target':'$SECOND'}"),
             Map.entry("POST:clusters/failover", "{'target':'$SECOND'}"),
+            Map.entry("POST:jobs", "{'kind':'takeover','clusters':['$FIRST','$SECOND']}"),
             Map.entry("POST:operations", "{'operation':'relocate','instance':'$FIRST','target':'$SECOND'}"));
 
     /** The hosts that a request names, and the number of the first host's recovery and maintenance lock. */
@@ -111,6 +113,7 @@ class RolesOnEveryRouteTest {
                     primary.toString(), "c" + target.number(), alias, new TreeSet<>()));
             node.log.propose(new MetadataChange.PutTag(primary, "t" + target.number(), "v"));
             node.log.propose(new MetadataChange.BeginMaintenance(primary, "o", "r", TestNode.NOW, Optional.empty()));
+            node.log.propose(new JobChange.CreateJob(SampleJobs.takeover("c" + target.number(), alias, primary)));
         }
     }
 

@@ -39,6 +39,7 @@ import io.quorate.readmodel.SampleServers;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.failover.FailoverRanking;
 import io.quorate.service.port.DiscoveryCommands;
+import io.quorate.service.port.JobCommands;
 import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.OperationCommands;
 import io.quorate.service.port.Ports;
@@ -304,6 +305,12 @@ public final class TestNode implements AutoCloseable {
         @Override
         public ReadinessQueries readinessQueries() {
             return readinessQueries;
+        }
+
+        /** Plans one takeover on each selected cluster. */
+        @Override
+        public JobCommands jobs() {
+            return request -> CompletableFuture.completedFuture(SampleJobs.preview(request));
         }
 
         @Override

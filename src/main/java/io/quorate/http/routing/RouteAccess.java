@@ -35,7 +35,7 @@ public enum RouteAccess {
             PUT:instances/tags DELETE:instances/tags DELETE:tags DELETE:instances DELETE:clusters DELETE:instances/fence
             PUT:recoveries/acknowledgement POST:acknowledgements POST:recoveries POST:clusters/takeover
             POST:clusters/failover POST:operations PUT:clusters/policy PATCH:clusters/policy DELETE:clusters/policy
-            POST:declaration
+            POST:declaration POST:jobs POST:jobs/pause POST:jobs/resume POST:jobs/cancel
             """),
 
     /** Queries a database, and needs the role operator on the cluster of each server that the request names. */

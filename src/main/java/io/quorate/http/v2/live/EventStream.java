@@ -46,13 +46,13 @@ public final class EventStream implements FleetEvent.Listener {
     /** The first event. It sets the reconnection delay and makes proxies flush the headers. */
     private static final ByteString GREETING = ByteString.fromString("retry: 1000\nevent: hello\ndata: {}\n\n");
 
-    private static final int FINDINGS_INTERVAL_SECONDS = 1;
+    private static final int CHECK_INTERVAL_SECONDS = 1;
 
     private static final Logger LOG = LoggerFactory.getLogger(EventStream.class);
 
     private volatile HttpSettings settings;
     private final Executor delayedExecutor;
-    private final AtomicBoolean isWatchingFindings = new AtomicBoolean();
+    private final AtomicBoolean isWatching = new AtomicBoolean();
     private final Ports ports;
     private final EventBuffers buffers;
     private final Set<EventBuffers.Client> clients = ConcurrentHashMap.newKeySet();
@@ -64,7 +64,7 @@ public final class EventStream implements FleetEvent.Listener {
 
     public EventStream(HttpSettings settings, Ports ports, Executor executor) {
         this.buffers = new EventBuffers(BUFFER_BYTES, executor);
-        this.delayedExecutor = CompletableFuture.delayedExecutor(FINDINGS_INTERVAL_SECONDS, TimeUnit.SECONDS, executor);
+        this.delayedExecutor = CompletableFuture.delayedExecutor(CHECK_INTERVAL_SECONDS, TimeUnit.SECONDS, executor);
         this.settings = settings;
         this.ports = ports;
     }
@@ -97,31 +97,34 @@ public final class EventStream implements FleetEvent.Listener {
 
     private void addClient(EventBuffers.Client client) {
         clients.add(client);
-        watchFindingsIfNeeded();
+        watchIfNeeded();
     }
 
-    private void watchFindingsIfNeeded() {
-        if (!clients.isEmpty() && isWatchingFindings.compareAndSet(false, true)) {
-            FindingsWatcher watcher = new FindingsWatcher(
+    private void watchIfNeeded() {
+        if (!clients.isEmpty() && isWatching.compareAndSet(false, true)) {
+            FindingsWatcher findings = new FindingsWatcher(
                     event -> send("findings", render(event)),
                     name -> ports.readModel().view().cluster(name).ifPresent(this::sendCluster));
-            delayedExecutor.execute(() -> checkFindings(watcher));
+            JobsWatcher jobs =
+                    new JobsWatcher(ports.log().state().jobRegistry().jobs(), job -> send("job", render(job)));
+            delayedExecutor.execute(() -> checkForChanges(findings, jobs));
         }
     }
 
     /** Repeats itself until the last client has left. */
-    private void checkFindings(FindingsWatcher watcher) {
+    private void checkForChanges(FindingsWatcher findings, JobsWatcher jobs) {
         if (clients.isEmpty()) {
-            isWatchingFindings.set(false);
-            watchFindingsIfNeeded();
+            isWatching.set(false);
+            watchIfNeeded();
             return;
         }
         try {
-            watcher.compareWith(ports.findings().report());
+            findings.compareWith(ports.findings().report());
+            jobs.compareWith(ports.log().state().jobRegistry().jobs());
         } catch (RuntimeException e) {
-            LOG.warn("Sending the findings failed with an internal error: {}", e.toString(), e);
+            LOG.warn("Sending the findings or jobs failed with an internal error: {}", e.toString(), e);
         }
-        delayedExecutor.execute(() -> checkFindings(watcher));
+        delayedExecutor.execute(() -> checkForChanges(findings, jobs));
     }
 
     /**
