@@ -27,6 +27,7 @@ record Command(
      *   <li>{@code METADATA} changes only Quorate's replicated metadata, and is safe to retry.
      *   <li>{@code OPERATION} performs an action, and is never retried.
      *   <li>{@code PREVIEWABLE} and {@code PLANNED} change servers, and support a dry run.
+     *   <li>{@code JOB} starts a job, and supports a dry run.
      *   <li>{@code LOCAL} is implemented in the client.
      * </ul>
      */
@@ -40,6 +41,7 @@ record Command(
         PREVIEWABLE,
         /** Like {@link #PREVIEWABLE}, and also accepts the plan ID of a dry run. */
         PLANNED,
+        JOB,
         LOCAL
     }
 
@@ -52,6 +54,10 @@ record Command(
     }
 
     boolean supportsDryRun() {
-        return kind == Kind.PREVIEWABLE || kind == Kind.PLANNED || name().equals("apply");
+        return kind == Kind.PREVIEWABLE || supportsPlanId() || name().equals("apply");
+    }
+
+    boolean supportsPlanId() {
+        return kind == Kind.PLANNED || kind == Kind.JOB;
     }
 }

@@ -14,7 +14,7 @@ final class CommandArguments implements PathTemplate.Resolver {
      * The names of the variables that collect all remaining positional arguments. Unlike other variables, their values
      * are not put into the API path.
      */
-    private static final List<String> REMAINING_ARGUMENTS_VARIABLES = List.of("changes", "subcommand");
+    private static final List<String> REMAINING_ARGUMENTS_VARIABLES = List.of("changes", "subcommand", "cluster-list");
 
     private final EnumMap<Option, String> options = new EnumMap<>(Option.class);
     private final Environment environment;

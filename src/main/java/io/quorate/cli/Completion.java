@@ -3,7 +3,7 @@ package io.quorate.cli;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Generates shell completion scripts for commands, options, clusters and servers. */
+/** Generates shell completion scripts for commands, options, clusters, servers and jobs. */
 final class Completion {
 
     private static final String BASH = """
@@ -31,9 +31,9 @@ final class Completion {
             -R|--promotion-rule) words='prefer neutral prefer_not must_not' ;;
             --role) words='viewer operator admin' ;;
             --token-file|--file) compopt -o default 2>/dev/null ;;
-            --user|--since|--limit|--expires) ;;
+            --user|--since|--limit|--expires|%6$s) ;;
             -a|--alias|--clusters) listing=clusters-alias ;;
-            -i|-d|-s|--instance|--destination|--server) listing=all-instances ;;
+            -i|-d|-s|--to|--instance|--destination|--server) listing=all-instances ;;
             *)
               if [[ $current == -* ]]; then
                 words='%3$s'
@@ -44,6 +44,7 @@ final class Completion {
                   completion) words='bash zsh' ;;
                   tokens) [[ $previous != tokens ]] || words='create list revoke' ;;
                   alerts) words='test' ;;
+                  %7$s) words=$("$1" jobs --output text --timeout 1 2>/dev/null | cut -f1 | grep -x '[0-9]*') ;;
                   apply) compopt -o default 2>/dev/null ;;
                   %4$s) listing=clusters-alias ;;
                   *) listing=all-instances ;;
@@ -84,7 +85,7 @@ final class Completion {
             -R|--promotion-rule) compadd prefer neutral prefer_not must_not; return ;;
             --role) compadd viewer operator admin; return ;;
             --token-file|--file) _files; return ;;
-            --user|--since|--limit|--expires) return ;;
+            --user|--since|--limit|--expires|%6$s) return ;;
             --server) compadd -- ${(f)"$("${words[1]}" all-instances --output text --timeout 1 2>/dev/null)"}; return ;;
           esac
           if (( CURRENT == 2 )) && [[ $PREFIX != -* ]]; then
@@ -96,6 +97,7 @@ final class Completion {
               completion) compadd bash zsh ;;
               tokens) (( CURRENT == 3 )) && compadd create list revoke ;;
               alerts) compadd test ;;
+              %7$s) compadd -- ${(f)"$("${words[1]}" jobs --output text --timeout 1 2>/dev/null | cut -f1)"} ;;
               apply) _files ;;
               %4$s)
                 compadd -- ${(f)"$("${words[1]}" clusters-alias --output text --timeout 1 2>/dev/null |
@@ -106,6 +108,9 @@ final class Completion {
         }
         _quorate_client "$@"
         """;
+
+    private static final String FREE_TEXT_JOB_OPTIONS =
+            "--at|--window|--concurrency|--host|--data-center|--to-version|--warm-up|--restart-timeout";
 
     private Completion() {}
 
@@ -137,7 +142,9 @@ final class Completion {
                         String.join(" ", names),
                         String.join(" ", options),
                         String.join("|", clusterCommands),
-                        String.join("\n", commandDescriptions))
+                        String.join("\n", commandDescriptions),
+                        FREE_TEXT_JOB_OPTIONS,
+                        "job|pause-job|resume-job|cancel-job")
                 .stripTrailing();
     }
 }

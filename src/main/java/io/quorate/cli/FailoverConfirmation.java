@@ -8,7 +8,6 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 
@@ -62,20 +61,14 @@ final class FailoverConfirmation {
                     : List.of("Cannot check whether this starts a failover: " + e.getMessage());
         }
         notices.forEach(notice -> terminal.err().println(TerminalText.escapeSingleLine(notice)));
-        if (asks && !notices.isEmpty() && !userAgrees()) {
-            throw new CommandFailedException("Cancelled; nothing was changed");
+        if (asks && !notices.isEmpty()) {
+            terminal.requireConsent();
         }
     }
 
     private static String notice(PendingFailover pending) {
         return pending.cluster() + ": This fails " + pending.failover().from() + " over"
                 + pending.failover().to().map(successor -> " to " + successor).orElse("") + " now.";
-    }
-
-    private boolean userAgrees() {
-        terminal.err().print("Continue? [y/N] ");
-        terminal.err().flush();
-        return List.of("y", "yes").contains(terminal.readLine().strip().toLowerCase(Locale.ROOT));
     }
 
     private List<PendingFailover> failoversStartedBy(String command) {

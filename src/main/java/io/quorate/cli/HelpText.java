@@ -17,6 +17,7 @@ final class HelpText {
             "timeline",
             "readiness",
             "takeover",
+            "jobs",
             "recover",
             "ack-cluster-recoveries",
             "rejoin",
@@ -148,10 +149,15 @@ final class HelpText {
             String flagSyntax = isForServerProgram() ? "-noop" : optionSyntax(Option.DRY_RUN);
             lines.add("  " + padded(flagSyntax, 32) + "  " + Option.DRY_RUN.description());
         }
-        if (command.kind() == Command.Kind.PLANNED && !isForServerProgram()) {
+        if (command.supportsPlanId() && !isForServerProgram()) {
             lines.add("  " + padded(optionSyntax(Option.PLAN), 32) + "  " + Option.PLAN.description());
         }
-        if (command.kind() != Command.Kind.LOCAL) {
+        if (command.kind() == Command.Kind.JOB) {
+            lines.add("");
+            lines.add(
+                    "CLUSTER is an alias, a server, or a pattern such as 'shop-*'. Starts a job, which the leader runs.");
+            lines.add("Exits with 0 if the job succeeds, 1 if it is refused, and 3 if it stops or is cancelled.");
+        } else if (command.kind() != Command.Kind.LOCAL) {
             lines.add("");
             lines.add("Calls /api/" + command.path().text() + ", "
                     + switch (command.kind()) {
@@ -178,7 +184,7 @@ final class HelpText {
             case "help" -> List.of(Option.ALL);
             case "timeline" -> List.of(Option.SERVER, Option.USER, Option.SINCE, Option.LIMIT);
             case "tokens" -> List.of(Option.ROLE, Option.CLUSTERS, Option.EXPIRES);
-            default -> FailoverConfirmation.appliesTo(command) ? List.of(Option.YES) : List.of();
+            default -> FailoverConfirmation.appliesTo(command) ? List.of(Option.YES) : JobArguments.optionsOf(command);
         };
     }
 

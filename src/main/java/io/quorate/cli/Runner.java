@@ -73,6 +73,10 @@ final class Runner {
      */
     int run(Command command) {
         requireKnownOutput();
+        JobArguments.requireSupportedOptions(command, commandArguments);
+        if (JobArguments.startsJob(command, commandArguments)) {
+            return run(command, () -> jobCommands().start(command));
+        }
         return switch (command.name()) {
             case "help" -> print(help());
             case "completion" ->
@@ -95,6 +99,11 @@ final class Runner {
                         () -> new TokensCommand(commandArguments, outputMode(), style, terminal.err())
                                 .run(client().tokens()));
             case "alerts" -> run(command, () -> new AlertsCommand(commandArguments, outputMode(), style).run(client()));
+            case "jobs" -> run(command, jobCommands()::list);
+            case "job" -> run(command, jobCommands()::show);
+            case "pause-job" -> run(command, jobCommands()::pause);
+            case "resume-job" -> run(command, jobCommands()::resume);
+            case "cancel-job" -> run(command, jobCommands()::cancel);
             default -> commandArguments.has(Option.WATCH) ? watch(command) : runOnce(command);
         };
     }
@@ -153,6 +162,10 @@ final class Runner {
 
     private DeclarationCommands declarationCommands() {
         return new DeclarationCommands(commandArguments, outputMode(), style, terminal);
+    }
+
+    private JobCommands jobCommands() {
+        return new JobCommands(terminal, commandArguments, outputMode(), style, client().jobs());
     }
 
     private QuorateClient client() {
@@ -412,7 +425,7 @@ final class Runner {
         if (commandArguments.has(Option.DRY_RUN) && !command.supportsDryRun()) {
             throw new UsageError(command.name() + " does not support --dry-run; nothing was done");
         }
-        if (commandArguments.get(Option.PLAN).isPresent() && command.kind() != Command.Kind.PLANNED) {
+        if (commandArguments.get(Option.PLAN).isPresent() && !command.supportsPlanId()) {
             throw new UsageError(command.name() + " does not support --plan; nothing was done");
         }
     }
@@ -429,7 +442,7 @@ final class Runner {
             // A "note" is the client API's term for a request that changes only metadata.
             case METADATA -> Call.note(fullPath);
             case OPERATION -> Call.unrepeatable(fullPath);
-            case PLANNED, PREVIEWABLE -> Call.operation(fullPath);
+            case PLANNED, PREVIEWABLE, JOB -> Call.operation(fullPath);
             case READ, LOCAL -> Call.read(fullPath);
         };
     }

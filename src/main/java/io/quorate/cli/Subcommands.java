@@ -2,16 +2,20 @@ package io.quorate.cli;
 
 import java.util.List;
 
-/** The syntax of the commands that consist of two words, such as {@code tokens create}. */
+/** The syntax of the commands that have several forms, such as {@code tokens create} and {@code tokens list}. */
 final class Subcommands {
 
     private Subcommands() {}
 
-    /** Returns one line for each subcommand, or an empty list if the command has no subcommands. */
+    /** Returns one line for each form, or an empty list if the command has only one. */
     static List<String> syntax(String command) {
         return switch (command) {
             case "tokens" -> List.of("create NAME", "list", "revoke ID");
             case "alerts" -> List.of("test");
+            case "rolling-restart", "drill" -> List.of("CLUSTER...", "--tag TAG");
+            case "rolling-upgrade" -> List.of("CLUSTER... --to-version VERSION", "--tag TAG --to-version VERSION");
+            case "evacuate" ->
+                List.of("--host HOST [CLUSTER...]", "--data-center NAME [CLUSTER...]", "--back JOB [CLUSTER...]");
             default -> List.of();
         };
     }

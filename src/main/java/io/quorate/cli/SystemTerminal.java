@@ -26,6 +26,8 @@ final class SystemTerminal implements Terminal {
     private final PrintStream err =
             new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
 
+    private volatile String interruptMessage = "";
+
     @Override
     public PrintStream out() {
         return out;
@@ -58,6 +60,16 @@ final class SystemTerminal implements Terminal {
             return line == null ? "" : line;
         } catch (IOException e) {
             throw new CommandFailedException("Cannot read from the terminal: " + e.getMessage());
+        }
+    }
+
+    /** Only a signal runs the shutdown hook, because {@link ClientMain} halts the JVM. */
+    @Override
+    public void printOnInterrupt(String message) {
+        boolean hasHook = !interruptMessage.isEmpty();
+        interruptMessage = message;
+        if (!hasHook) {
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> err.println("\n" + interruptMessage)));
         }
     }
 

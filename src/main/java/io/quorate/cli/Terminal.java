@@ -2,6 +2,8 @@ package io.quorate.cli;
 
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
 
 /** The client's output streams and their capabilities. */
 interface Terminal {
@@ -27,6 +29,22 @@ interface Terminal {
     default String readLine() {
         return "";
     }
+
+    /**
+     * Asks whether to continue. Call only if {@link #canAsk}.
+     *
+     * @throws CommandFailedException if the user declines
+     */
+    default void requireConsent() {
+        err().print("Continue? [y/N] ");
+        err().flush();
+        if (!List.of("y", "yes").contains(readLine().strip().toLowerCase(Locale.ROOT))) {
+            throw new CommandFailedException("Cancelled; nothing was changed");
+        }
+    }
+
+    /** Sets the message that the user gets if a signal, such as Ctrl-C, ends the client. */
+    default void printOnInterrupt(String message) {}
 
     /** Whether the terminal can display characters beyond ASCII. */
     boolean isUnicode();
