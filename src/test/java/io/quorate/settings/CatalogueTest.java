@@ -108,6 +108,11 @@ class CatalogueTest {
                         "PulseMilliseconds=100",
                         "PulseTimeoutMilliseconds=400",
                         "HookTimeoutSeconds=60",
+                        "Proxies={}",
+                        "ProxyCheckMilliseconds=1000",
+                        "ProxyDrainMilliseconds=1000",
+                        "ProxyTimeoutMilliseconds=2000",
+                        "ProxyReplicaLagSeconds=10",
                         "AlertReceivers={}",
                         "AlertDelaySeconds=15",
                         "AlertResolveDelaySeconds=30",
@@ -246,7 +251,7 @@ class CatalogueTest {
             case NUMBER -> "number";
             case TEXT, WORD, SECRET, PATTERN -> "string";
             case TEXTS, COMMANDS, PATTERNS, HOST_PATTERNS, CLUSTER_FILTERS -> "array";
-            case MAPPING, HOOK_SETS, ALERT_RECEIVERS -> "object";
+            default -> "object";
         };
     }
 
@@ -258,12 +263,12 @@ class CatalogueTest {
             case NUMBER -> node.doubleValue();
             case TEXT, WORD, PATTERN -> node.textValue();
             case SECRET -> Secret.of(node.textValue());
-            case MAPPING, HOOK_SETS, ALERT_RECEIVERS -> Map.of();
             case TEXTS, COMMANDS, PATTERNS, HOST_PATTERNS, CLUSTER_FILTERS ->
                 Optional.of(node)
                         .filter(list -> !list.isEmpty())
                         .map(list -> List.of(list.get(0).textValue()))
                         .orElse(List.of());
+            default -> Map.of();
         };
     }
 
