@@ -1,5 +1,6 @@
 package io.quorate.model.proxies;
 
+import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,15 @@ public record ProxyDefinition(
     public ProxyDefinition {
         clusters = List.copyOf(clusters);
         options = Map.copyOf(options);
+    }
+
+    /** Parses {@code host:port} or {@code [v6]:port}; empty if the text has no valid port. */
+    public static Optional<InstanceKey> parseAddress(String text) {
+        try {
+            return InstanceKey.parse(text, 0).filter(key -> key.port() > 0 && key.port() <= 65_535);
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     public Optional<String> option(String field) {

@@ -1,0 +1,269 @@
+package io.quorate.proxy.haproxy;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Printable;
+import io.quorate.model.proxies.ProxyRoute;
+import io.quorate.model.proxies.ProxyState;
+import io.quorate.proxy.Proxy;
+import io.quorate.proxy.ProxyException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * One cluster's sections of an HAProxy. A hold sets the writer frontend's {@code maxconn} to 0, so new connections wait
+ * in the kernel's listen queue. The original limit is kept in a variable of the HAProxy process. Any node can therefore
+ * restore the limit, and a restart or reload of HAProxy discards the hold and the variable together.
+ */
+final class HaProxy implements Proxy {
+
+    record Sections(String writerFrontend, String writerBackend, Optional<String> readerBackend) {
+
+        List<String> names() {
+            return Stream.concat(Stream.of(writerFrontend, writerBackend), readerBackend.stream())
+                    .distinct()
+                    .toList();
+        }
+    }
+
+    /**
+     * @param savedLimit the frontend's limit before the hold; 0 without a hold
+     */
+    private record Frontend(boolean isListening, int connections, int limit, int savedLimit) {
+
+        boolean isHeld() {
+            return limit == 0 && savedLimit > 0;
+        }
+
+        boolean acceptsConnections() {
+            return isListening && (limit > 0 || isHeld());
+        }
+    }
+
+    /** @param connections the open connections of each server, by {@link BackendServer#path} */
+    private record Backend(List<BackendServer> servers, Map<String, Integer> connections) {
+
+        static final Backend NONE = new Backend(List.of(), Map.of());
+
+        List<BackendServer> find(InstanceKey key) {
+            return servers.stream().filter(server -> server.key().equals(key)).toList();
+        }
+
+        List<InstanceKey> serving() {
+            return servers.stream()
+                    .filter(BackendServer::isServing)
+                    .map(BackendServer::key)
+                    .distinct()
+                    .toList();
+        }
+
+        int connectionsOf(List<BackendServer> selectedServers) {
+            return selectedServers.stream()
+                    .mapToInt(server -> connections.getOrDefault(server.path(), 0))
+                    .sum();
+        }
+    }
+
+    private record Snapshot(Frontend frontend, Backend writers, Backend readers) {}
+
+    private static final Pattern VARIABLE_VALUE = Pattern.compile("type=sint value=<(\\d{1,9})>");
+
+    /** HAProxy 2.6 accepts {@code set var} only in this mode. The mode ends with the connection. */
+    private static final String ALLOW_SET_VAR = "experimental-mode on";
+
+    private final RuntimeApi api;
+    private final Sections sections;
+
+    HaProxy(RuntimeApi api, Sections sections) {
+        this.api = api;
+        this.sections = sections;
+    }
+
+    @Override
+    public List<String> parts() {
+        return sections.names();
+    }
+
+    @Override
+    public ProxyState read() throws ProxyException {
+        Snapshot snapshot = snapshot();
+        return new ProxyState(
+                snapshot.frontend().acceptsConnections() ? snapshot.writers().serving() : List.of(),
+                snapshot.readers().serving(),
+                snapshot.frontend().isHeld());
+    }
+
+    @Override
+    public boolean canWriteTo(InstanceKey server) throws ProxyException {
+        return !snapshot().writers().find(server).isEmpty();
+    }
+
+    @Override
+    public void route(ProxyRoute route, Guard guard) throws ProxyException {
+        Snapshot snapshot = snapshot();
+        List<String> commands = new ArrayList<>(writerCommands(snapshot.writers(), route.primary()));
+        // Readers are added first, so that the backend is never empty in between.
+        List<BackendServer> readers = snapshot.readers().servers();
+        readers.stream()
+                .filter(server -> route.readers().contains(server.key()) && !server.isEnabled())
+                .forEach(server -> commands.add(server.enableCommand()));
+        readers.stream()
+                .filter(server -> !route.readers().contains(server.key()) && !server.isDisabled())
+                .forEach(server -> commands.add(server.disableCommand()));
+        change(commands, guard);
+    }
+
+    /**
+     * If anything differs, the commands set every server. They then leave a single writer even if they run late, for
+     * example in an HAProxy that was suspended.
+     */
+    private static List<String> writerCommands(Backend backend, Optional<InstanceKey> primary) {
+        List<BackendServer> wanted = primary.map(backend::find).orElse(List.of());
+        List<BackendServer> others = backend.servers().stream()
+                .filter(server -> !wanted.contains(server))
+                .toList();
+        if (wanted.stream().allMatch(BackendServer::isEnabled)
+                && others.stream().allMatch(BackendServer::isDisabled)
+                && backend.connectionsOf(others) == 0) {
+            return List.of();
+        }
+        List<String> commands = new ArrayList<>();
+        others.forEach(server -> commands.add(server.disableCommand()));
+        commands.addAll(closeCommands(others));
+        wanted.forEach(server -> commands.add(server.enableCommand()));
+        return commands;
+    }
+
+    @Override
+    public void hold(Guard guard) throws ProxyException {
+        int limit = snapshot().frontend().limit();
+        if (limit > 0) {
+            // HAProxy continues a line after a failed command, so the first line proves that the limit can be saved.
+            change(List.of(ALLOW_SET_VAR, saveLimitCommand(limit)), guard);
+            change(List.of(ALLOW_SET_VAR, saveLimitCommand(limit), setLimitCommand(0)), guard);
+        }
+    }
+
+    @Override
+    public void release(Guard guard) throws ProxyException {
+        Frontend frontend = snapshot().frontend();
+        if (frontend.isHeld()) {
+            change(List.of(setLimitCommand(frontend.savedLimit())), guard);
+        }
+        if (frontend.savedLimit() > 0) {
+            change(List.of(ALLOW_SET_VAR, saveLimitCommand(0)), guard);
+        }
+    }
+
+    /** The frontend also counts the connections that have not reached a server yet. */
+    @Override
+    public int openWriterConnections() throws ProxyException {
+        Snapshot snapshot = snapshot();
+        return Math.max(
+                snapshot.frontend().connections(),
+                snapshot.writers().connectionsOf(snapshot.writers().servers()));
+    }
+
+    @Override
+    public void closeWriterConnections(Guard guard) throws ProxyException {
+        change(closeCommands(snapshot().writers().servers()), guard);
+    }
+
+    @Override
+    public int openReaderConnections(InstanceKey server) throws ProxyException {
+        Backend readers = snapshot().readers();
+        return readers.connectionsOf(readers.find(server));
+    }
+
+    @Override
+    public void closeReaderConnections(InstanceKey server, Guard guard) throws ProxyException {
+        change(closeCommands(snapshot().readers().find(server)), guard);
+    }
+
+    private static List<String> closeCommands(List<BackendServer> servers) {
+        return servers.stream().map(BackendServer::closeCommand).toList();
+    }
+
+    private String setLimitCommand(int limit) {
+        return "set maxconn frontend " + sections.writerFrontend() + " " + limit;
+    }
+
+    private String saveLimitCommand(int limit) {
+        return "set var " + limitVariable() + " int(" + limit + ")";
+    }
+
+    /** Hexadecimal, because a variable's name allows fewer characters than a frontend's. */
+    private String limitVariable() {
+        return "proc.quorate_maxconn_"
+                + HexFormat.of().formatHex(sections.writerFrontend().getBytes(StandardCharsets.UTF_8));
+    }
+
+    private void change(List<String> commands, Guard guard) throws ProxyException {
+        if (!commands.isEmpty()) {
+            api.change(commands, guard);
+        }
+    }
+
+    private Snapshot snapshot() throws ProxyException {
+        for (String name : sections.names()) {
+            if (!HaProxyKind.isName(name)) {
+                throw new ProxyException("\"" + Printable.escapeLine(name) + "\" cannot be the name of a section;"
+                        + " change the cluster's alias, or name the sections in Proxies");
+            }
+        }
+        List<String> commands =
+                new ArrayList<>(List.of("show cli level", "show stat " + sections.writerFrontend() + " 1 -1"));
+        commands.addAll(backendQueries(sections.writerBackend()));
+        sections.readerBackend().ifPresent(backend -> commands.addAll(backendQueries(backend)));
+        // Last, because this reply alone does not end with an empty line.
+        commands.add("get var " + limitVariable());
+        String reply = api.query(commands);
+        List<String> replies = List.of(reply.split("\n\n", commands.size()));
+        if (List.of("user", "operator").contains(replies.get(0))) {
+            throw new ProxyException("the stats socket lacks \"level admin\"; add that to HAProxy's configuration");
+        }
+        if (!replies.get(0).equals("admin") || replies.size() < commands.size()) {
+            throw new ProxyException("the address is not the stats socket of HAProxy 2.6 or newer; it answered \""
+                    + RuntimeApi.excerpt(reply) + "\"");
+        }
+        return new Snapshot(
+                frontend(replies.get(1), replies.get(replies.size() - 1)),
+                backend(sections.writerBackend(), replies.get(2), replies.get(3)),
+                sections.readerBackend().isPresent()
+                        ? backend(sections.readerBackend().get(), replies.get(4), replies.get(5))
+                        : Backend.NONE);
+    }
+
+    private static List<String> backendQueries(String backend) {
+        return List.of("show servers state " + backend, "show stat " + backend + " 4 -1");
+    }
+
+    private Frontend frontend(String statistics, String variable) throws ProxyException {
+        Table.Row row = Table.parse(statistics, ",", sections.writerFrontend()).stream()
+                .findFirst()
+                .orElseThrow(() -> new ProxyException(sections.writerFrontend()
+                        + " is not a frontend or listen section; set \"writerFrontend\" in Proxies"));
+        Matcher savedLimit = VARIABLE_VALUE.matcher(variable);
+        return new Frontend(
+                List.of("OPEN", "FULL").contains(row.text("status")),
+                row.number("scur"),
+                row.number("slim"),
+                savedLimit.find() ? Integer.parseInt(savedLimit.group(1)) : 0);
+    }
+
+    private static Backend backend(String name, String states, String statistics) throws ProxyException {
+        List<BackendServer> servers = BackendServer.parse(states, name);
+        Map<String, Integer> connections = new HashMap<>();
+        for (Table.Row row : Table.parse(statistics, ",", name)) {
+            connections.put(name + "/" + row.text("svname"), row.number("scur"));
+        }
+        return new Backend(servers, connections);
+    }
+}

@@ -1,0 +1,5 @@
+/** Controls HAProxy through its runtime API. */
+@NullMarked
+package io.quorate.proxy.haproxy;
+
+import org.jspecify.annotations.NullMarked;

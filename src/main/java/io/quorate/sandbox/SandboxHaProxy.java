@@ -1,0 +1,166 @@
+package io.quorate.sandbox;
+
+import io.quorate.model.InstanceKey;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An HAProxy on the loopback interface in front of one cluster, set up like {@code conf/haproxy-managed.cfg}. It sends
+ * connections nowhere until a Quorate node with {@link #definition} in its {@code Proxies} has enabled the servers.
+ */
+public final class SandboxHaProxy implements AutoCloseable {
+
+    /** The {@code maxconn} of both frontends. */
+    public static final int CONNECTION_LIMIT = 500;
+
+    private static final String HOST = "127.0.0.1";
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    private final Path folder;
+    private final String alias;
+    private final int adminPort = FreePort.allocate();
+    private final int writerPort = FreePort.allocate();
+    private final int readerPort = FreePort.allocate();
+    private @Nullable Process process;
+
+    private SandboxHaProxy(Path folder, String alias) {
+        this.folder = folder;
+        this.alias = alias;
+    }
+
+    /** The installed HAProxy; empty if there is none. */
+    public static Optional<Path> findProgram() {
+        return Stream.of("/usr/sbin", "/usr/local/sbin", "/usr/bin", "/usr/local/bin")
+                .map(directory -> Path.of(directory, "haproxy"))
+                .filter(Files::isExecutable)
+                .findFirst();
+    }
+
+    /**
+     * @param folder receives the configuration and the log; it is created if necessary, and not deleted
+     * @throws SandboxException if HAProxy is not installed or does not start
+     */
+    public static SandboxHaProxy start(Path folder, String alias, List<InstanceKey> servers) {
+        SandboxHaProxy proxy = new SandboxHaProxy(folder, alias);
+        try {
+            Files.writeString(Files.createDirectories(folder).resolve("haproxy.cfg"), proxy.configuration(servers));
+        } catch (IOException e) {
+            throw new SandboxException("Cannot write HAProxy's configuration: " + e.getMessage(), e);
+        }
+        proxy.restart();
+        return proxy;
+    }
+
+    private String configuration(List<InstanceKey> servers) {
+        String serverLines = servers.stream()
+                .map(server -> "  server " + server + " " + server + " disabled")
+                .collect(Collectors.joining("\n"));
+        return """
+                global
+                  stats socket ipv4@%1$s:%2$d level admin
+                  maxconn 1000
+                defaults
+                  mode tcp
+                  maxconn %7$d
+                  timeout connect 2s
+                  timeout client 8h
+                  timeout server 8h
+                listen %5$s_primary
+                  bind %1$s:%3$d
+                %6$s
+                listen %5$s_replicas
+                  bind %1$s:%4$d
+                  balance leastconn
+                %6$s
+                """.formatted(HOST, adminPort, writerPort, readerPort, alias, serverLines, CONNECTION_LIMIT);
+    }
+
+    /** The value for this proxy in the configuration key {@code Proxies}, ready to be written as JSON. */
+    public Map<String, Object> definition() {
+        return Map.of(
+                "type", "haproxy",
+                "clusters", List.of(alias),
+                "address", adminAddress().toString(),
+                "writerAddress", writerAddress().toString());
+    }
+
+    public InstanceKey adminAddress() {
+        return new InstanceKey(HOST, adminPort);
+    }
+
+    public InstanceKey writerAddress() {
+        return new InstanceKey(HOST, writerPort);
+    }
+
+    public InstanceKey readerAddress() {
+        return new InstanceKey(HOST, readerPort);
+    }
+
+    /** Sends one line to the runtime API, and returns the reply. */
+    public String command(String line) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getByName(HOST), adminPort)) {
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
+            socket.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Kills HAProxy if it runs, and starts it with all servers disabled. */
+    public synchronized void restart() {
+        kill();
+        Path program = findProgram()
+                .orElseThrow(() -> new SandboxException("HAProxy is not installed; install the package haproxy"));
+        Path log = folder.resolve("haproxy.log");
+        try {
+            Process started = Launcher.start(
+                    new ProcessBuilder(program.toString(), "-db", "-f", folder.resolve("haproxy.cfg").toString())
+                            .redirectErrorStream(true)
+                            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())));
+            process = started;
+            if (!Poll.until(TIMEOUT, () -> !started.isAlive() || isAnswering()) || !started.isAlive()) {
+                kill();
+                throw new SandboxException("HAProxy did not start: " + Files.readString(log));
+            }
+        } catch (IOException e) {
+            throw new SandboxException("Cannot start HAProxy: " + e.getMessage(), e);
+        }
+    }
+
+    private boolean isAnswering() {
+        try {
+            return command("show cli level").startsWith("admin");
+        } catch (IOException notListeningYet) {
+            return false;
+        }
+    }
+
+    public synchronized long pid() {
+        if (process == null) {
+            throw new SandboxException("HAProxy is not running");
+        }
+        return process.pid();
+    }
+
+    public synchronized void kill() {
+        if (process != null) {
+            process.destroyForcibly().onExit().join();
+            process = null;
+        }
+    }
+
+    @Override
+    public void close() {
+        kill();
+    }
+}
