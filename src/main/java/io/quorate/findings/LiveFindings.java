@@ -1,5 +1,6 @@
 package io.quorate.findings;
 
+import java.util.ArrayList;
 import io.quorate.findings.ServiceRules.ServiceFacts;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.InstanceKey;
@@ -170,8 +171,10 @@ public final class LiveFindings implements FindingQueries {
                 hadQuorum && readModel.leadership().leader().isPresent(),
                 settings.get(),
                 now);
+        List<DraftFinding> drafts = new ArrayList<>(ClusterRules.evaluate(facts));
+        drafts.addAll(ProxyFindings.evaluate(readModel.proxies().ofCluster(cluster.alias()), now));
         return complete(
-                ClusterRules.evaluate(facts),
+                drafts,
                 draft -> scopeOf(draft, view, cluster),
                 Optional.of(cluster.alias()),
                 now);
