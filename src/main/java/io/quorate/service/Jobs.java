@@ -1,7 +1,6 @@
 package io.quorate.service;
 
 import io.quorate.api.v2.ProblemCode;
-import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;
@@ -115,7 +114,7 @@ public record Jobs(FleetLookup fleet, Changes changes, Ports ports) {
         return fleet.view().clusterById(work.clusterId()).stream()
                 .flatMap(cluster -> ports.findings().ofCluster(cluster).stream())
                 .filter(finding -> finding.severity() == FindingSeverity.WARNING)
-                .map(Finding::id)
+                .map(JobCluster::keyOf)
                 .toList();
     }
 

@@ -55,7 +55,7 @@ public sealed interface JobChange extends Change {
         }
     }
 
-    /** @param acceptedFindings by cluster ID, the IDs of the warnings that replace those accepted before */
+    /** @param acceptedFindings by cluster ID, the keys of the warnings that replace those accepted before */
     record ResumeJob(long id, SortedMap<String, List<String>> acceptedFindings, Instant at) implements OperatorCommand {
         @Override
         public Transition applyTo(ReplicatedState state) {

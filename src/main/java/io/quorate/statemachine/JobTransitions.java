@@ -2,7 +2,6 @@ package io.quorate.statemachine;
 
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;
-import io.quorate.model.jobs.JobSchedule;
 import io.quorate.model.jobs.JobState;
 import io.quorate.model.jobs.JobStep;
 import io.quorate.model.jobs.StepProgress;
@@ -48,8 +47,7 @@ record JobTransitions(ReplicatedState state, Job job, Instant at) {
         if (job.state() == JobState.CANCELLING) {
             return wrongState();
         }
-        Optional<JobSchedule> schedule = job.request().schedule().filter(unused -> !job.hasBegun());
-        if (schedule.isPresent() && at.isAfter(schedule.get().expiresAt())) {
+        if (job.hasMissedStartAt(at)) {
             return Transition.refused(
                     state, "the start time of " + job.label() + " has passed; cancel the job and start a new one");
         }
@@ -61,7 +59,8 @@ record JobTransitions(ReplicatedState state, Job job, Instant at) {
                             .withCleanUpNeeded(false)
                     : accepted;
         });
-        return store(resumed.withState(schedule.isPresent() ? JobState.SCHEDULED : JobState.RUNNING, "", at));
+        boolean waitsForStart = job.request().schedule().isPresent() && !job.hasBegun();
+        return store(resumed.withState(waitsForStart ? JobState.SCHEDULED : JobState.RUNNING, "", at));
     }
 
     Transition cancel(String user) {

@@ -2,6 +2,15 @@ package io.quorate.sim;
 
 import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
 
+import io.quorate.findings.FindingSettings;
+import io.quorate.findings.LiveFindings;
+import io.quorate.service.Services;
+import io.quorate.service.local.NoServers;
+import io.quorate.service.port.JobCommands;
+import io.quorate.service.port.OperationCommands;
+import io.quorate.service.port.Ports;
+import io.quorate.service.port.ReadinessQueries;
+import io.quorate.service.port.RecoveryCommands;
 import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.app.control.ControlPlane;
@@ -57,6 +66,7 @@ public final class SimNode {
     private final LiveReadModel readModel;
     private final Policies policies;
     private final ControlPlane controlPlane;
+    private final Services services;
 
     SimNode(SimTasks tasks, SimGateways gateways, Environment environment) {
         Configuration configuration = environment.configuration();
@@ -72,7 +82,7 @@ public final class SimNode {
         this.policies =
                 new ReplicatedPolicies(() -> configuredPolicy, () -> log.state().clusters());
         Optional<Peers> peers = startVoting(environment);
-        RecoveryServices services = new RecoveryServices(
+        RecoveryServices recoveryServices = new RecoveryServices(
                 name,
                 log,
                 gateways,
@@ -85,7 +95,7 @@ public final class SimNode {
                 failure -> peers.flatMap(votingPeers -> votingPeers.objectionToFailure(failure)),
                 AuditTrail.of(AuditSettingsMapper.settings(configuration), log, server -> "", tasks, tasks));
         this.controlPlane = new ControlPlane(new ControlPlane.Dependencies(
-                services,
+                recoveryServices,
                 LiveConfiguration.fixed(configuration),
                 readModel,
                 probers,
@@ -95,7 +105,49 @@ public final class SimNode {
                 (server, seenAt) -> LastKnownServer.of(server, seenAt, List.of(), List.of()),
                 server -> {}));
         controlPlane.start();
+        this.services = newServices(recoveryServices, configuredPolicy);
+        controlPlane.startJobs(services.ports().findings());
         log.onCurrentAndFutureLeadership(this::onLeadership);
+    }
+
+    private Services newServices(RecoveryServices recoveryServices, ConfiguredPolicy policy) {
+        NoServers noServers = new NoServers();
+        Ports ports = new Ports(
+                readModel,
+                log,
+                noServers,
+                new Commands(),
+                OperationCommands.NONE,
+                noServers,
+                tasks,
+                Optional.empty(),
+                recoveryServices.audit());
+        return new Services(
+                ports.withFindings(new LiveFindings(ports, () -> FindingSettings.DEFAULTS)),
+                new Services.Options(
+                        InstanceKey.DEFAULT_PORT,
+                        Duration.ZERO,
+                        Duration.ZERO,
+                        recoveryServices.keyValuePrefix(),
+                        policy));
+    }
+
+    private final class Commands implements RecoveryCommands {
+        @Override
+        public CompletionStage<ManualRecoveryResult> recover(
+                InstanceKey failed, Optional<InstanceKey> candidate, boolean skipHooks) {
+            throw new UnsupportedOperationException("use Simulation.recover");
+        }
+
+        @Override
+        public JobCommands jobs() {
+            return controlPlane.jobs();
+        }
+
+        @Override
+        public ReadinessQueries readinessQueries() {
+            return liveReadiness();
+        }
     }
 
     private void observe(Observation result) {
@@ -156,16 +208,24 @@ public final class SimNode {
 
     /** The result of the {@code readiness} command on this node. */
     public ReadinessSummary readiness(ClusterView cluster) {
-        ClusterPolicy policy = policies.of(cluster.name());
+        return liveReadiness().readiness(cluster).map(ReadinessDocument::summary).orElseThrow();
+    }
+
+    private LiveReadiness liveReadiness() {
         return new LiveReadiness(
-                        readModel,
-                        ignored -> rules(policy.recovery(), policy.analysis()),
-                        () -> ConfiguredFilters.NONE,
-                        () -> NodesReport.NONE,
-                        tasks)
-                .readiness(cluster)
-                .map(ReadinessDocument::summary)
-                .orElseThrow();
+                readModel,
+                cluster -> {
+                    ClusterPolicy policy = policies.of(cluster.name());
+                    return rules(policy.recovery(), policy.analysis());
+                },
+                () -> ConfiguredFilters.NONE,
+                () -> NodesReport.NONE,
+                tasks);
+    }
+
+    /** The use cases for jobs, findings and metadata. Discovery and operations are not connected. */
+    public Services services() {
+        return services;
     }
 
     public SimTasks tasks() {

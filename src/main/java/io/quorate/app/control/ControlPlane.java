@@ -1,5 +1,10 @@
 package io.quorate.app.control;
 
+import io.quorate.jobs.JobPlanning;
+import io.quorate.jobs.JobRunner;
+import io.quorate.jobs.JobServices;
+import io.quorate.service.port.FindingQueries;
+import io.quorate.service.port.JobCommands;
 import io.quorate.concurrent.Mailbox;
 import io.quorate.concurrent.Scheduler;
 import io.quorate.config.Configuration;
@@ -74,6 +79,11 @@ public final class ControlPlane {
     private final Mailbox reconcilerMailbox;
 
     private final Supervisors supervisors;
+    private final JobPlanning jobPlanning;
+    private final JobRunner jobRunner;
+
+    /** Set by {@link #startJobs}, because the findings are computed from the other components. */
+    private volatile FindingQueries findings = FindingQueries.NONE;
 
     /** Connects the components. No server is monitored until {@link #start} is called. */
     public ControlPlane(Dependencies dependencies) {
@@ -91,6 +101,15 @@ public final class ControlPlane {
         this.reconciler = newReconciler();
         this.reconcilerMailbox = dependencies.scheduler().newMailbox("reconciler");
         this.supervisors = newSupervisors();
+        JobServices jobServices = new JobServices(
+                services,
+                dependencies.readModel(),
+                takeovers,
+                this::refresh,
+                cluster -> findings.ofCluster(cluster),
+                JobSetup.definitions(this, dependencies));
+        this.jobPlanning = new JobPlanning(jobServices);
+        this.jobRunner = new JobRunner(jobServices);
     }
 
     private Reconciler newReconciler() {
@@ -151,6 +170,14 @@ public final class ControlPlane {
         IncompleteDataTags.start(scheduler, dependencies.readModel(), log);
     }
 
+    /** Lets this node run jobs while it is the leader, unless {@code ObserveOnly} is set. Call once. */
+    public void startJobs(FindingQueries nodeFindings) {
+        findings = nodeFindings;
+        if (!dependencies.configuration().current().get(RecoveryKeys.OBSERVE_ONLY)) {
+            jobRunner.start();
+        }
+    }
+
     /**
      * Passes the result of a probe or ping to the supervisors.
      *
@@ -163,8 +190,9 @@ public final class ControlPlane {
         return enrichedObservation;
     }
 
-    /** Stops all recoveries, repairs and operations, so that none of them changes a server after this call. */
+    /** Stops all jobs, recoveries, repairs and operations, so that none of them changes a server after this call. */
     public void stop() {
+        jobRunner.stop();
         reconciler.stop();
         runner.stop();
         operations.close();
@@ -184,6 +212,10 @@ public final class ControlPlane {
 
     public OperationServices operationServices() {
         return operationServices;
+    }
+
+    public JobCommands jobs() {
+        return request -> dependencies.services().tasks().fork(() -> jobPlanning.preview(request));
     }
 
     public TakeoverService takeovers() {

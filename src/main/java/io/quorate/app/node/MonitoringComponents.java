@@ -200,6 +200,7 @@ public final class MonitoringComponents {
                         supervisors,
                         new OperatorTakeovers(newControlPlane.takeovers(), recoveryServices.tasks()),
                         readiness,
+                        newControlPlane.jobs(),
                         new IdempotentRequests(
                                 new RequestRegistry(log, clock, logProvider.node()), recoveryServices.tasks()),
                         Optional.empty()),

@@ -9,6 +9,7 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.quorate.alerts.AlertService;
+import io.quorate.app.control.ControlPlane;
 import io.quorate.app.log.DataFileLogProvider;
 import io.quorate.app.log.JoinFailure;
 import io.quorate.app.log.Joiner;
@@ -113,6 +114,7 @@ final class NodeGuardian {
     private final Samples metrics = new Samples();
     private volatile Optional<RecoveryRunner> recoveryRunner = Optional.empty();
     private Optional<AlertService> alerts = Optional.empty();
+    private Optional<ControlPlane> controlPlane = Optional.empty();
     private Optional<Joiner> joiner = Optional.empty();
     private volatile Supplier<List<PublishingStatus>> publishingStatuses = List::of;
 
@@ -209,6 +211,7 @@ final class NodeGuardian {
                 liveConfiguration,
                 mode == NodeMode.ALL ? startMonitoring(readModel) : startKeyValueOnly(readModel));
         alerts.ifPresent(service -> service.start(ports.findings()));
+        controlPlane.ifPresent(plane -> plane.startJobs(ports.findings()));
         if (mode == NodeMode.ALL
                 && logProvider.localMember().isEmpty()
                 && log.leadership().isLeader()) {
@@ -256,6 +259,7 @@ final class NodeGuardian {
                         child,
                         new Failed("the component '" + child.path().name()
                                 + "' stopped after an internal error; restart the node")));
+        controlPlane = Optional.of(monitoringComponents.controlPlane());
         alerts = Optional.of(monitoringComponents.alerts());
         logProvider.onProbingStarted(ports.operations().queries());
         publishingStatuses = monitoringComponents.publisher()::status;

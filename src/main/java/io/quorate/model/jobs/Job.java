@@ -58,6 +58,14 @@ public record Job(
         };
     }
 
+    /** Whether the job is scheduled, and its start window has closed before any step began. */
+    public boolean hasMissedStartAt(Instant now) {
+        return request.schedule()
+                        .filter(schedule -> now.isAfter(schedule.expiresAt()))
+                        .isPresent()
+                && !hasBegun();
+    }
+
     public Optional<Instant> startedAt() {
         return clusters.stream()
                 .flatMap(cluster -> cluster.steps().stream())

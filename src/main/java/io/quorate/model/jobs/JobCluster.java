@@ -1,5 +1,6 @@
 package io.quorate.model.jobs;
 
+import io.quorate.model.findings.Finding;
 import io.quorate.model.InstanceKey;
 import java.util.Collections;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.stream.IntStream;
  *
  * @param alias the cluster's alias when the job was planned
  * @param primary the cluster's primary when the job was planned
- * @param acceptedFindings the IDs of the warnings that do not stop the job, because the operator has seen them
+ * @param acceptedFindings the {@linkplain #keyOf keys} of the warnings that do not stop the job, because the operator has seen them
  * @param message why the work stopped, or what the cleanup could not do; may be empty
  * @param needsCleanUp whether the work has stopped or was cancelled, and the leader has yet to remove what the job set
  */
@@ -36,6 +37,11 @@ public record JobCluster(
     public static JobCluster planned(
             String clusterId, String alias, InstanceKey primary, List<JobStep> steps, List<String> acceptedFindings) {
         return new JobCluster(clusterId, alias, primary, steps, acceptedFindings, WorkState.PENDING, "", false);
+    }
+
+    /** Identifies a finding within its cluster. Unlike the finding's ID, the key never depends on the primary. */
+    public static String keyOf(Finding finding) {
+        return finding.code() + finding.server().map(server -> ":" + server).orElse("");
     }
 
     /** The index of the first step that is not done. */

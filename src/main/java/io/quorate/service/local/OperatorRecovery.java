@@ -1,5 +1,6 @@
 package io.quorate.service.local;
 
+import io.quorate.service.port.JobCommands;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.operations.run.RequestRegistry;
@@ -23,6 +24,7 @@ public record OperatorRecovery(
         Supervisors supervisors,
         OperatorTakeovers takeoverRunner,
         ReadinessQueries readinessQueries,
+        JobCommands jobs,
         IdempotentRequests requests,
         Optional<RequestRegistry.Request> request)
         implements RecoveryCommands {
@@ -36,7 +38,7 @@ public record OperatorRecovery(
     @Override
     public RecoveryCommands forRequest(RequestRegistry.Request idempotentRequest) {
         return new OperatorRecovery(
-                supervisors, takeoverRunner, readinessQueries, requests, Optional.of(idempotentRequest));
+                supervisors, takeoverRunner, readinessQueries, jobs, requests, Optional.of(idempotentRequest));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.failover;
 
+import io.quorate.model.Member;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.Topology;
@@ -60,6 +61,13 @@ public final class TakeoverCandidates {
                 replica, objection -> objection.isOverridable() && objection.topic() != Objection.Topic.CHANNELS);
     }
 
+    /** Whether an automatic failover could promote the replica, if only as a last resort. */
+    public boolean allowsAutomaticPromotion(InstanceKey replica) {
+        return objections.containsKey(replica)
+                && objectionsMatching(replica, Objection::preventsAutomaticPromotion)
+                        .isEmpty();
+    }
+
     private List<Objection> objectionsMatching(InstanceKey replica, Predicate<Objection> filter) {
         return objections.getOrDefault(replica, List.of()).stream()
                 .filter(filter)
@@ -71,6 +79,11 @@ public final class TakeoverCandidates {
      * does not depend on replication positions, so a takeover picks the replica that its preview showed.
      */
     public Optional<InstanceKey> bestCandidate() {
+        return bestCandidate(replica -> true);
+    }
+
+    /** The best of the replicas that the filter accepts. */
+    public Optional<InstanceKey> bestCandidate(Predicate<Member> filter) {
         Comparator<Candidate> order = Comparator.<Candidate, Boolean>comparing(
                         c -> c.downtime().isPresent())
                 .thenComparing(Candidate::promotionRule)
@@ -79,7 +92,7 @@ public final class TakeoverCandidates {
                 .thenComparing(CandidateOrder.stableOrder(primaryLocation));
         return candidateSet.candidates().stream()
                 .filter(c -> objections.getOrDefault(c.key(), List.of()).isEmpty())
-                .filter(c -> c.channel().isReplicating())
+                .filter(c -> c.channel().isReplicating() && filter.test(c.member()))
                 .min(order)
                 .map(Candidate::key);
     }

@@ -1,0 +1,145 @@
+package io.quorate.jobs;
+
+import io.quorate.concurrent.Deadline;
+import io.quorate.concurrent.Tasks;
+import io.quorate.jobs.plan.ClusterSnapshot;
+import io.quorate.log.ChangeRejected;
+import io.quorate.log.LogUnavailable;
+import io.quorate.log.OutcomeUnknown;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.jobs.Job;
+import io.quorate.model.jobs.JobCluster;
+import io.quorate.model.jobs.JobState;
+import io.quorate.operations.executor.StepGuard;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.Outcome;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** One job's access to one cluster, during one leadership. */
+class ClusterContext implements JobContext {
+
+    static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
+
+    /** How long to wait for a majority to confirm the leadership after a pause of this node. */
+    private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Which job works on which cluster, and the guard that ends with the leadership. */
+    record Assignment(JobServices services, long jobId, String clusterId, StepGuard guard) {}
+
+    final Assignment assignment;
+    final Tasks tasks;
+    private final boolean endsOnCancel;
+
+    /** @param endsOnCancel false for work that must also run once the job is cancelled */
+    ClusterContext(Assignment assignment, boolean endsOnCancel) {
+        this.assignment = assignment;
+        this.tasks = assignment.services().recovery().tasks();
+        this.endsOnCancel = endsOnCancel;
+    }
+
+    @Override
+    public Job job() {
+        return assignment
+                .services()
+                .registry()
+                .find(assignment.jobId())
+                .orElseThrow(() -> new JobInterrupted("the job is no longer stored"));
+    }
+
+    @Override
+    public JobCluster work() {
+        return job().cluster(assignment.clusterId()).orElseThrow();
+    }
+
+    Optional<ClusterView> view() {
+        return assignment.services().readModel().view().clusterById(assignment.clusterId());
+    }
+
+    @Override
+    public Optional<ClusterSnapshot> cluster() {
+        return view().flatMap(assignment.services()::snapshotOf);
+    }
+
+    @Override
+    public RecoveryServices services() {
+        return assignment.services().recovery();
+    }
+
+    @Override
+    public StepGuard guard() {
+        return assignment.guard();
+    }
+
+    @Override
+    public void checkNotInterrupted() {
+        requireLease();
+        JobState state = job().state();
+        if (state.hasEnded() || (endsOnCancel && state == JobState.CANCELLING)) {
+            throw new JobInterrupted("the state of the job is " + state.apiName());
+        }
+    }
+
+    private void requireLease() {
+        Deadline deadline = tasks.deadline(LEASE_TIMEOUT);
+        while (guard().rejectionReason().isPresent() && guard().isRejectionTemporary() && !deadline.isExpired()) {
+            tasks.sleep(POLL_INTERVAL);
+        }
+        guard().rejectionReason().ifPresent(reason -> {
+            throw new JobInterrupted(reason);
+        });
+    }
+
+    @Override
+    public void sleep(Duration duration) {
+        Deadline deadline = tasks.deadline(duration);
+        checkNotInterrupted();
+        while (!deadline.isExpired()) {
+            Duration remaining = deadline.remaining();
+            tasks.sleep(remaining.compareTo(POLL_INTERVAL) < 0 ? remaining : POLL_INTERVAL);
+            checkNotInterrupted();
+        }
+    }
+
+    @Override
+    public Optional<Observation> probe(InstanceKey server) {
+        return tasks.await(assignment.services().prober().apply(server), PROBE_TIMEOUT);
+    }
+
+    /** A cancelled job may still commit, so that it can record what it has done. */
+    @Override
+    public Outcome commit(Change change) {
+        requireLease();
+        try {
+            return tasks.await(services().log().propose(change));
+        } catch (ChangeRejected e) {
+            return Outcome.refused(String.valueOf(e.getMessage()));
+        } catch (LogUnavailable | OutcomeUnknown e) {
+            throw new JobInterrupted(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** A recovery, failover or takeover that is running in the cluster. */
+    Optional<RecoveryRecord> runningRecovery() {
+        Optional<ClusterView> view = view();
+        InstanceKey expectedPrimary = work().expectedPrimary();
+        return services().log().state().recoveries().running().stream()
+                .filter(recovery -> Stream.concat(
+                                Stream.of(recovery.failure().key()), recovery.failure().replicas().stream())
+                        .anyMatch(server -> server.equals(expectedPrimary)
+                                || view.flatMap(cluster -> cluster.member(server))
+                                        .isPresent()))
+                .findFirst();
+    }
+
+    static String describeRunning(RecoveryRecord recovery) {
+        return "recovery " + recovery.id() + " of " + recovery.failure().key() + " is running";
+    }
+}
