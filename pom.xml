@@ -459,6 +459,19 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- The demo and the tests run HAProxy with the script that is shipped. -->
+      <resource>
+        <directory>conf</directory>
+        <targetPath>io/quorate/sandbox</targetPath>
+        <includes>
+          <include>haproxy-hold.lua</include>
+        </includes>
+      </resource>
+    </resources>
     <finalName>quorate</finalName>
     <outputDirectory>${project.build.directory}/${classes.folder}</outputDirectory>
     <plugins>

@@ -21,7 +21,11 @@ public interface Proxy extends AutoCloseable {
 
     ProxyState read() throws ProxyException;
 
-    /** Whether {@link #route} can make the server the writer. False if the proxy's own configuration lacks it. */
+    /**
+     * Whether {@link #route} can make the server the writer. False if the proxy's own configuration lacks it.
+     *
+     * @throws ProxyException also if the proxy could not hold connections during a takeover
+     */
     boolean canWriteTo(InstanceKey server) throws ProxyException;
 
     /**

@@ -2,6 +2,7 @@ package io.quorate.sandbox;
 
 import io.quorate.model.InstanceKey;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,9 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SandboxHaProxy implements AutoCloseable {
 
-    /** The {@code maxconn} of both frontends. */
-    public static final int CONNECTION_LIMIT = 500;
-
+    private static final String SCRIPT = "haproxy-hold.lua";
     private static final String HOST = "127.0.0.1";
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -53,8 +53,10 @@ public final class SandboxHaProxy implements AutoCloseable {
      */
     public static SandboxHaProxy start(Path folder, String alias, List<InstanceKey> servers) {
         SandboxHaProxy proxy = new SandboxHaProxy(folder, alias);
-        try {
-            Files.writeString(Files.createDirectories(folder).resolve("haproxy.cfg"), proxy.configuration(servers));
+        try (InputStream script = SandboxHaProxy.class.getResourceAsStream(SCRIPT)) {
+            Files.createDirectories(folder);
+            Files.write(folder.resolve(SCRIPT), Objects.requireNonNull(script).readAllBytes());
+            Files.writeString(folder.resolve("haproxy.cfg"), proxy.configuration(servers));
         } catch (IOException e) {
             throw new SandboxException("Cannot write HAProxy's configuration: " + e.getMessage(), e);
         }
@@ -70,20 +72,22 @@ public final class SandboxHaProxy implements AutoCloseable {
                 global
                   stats socket ipv4@%1$s:%2$d level admin
                   maxconn 1000
+                  lua-load '%7$s'
                 defaults
                   mode tcp
-                  maxconn %7$d
                   timeout connect 2s
                   timeout client 8h
                   timeout server 8h
                 listen %5$s_primary
                   bind %1$s:%3$d
+                  tcp-request inspect-delay 35s
+                  tcp-request content lua.quorate_hold
                 %6$s
                 listen %5$s_replicas
                   bind %1$s:%4$d
                   balance leastconn
                 %6$s
-                """.formatted(HOST, adminPort, writerPort, readerPort, alias, serverLines, CONNECTION_LIMIT);
+                """.formatted(HOST, adminPort, writerPort, readerPort, alias, serverLines, folder.resolve(SCRIPT));
     }
 
     /** The value for this proxy in the configuration key {@code Proxies}, ready to be written as JSON. */

@@ -18,9 +18,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * One cluster's sections of an HAProxy. A hold sets the writer frontend's {@code maxconn} to 0, so new connections wait
- * in the kernel's listen queue. The original limit is kept in a variable of the HAProxy process. Any node can therefore
- * restore the limit, and a restart or reload of HAProxy discards the hold and the variable together.
+ * One cluster's sections of an HAProxy. A hold is a variable of the HAProxy process with an expiry time, for which
+ * {@code conf/haproxy-hold.lua} makes new connections wait. Any node can end a hold, and it ends by itself if none does.
+ *
+ * <p>Do not hold connections with {@code set maxconn frontend}: raising the limit while a connection waits deadlocks
+ * and aborts HAProxy versions without the fix for https://github.com/haproxy/haproxy/issues/2726, such as Debian 12's.
  */
 final class HaProxy implements Proxy {
 
@@ -34,18 +36,10 @@ final class HaProxy implements Proxy {
     }
 
     /**
-     * @param savedLimit the frontend's limit before the hold; 0 without a hold
+     * @param hasScript whether HAProxy has loaded the script
+     * @param hasSkippedScript whether the frontend has passed on connections without running the script
      */
-    private record Frontend(boolean isListening, int connections, int limit, int savedLimit) {
-
-        boolean isHeld() {
-            return limit == 0 && savedLimit > 0;
-        }
-
-        boolean acceptsConnections() {
-            return isListening && (limit > 0 || isHeld());
-        }
-    }
+    private record Frontend(boolean acceptsConnections, boolean isHeld, boolean hasScript, boolean hasSkippedScript) {}
 
     /** @param connections the open connections of each server, by {@link BackendServer#path} */
     private record Backend(List<BackendServer> servers, Map<String, Integer> connections) {
@@ -73,7 +67,10 @@ final class HaProxy implements Proxy {
 
     private record Snapshot(Frontend frontend, Backend writers, Backend readers) {}
 
-    private static final Pattern VARIABLE_VALUE = Pattern.compile("type=sint value=<(\\d{1,9})>");
+    private static final Pattern SCRIPT_REPLY = Pattern.compile("held=(true|false) used=(true|false)\\s*");
+
+    /** Longer than the longest drain and the default read-only window together. */
+    private static final int HOLD_SECONDS = 30;
 
     /** HAProxy 2.6 accepts {@code set var} only in this mode. The mode ends with the connection. */
     private static final String ALLOW_SET_VAR = "experimental-mode on";
@@ -102,7 +99,9 @@ final class HaProxy implements Proxy {
 
     @Override
     public boolean canWriteTo(InstanceKey server) throws ProxyException {
-        return !snapshot().writers().find(server).isEmpty();
+        Snapshot snapshot = snapshot();
+        requireScript(snapshot.frontend());
+        return !snapshot.writers().find(server).isEmpty();
     }
 
     @Override
@@ -143,32 +142,31 @@ final class HaProxy implements Proxy {
 
     @Override
     public void hold(Guard guard) throws ProxyException {
-        int limit = snapshot().frontend().limit();
-        if (limit > 0) {
-            // HAProxy continues a line after a failed command, so the first line proves that the limit can be saved.
-            change(List.of(ALLOW_SET_VAR, saveLimitCommand(limit)), guard);
-            change(List.of(ALLOW_SET_VAR, saveLimitCommand(limit), setLimitCommand(0)), guard);
+        requireScript(snapshot().frontend());
+        change(List.of(ALLOW_SET_VAR, setExpiryCommand("date(" + HOLD_SECONDS + ")")), guard);
+    }
+
+    private void requireScript(Frontend frontend) throws ProxyException {
+        if (!frontend.hasScript()) {
+            throw new ProxyException("it cannot hold connections; load haproxy-hold.lua with lua-load");
+        }
+        if (frontend.hasSkippedScript()) {
+            throw new ProxyException("it cannot hold connections; add \"tcp-request content lua.quorate_hold\" to "
+                    + sections.writerFrontend());
         }
     }
 
     @Override
     public void release(Guard guard) throws ProxyException {
-        Frontend frontend = snapshot().frontend();
-        if (frontend.isHeld()) {
-            change(List.of(setLimitCommand(frontend.savedLimit())), guard);
-        }
-        if (frontend.savedLimit() > 0) {
-            change(List.of(ALLOW_SET_VAR, saveLimitCommand(0)), guard);
+        if (snapshot().frontend().isHeld()) {
+            change(List.of(ALLOW_SET_VAR, setExpiryCommand("int(0)")), guard);
         }
     }
 
-    /** The frontend also counts the connections that have not reached a server yet. */
     @Override
     public int openWriterConnections() throws ProxyException {
-        Snapshot snapshot = snapshot();
-        return Math.max(
-                snapshot.frontend().connections(),
-                snapshot.writers().connectionsOf(snapshot.writers().servers()));
+        Backend writers = snapshot().writers();
+        return writers.connectionsOf(writers.servers());
     }
 
     @Override
@@ -191,18 +189,11 @@ final class HaProxy implements Proxy {
         return servers.stream().map(BackendServer::closeCommand).toList();
     }
 
-    private String setLimitCommand(int limit) {
-        return "set maxconn frontend " + sections.writerFrontend() + " " + limit;
-    }
-
-    private String saveLimitCommand(int limit) {
-        return "set var " + limitVariable() + " int(" + limit + ")";
-    }
-
-    /** Hexadecimal, because a variable's name allows fewer characters than a frontend's. */
-    private String limitVariable() {
-        return "proc.quorate_maxconn_"
-                + HexFormat.of().formatHex(sections.writerFrontend().getBytes(StandardCharsets.UTF_8));
+    /** The script derives the variable's name in the same way. */
+    private String setExpiryCommand(String expression) {
+        return "set var proc.quorate_hold_"
+                + HexFormat.of().formatHex(sections.writerFrontend().getBytes(StandardCharsets.UTF_8)) + " "
+                + expression;
     }
 
     private void change(List<String> commands, Guard guard) throws ProxyException {
@@ -222,8 +213,8 @@ final class HaProxy implements Proxy {
                 new ArrayList<>(List.of("show cli level", "show stat " + sections.writerFrontend() + " 1 -1"));
         commands.addAll(backendQueries(sections.writerBackend()));
         sections.readerBackend().ifPresent(backend -> commands.addAll(backendQueries(backend)));
-        // Last, because this reply alone does not end with an empty line.
-        commands.add("get var " + limitVariable());
+        // Last, because the reply is a help text if the script is not loaded.
+        commands.add("show quorate " + sections.writerFrontend());
         String reply = api.query(commands);
         List<String> replies = List.of(reply.split("\n\n", commands.size()));
         if (List.of("user", "operator").contains(replies.get(0))) {
@@ -234,7 +225,7 @@ final class HaProxy implements Proxy {
                     + RuntimeApi.excerpt(reply) + "\"");
         }
         return new Snapshot(
-                frontend(replies.get(1), replies.get(replies.size() - 1)),
+                frontend(replies.get(1), replies.get(3), replies.get(replies.size() - 1)),
                 backend(sections.writerBackend(), replies.get(2), replies.get(3)),
                 sections.readerBackend().isPresent()
                         ? backend(sections.readerBackend().get(), replies.get(4), replies.get(5))
@@ -245,17 +236,22 @@ final class HaProxy implements Proxy {
         return List.of("show servers state " + backend, "show stat " + backend + " 4 -1");
     }
 
-    private Frontend frontend(String statistics, String variable) throws ProxyException {
+    private Frontend frontend(String statistics, String serverStatistics, String scriptReply) throws ProxyException {
         Table.Row row = Table.parse(statistics, ",", sections.writerFrontend()).stream()
                 .findFirst()
                 .orElseThrow(() -> new ProxyException(sections.writerFrontend()
                         + " is not a frontend or listen section; set \"writerFrontend\" in Proxies"));
-        Matcher savedLimit = VARIABLE_VALUE.matcher(variable);
+        boolean isServerUsed = false;
+        for (Table.Row server : Table.parse(serverStatistics, ",", sections.writerBackend())) {
+            isServerUsed |= !server.text("stot").equals("0");
+        }
+        Matcher script = SCRIPT_REPLY.matcher(scriptReply);
+        boolean hasScript = script.matches();
         return new Frontend(
-                List.of("OPEN", "FULL").contains(row.text("status")),
-                row.number("scur"),
-                row.number("slim"),
-                savedLimit.find() ? Integer.parseInt(savedLimit.group(1)) : 0);
+                List.of("OPEN", "FULL").contains(row.text("status")) && row.number("slim") > 0,
+                hasScript && Boolean.parseBoolean(script.group(1)),
+                hasScript,
+                hasScript && !Boolean.parseBoolean(script.group(2)) && isServerUsed && !row.text("stot").equals("0"));
     }
 
     private static Backend backend(String name, String states, String statistics) throws ProxyException {
