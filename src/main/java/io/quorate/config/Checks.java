@@ -18,6 +18,7 @@ final class Checks {
             NodeChecks::check,
             PeerChecks::check,
             AlertChecks::check,
+            ProxyChecks::check,
             HttpChecks::check,
             UserChecks::check,
             OidcChecks::check,

@@ -85,6 +85,9 @@ final class ValueReader {
             if (key.type() == KeyType.ALERT_RECEIVERS) {
                 return node.isObject() ? alertReceivers(node) : reportInvalidValue();
             }
+            if (key.type() == KeyType.PROXIES) {
+                return node.isObject() ? proxies(node) : reportInvalidValue();
+            }
             if (key.type() == KeyType.COMMANDS) {
                 return node.isArray() ? hooks(node) : reportInvalidValue();
             }
@@ -108,7 +111,7 @@ final class ValueReader {
                         CLUSTER_FILTERS,
                         MAPPING,
                         HOOK_SETS,
-                        ALERT_RECEIVERS -> reportInvalidValue();
+                        ALERT_RECEIVERS, PROXIES -> reportInvalidValue();
             };
         }
 
@@ -128,7 +131,7 @@ final class ValueReader {
                 case WORD -> word(text);
                 case FLAG -> mayConvert ? flag(text) : reportInvalidValue();
                 case INTEGER, NUMBER -> mayConvert ? parseNumber(text) : reportInvalidValue();
-                case TEXTS, COMMANDS, PATTERNS, HOST_PATTERNS, CLUSTER_FILTERS, MAPPING, HOOK_SETS, ALERT_RECEIVERS ->
+                case TEXTS, COMMANDS, PATTERNS, HOST_PATTERNS, CLUSTER_FILTERS, MAPPING, HOOK_SETS, ALERT_RECEIVERS, PROXIES ->
                     reportInvalidValue();
             };
         }
@@ -202,6 +205,12 @@ final class ValueReader {
                     .map(receivers -> receivers);
         }
 
+        private Optional<Object> proxies(JsonNode node) {
+            return new ProxiesReader(substitution, secretVariables::addAll, this::error)
+                    .read(node)
+                    .map(proxies -> proxies);
+        }
+
         private Optional<Object> list(JsonNode node) {
             List<String> texts = new ArrayList<>();
             for (JsonNode element : node) {
@@ -231,7 +240,7 @@ final class ValueReader {
                         COMMANDS,
                         MAPPING,
                         HOOK_SETS,
-                        ALERT_RECEIVERS -> true;
+                        ALERT_RECEIVERS, PROXIES -> true;
             };
         }
 
@@ -284,7 +293,7 @@ final class ValueReader {
          * may hold a secret.
          */
         private String displayValue() {
-            return key.isSecret() || key.type() == KeyType.ALERT_RECEIVERS
+            return key.isSecret() || key.type() == KeyType.ALERT_RECEIVERS || key.type() == KeyType.PROXIES
                     ? "a value (not shown)"
                     : truncate(entry.value().toString());
         }

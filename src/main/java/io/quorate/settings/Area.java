@@ -1,5 +1,6 @@
 package io.quorate.settings;
 
+import io.quorate.model.proxies.ProxyDefinition;
 import io.quorate.model.Secret;
 import io.quorate.model.alerts.Receiver;
 import java.util.ArrayList;
@@ -80,6 +81,10 @@ public final class Area {
 
     KeyBuilder<Map<String, Receiver>> alertReceivers(String name) {
         return new KeyBuilder<>(keys::add, name, KeyType.ALERT_RECEIVERS, Map.of());
+    }
+
+    KeyBuilder<Map<String, ProxyDefinition>> proxies(String name) {
+        return new KeyBuilder<>(keys::add, name, KeyType.PROXIES, Map.of());
     }
 
     KeyBuilder<List<String>> patterns(String name) {

@@ -24,6 +24,7 @@ public final class Catalogue {
             DurabilityKeys.AREA,
             RepairKeys.AREA,
             HookKeys.AREA,
+            ProxyKeys.AREA,
             AlertKeys.AREA,
             RaftKeys.AREA,
             HttpSecurityKeys.AREA,

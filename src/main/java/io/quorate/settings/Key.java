@@ -85,6 +85,8 @@ public record Key<T>(
             case MAPPING -> "an object of strings, such as {\"a\": \"b\"}";
             case ALERT_RECEIVERS ->
                 "an object that maps names to receivers, such as {\"chat\": {\"type\": \"slack\", \"url\": \"...\"}}";
+            case PROXIES ->
+                "an object that maps names to proxies, such as {\"lb1\": {\"type\": \"haproxy\", \"clusters\": [\"shop\"], \"address\": \"lb1:9999\"}}";
             case HOOK_SETS ->
                 "an object that maps names to hook sets, such as {\"billing\": {\"PostFailoverProcesses\": [\"echo done\"]}}";
         };

@@ -36,7 +36,9 @@ public enum KeyType {
      */
     HOOK_SETS("object of hook sets"),
     /** {@link java.util.Map} of {@link io.quorate.model.alerts.Receiver} by name. Contains secrets. */
-    ALERT_RECEIVERS("object of receivers");
+    ALERT_RECEIVERS("object of receivers"),
+    /** {@link java.util.Map} of {@link io.quorate.model.proxies.ProxyDefinition} by name. Contains secrets. */
+    PROXIES("object of proxies");
 
     private final String label;
 
@@ -53,7 +55,7 @@ public enum KeyType {
     public boolean isList() {
         return switch (this) {
             case TEXTS, COMMANDS, PATTERNS, HOST_PATTERNS, CLUSTER_FILTERS -> true;
-            case FLAG, INTEGER, NUMBER, TEXT, WORD, SECRET, PATTERN, MAPPING, HOOK_SETS, ALERT_RECEIVERS -> false;
+            case FLAG, INTEGER, NUMBER, TEXT, WORD, SECRET, PATTERN, MAPPING, HOOK_SETS, ALERT_RECEIVERS, PROXIES -> false;
         };
     }
 }

@@ -125,7 +125,7 @@ class ConfigFuzzTest {
                                 && !value.get(0).isObject());
             case TEXTS, PATTERNS, HOST_PATTERNS, CLUSTER_FILTERS ->
                 !value.isArray() || (!value.isEmpty() && !value.get(0).isTextual());
-            case HOOK_SETS, ALERT_RECEIVERS -> !value.isObject();
+            case HOOK_SETS, ALERT_RECEIVERS, PROXIES -> !value.isObject();
             case MAPPING ->
                 !value.isObject()
                         || (!value.isEmpty() && !value.elements().next().isTextual());

@@ -246,6 +246,7 @@ class ConfigurationLoaderTest {
                 case TEXT, SECRET, PATTERN -> "\"(x)\"";
                 case TEXTS, COMMANDS, PATTERNS, HOST_PATTERNS, CLUSTER_FILTERS -> "[\"x\"]";
                 case MAPPING -> "{\"x\": \"y\"}";
+                case PROXIES -> "{\"x\": {\"type\": \"haproxy\", \"clusters\": [\"a\"], \"address\": \"/x\"}}";
                 case ALERT_RECEIVERS -> "{\"x\": {\"type\": \"slack\", \"url\": \"http://127.0.0.1/\"}}";
                 case HOOK_SETS -> "{\"x\": {\"PreFailoverProcesses\": [\"y\"]}}";
             };

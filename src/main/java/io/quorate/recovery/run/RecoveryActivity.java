@@ -1,5 +1,6 @@
 package io.quorate.recovery.run;
 
+import java.util.function.Function;
 import io.quorate.model.InstanceKey;
 import io.quorate.recovery.plan.retry.PromotionPoint;
 import java.time.Duration;
@@ -19,6 +20,7 @@ public final class RecoveryActivity {
     private final Map<String, PromotionPoint> promotionPoints = new ConcurrentHashMap<>();
     private final FenceAttempts fences = new FenceAttempts();
     private final BiConsumer<String, Duration> phaseDurationListener;
+    private volatile Function<InstanceKey, RecoveryProxies> proxyLookup = server -> RecoveryProxies.NONE;
 
     /** @param phaseDurationListener receives the duration of each phase of a failover; must not block */
     public RecoveryActivity(BiConsumer<String, Duration> phaseDurationListener) {
@@ -27,6 +29,16 @@ public final class RecoveryActivity {
 
     public FenceAttempts fences() {
         return fences;
+    }
+
+    /** Called once the node has proxies to control. */
+    public void setProxyLookup(Function<InstanceKey, RecoveryProxies> lookup) {
+        proxyLookup = lookup;
+    }
+
+    /** The proxies of the server's cluster, for use by one recovery. Does not block. */
+    public RecoveryProxies proxiesOf(InstanceKey server) {
+        return proxyLookup.apply(server);
     }
 
     public void phaseEnded(String phase, Duration duration) {

@@ -94,6 +94,7 @@ final class Repointing {
         context.record(successor + " is promoted");
         // Runs in the background, so that a hung server cannot delay the recovery. The fence is retried if it fails.
         context.services().activity().fences().fence(context, plan.fencing());
+        switchProxies();
         recordPlannedLosses();
         plan.semiSyncRoles().ifPresentOrElse(this::reportDurability, this::deferSemiSync);
         context.propose(changes.forFailover(successor, context.services()));
@@ -119,6 +120,15 @@ final class Repointing {
         enableEvents();
         return new ProcedureResult(
                 result(tasks.await(binlogEnd)).withFailure(tasks.await(commitProblems)), interruption);
+    }
+
+    /** Never waits for a proxy. The leader's periodic check corrects a proxy that misses the switch. */
+    private void switchProxies() {
+        context.services()
+                .activity()
+                .proxiesOf(failure.failed())
+                .switchTo(successor, context)
+                .thenAccept(failures -> failures.forEach(problem -> context.record("not switched yet: " + problem)));
     }
 
     private void recordPlannedLosses() {

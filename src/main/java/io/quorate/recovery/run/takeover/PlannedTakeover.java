@@ -1,5 +1,6 @@
 package io.quorate.recovery.run.takeover;
 
+import io.quorate.recovery.run.RecoveryProxies;
 import io.quorate.concurrent.Deadline;
 import io.quorate.concurrent.Tasks;
 import io.quorate.hooks.HookContext;
@@ -61,6 +62,7 @@ final class PlannedTakeover implements Procedure {
     private final TakeoverPreflight preflight;
     private final Progress progress = new Progress();
 
+    private RecoveryProxies proxies = RecoveryProxies.NONE;
     private boolean hasDisabledEvents;
 
     /**
@@ -116,6 +118,8 @@ final class PlannedTakeover implements Procedure {
             // crash.
             String reason = "internal error: " + e;
             outcome = new ProcedureResult(failed(reason), Optional.of(reason));
+        } finally {
+            releaseProxies();
         }
         return ResumedTakeover.resumeIfStillLeader(
                 context, outcome, ownRecord -> new ResumedTakeover(context, ownRecord, policy, preflight));
@@ -135,6 +139,7 @@ final class PlannedTakeover implements Procedure {
             moveReplicasBelowTarget();
             recheckBeforeWriteOutage();
             disableEvents();
+            holdProxies();
 
             Deadline outage = beginWriteOutage();
             Optional<GtidSet> executed = setPrimaryReadOnly();
@@ -193,6 +198,20 @@ final class PlannedTakeover implements Procedure {
         if (!report.failures().isEmpty()) {
             throw new Aborted("writes were not stopped: scheduled events could not be disabled");
         }
+    }
+
+    /** Lets the applications' open connections finish while the primary is still writable. New connections wait. */
+    private void holdProxies() throws Aborted {
+        proxies = context.services().activity().proxiesOf(plan.primary());
+        List<String> failures = proxies.holdAndDrain(context);
+        if (!failures.isEmpty()) {
+            abortIfInterrupted(context.lease().rejectionReason());
+            throw new Aborted("writes were not stopped: " + String.join("; ", failures));
+        }
+    }
+
+    private void releaseProxies() {
+        proxies.release().forEach(problem -> context.record("connections may be held until the next check: " + problem));
     }
 
     // The write outage: no server accepts writes.
@@ -282,6 +301,7 @@ final class PlannedTakeover implements Procedure {
     // After the point of no return: the target is the primary.
 
     private ProcedureResult finish(Cutover cutover) {
+        CompletionStage<List<String>> proxyFailures = proxies.switchTo(plan.target(), context);
         context.propose(new PromotionChanges(context.request(), context.policy())
                 .forTakeover(plan.target(), context.services()));
         CompletionStage<BinlogCoordinates> coordinates = context.readBinlogEnd(plan.target());
@@ -292,6 +312,7 @@ final class PlannedTakeover implements Procedure {
                         context::run)
                 .forEach(this::addToProgress);
         runAndReport(plan.events().enablePlan());
+        tasks.await(proxyFailures).forEach(progress::addError);
         return new ProcedureResult(
                 progress.takeoverResult(
                         plan.target(), targetAlias(), plan.recoveryMethodName(), tasks.await(coordinates)),
@@ -339,6 +360,7 @@ final class PlannedTakeover implements Procedure {
             }
             reason = "the takeover was rolled back: " + reason;
         }
+        releaseProxies();
         if (hasDisabledEvents) {
             runAndReport(plan.events().restorePlan());
         }

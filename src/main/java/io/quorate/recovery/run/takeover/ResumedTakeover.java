@@ -1,5 +1,6 @@
 package io.quorate.recovery.run.takeover;
 
+import java.util.concurrent.CompletionStage;
 import io.quorate.concurrent.Deadline;
 import io.quorate.hooks.HookPoint;
 import io.quorate.model.BinlogCoordinates;
@@ -213,6 +214,8 @@ public final class ResumedTakeover implements Procedure {
             progress.addError(message);
             context.record(message);
         }
+        CompletionStage<List<String>> proxyFailures =
+                context.services().activity().proxiesOf(takeover.primary()).switchTo(target, context);
         context.propose(
                 new PromotionChanges(context.request(), context.policy()).forTakeover(target, context.services()));
         if (takeover.leavesPrimaryDetached()) {
@@ -221,6 +224,7 @@ public final class ResumedTakeover implements Procedure {
                             + target + " is unknown; attach it manually");
         }
         PlanReport report = runAndReport(takeover.rollForward()).then(restartPausedReplicas(takeover));
+        context.tasks().await(proxyFailures).forEach(progress::addError);
         String alias = HookContexts.aliasOf(context.request().topology().member(target));
         return new ProcedureResult(
                 progress.takeoverResult(target, alias, takeover.recoveryMethodName(), BinlogCoordinates.NONE),

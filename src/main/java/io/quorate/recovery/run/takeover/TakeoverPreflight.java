@@ -1,5 +1,7 @@
 package io.quorate.recovery.run.takeover;
 
+import io.quorate.operations.plan.RefusalCode;
+import java.util.ArrayList;
 import io.quorate.concurrent.Tasks;
 import io.quorate.model.BusyClient;
 import io.quorate.model.Instance;
@@ -97,6 +99,12 @@ final class TakeoverPreflight {
         }
         TakeoverPair pair = checkedPair.value().orElseThrow();
         TakeoverResult result = planner.plan(pair, request, inspect(pair, currentTopology));
+        List<Refusal> proxyObstacles = findProxyObstacles(pair);
+        if (!proxyObstacles.isEmpty()) {
+            List<Refusal> refusals = new ArrayList<>(result.fold(plan -> List.of(), TakeoverResult.Obstacles::refusals));
+            refusals.addAll(proxyObstacles);
+            return new Findings(new TakeoverResult.Obstacles(refusals), currentTopology);
+        }
         if (!isDryRun
                 && result instanceof TakeoverPlan plan
                 && TrialConnection.isApplicable(plan)
@@ -107,6 +115,16 @@ final class TakeoverPreflight {
             }
         }
         return new Findings(result, currentTopology);
+    }
+
+    /** A proxy that misses the takeover would keep sending writes to a read-only server. */
+    private List<Refusal> findProxyObstacles(TakeoverPair pair) {
+        return services.activity().proxiesOf(pair.primary().key()).findObstacles(pair.target().key()).stream()
+                .map(problem -> new Refusal(
+                        RefusalCode.WRONG_STATE,
+                        "cannot switch " + problem,
+                        "repair the proxy, or remove it from the configuration and reload"))
+                .toList();
     }
 
     /**

@@ -1,0 +1,120 @@
+package io.quorate.proxy.control;
+
+import io.quorate.concurrent.Deadline;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Plurals;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.proxies.ProxyState;
+import io.quorate.proxy.Proxy;
+import io.quorate.proxy.ProxyException;
+import io.quorate.recovery.run.RecoveryContext;
+import io.quorate.recovery.run.RecoveryProxies;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/** Takes the proxies of one cluster through one takeover or failover. */
+final class PrimarySwitch implements RecoveryProxies {
+
+    /** A release cannot misdirect a write, and a node without a lease may be the only one left to do it. */
+    private static final Proxy.Guard WITHOUT_LEASE = () -> {};
+
+    private final ProxyContext context;
+    private final List<ManagedProxy> proxies;
+    private final AtomicBoolean isHolding = new AtomicBoolean();
+
+    PrimarySwitch(ProxyContext context, List<ManagedProxy> proxies) {
+        this.context = context;
+        this.proxies = List.copyOf(proxies);
+    }
+
+    @Override
+    public List<String> findObstacles(InstanceKey target) {
+        return runOnAll(Duration.ZERO, managed -> proxy -> {
+            boolean canWrite = proxy.canWriteTo(target);
+            requireOneCluster(managed);
+            if (!canWrite) {
+                throw new ProxyException("its configuration does not list " + target + " as a possible writer");
+            }
+        });
+    }
+
+    @Override
+    public List<String> holdAndDrain(RecoveryContext recovery) {
+        isHolding.set(true);
+        proxies.forEach(ManagedProxy::beginHold);
+        Proxy.Guard leaseGuard = context.guard(recovery.lease());
+        Proxy.Guard guard = () -> {
+            leaseGuard.check();
+            if (!isHolding.get()) {
+                throw new ProxyException("nothing was sent: the takeover has ended");
+            }
+        };
+        // No connection is closed unless every proxy holds, so that an aborted takeover causes no errors.
+        List<String> failures = runOnAll(Duration.ZERO, managed -> proxy -> proxy.hold(guard));
+        if (!failures.isEmpty()) {
+            return failures;
+        }
+        Deadline deadline = context.tasks().deadline(context.settings().get().drainLimit());
+        return runOnAll(deadline.limit(), managed -> proxy -> {
+            int open = ConnectionDrain.await(context.tasks(), deadline, proxy::openWriterConnections);
+            if (open > 0) {
+                proxy.closeWriterConnections(guard);
+            }
+            recovery.record("proxy " + managed.definition().name() + " holds new connections; "
+                    + (open > 0 ? "closed " + Plurals.of(open, "open connection") : "all open connections ended")
+                    + " after " + deadline.elapsed().toMillis() + " ms");
+        });
+    }
+
+    @Override
+    public CompletionStage<List<String>> switchTo(InstanceKey successor, RecoveryContext recovery) {
+        InstanceKey formerPrimary = recovery.request().failure().key();
+        Proxy.Guard leaseGuard = context.guard(recovery.lease());
+        Proxy.Guard guard = () -> {
+            leaseGuard.check();
+            if (RouteRules.mayBeReplaced(successor, context.services().log().state().recoveries())) {
+                throw new ProxyException("nothing was sent: a later recovery replaces " + successor);
+            }
+        };
+        ManagedProxy.Batch batch = ManagedProxy.submitAll(context, proxies, Duration.ZERO, managed -> proxy -> {
+            requireOneCluster(managed);
+            proxy.route(RouteRules.afterPromotion(proxy.read(), formerPrimary, successor), guard);
+            proxy.release(WITHOUT_LEASE);
+            if (!recovery.request().kind().equals(Optional.of(RecoveryKind.TAKEOVER))) {
+                proxy.closeReaderConnections(formerPrimary, guard);
+            }
+            ProxyState state = proxy.read();
+            if (!state.writers().equals(List.of(successor))) {
+                throw new ProxyException("it does not send writes to " + successor + "; check its configuration");
+            }
+            recovery.record("proxy " + managed.definition().name() + " sends writes to " + successor);
+        });
+        return context.tasks().fork(batch::awaitFailures);
+    }
+
+    @Override
+    public List<String> release() {
+        if (!isHolding.getAndSet(false)) {
+            return List.of();
+        }
+        try {
+            return runOnAll(Duration.ZERO, managed -> proxy -> proxy.release(WITHOUT_LEASE));
+        } finally {
+            proxies.forEach(ManagedProxy::endHold);
+        }
+    }
+
+    private static void requireOneCluster(ManagedProxy managed) throws ProxyException {
+        if (managed.cluster().isEmpty()) {
+            throw new ProxyException("several clusters match; narrow \"clusters\" in Proxies");
+        }
+    }
+
+    private List<String> runOnAll(Duration expectedDuration, Function<ManagedProxy, ManagedProxy.Work> work) {
+        return ManagedProxy.submitAll(context, proxies, expectedDuration, work).awaitFailures();
+    }
+}

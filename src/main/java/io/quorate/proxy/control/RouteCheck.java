@@ -1,0 +1,239 @@
+package io.quorate.proxy.control;
+
+import io.quorate.concurrent.Deadline;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.proxies.ProxyDefinition;
+import io.quorate.model.proxies.ProxyRoute;
+import io.quorate.model.proxies.ProxyState;
+import io.quorate.model.proxies.ProxyStatus;
+import io.quorate.model.proxies.ProxyStatus.Condition;
+import io.quorate.mysql.ReplicationStatus;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.executor.LeaderLease;
+import io.quorate.proxy.Proxy;
+import io.quorate.proxy.ProxyException;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.FleetView;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The periodic check of one proxy. Every node reads the proxy and publishes its status. The leader also corrects the
+ * route, and ends a hold that no takeover needs. Runs only in the queue of its {@link ManagedProxy}.
+ */
+final class RouteCheck {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RouteCheck.class);
+
+    /**
+     * How long the hold of an interrupted takeover stays in force while that takeover is being resumed. Until it ends,
+     * no server may be writable, so waiting spares the applications an error.
+     */
+    private static final Duration INHERITED_HOLD_LIMIT = Duration.ofSeconds(5);
+
+    /** Short, because a failover's route may be waiting in the queue. */
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofMillis(500);
+
+    private final ProxyContext context;
+    private final ManagedProxy managed;
+    private List<ProxyStatus> published = List.of();
+    private @Nullable Deadline inheritedHold;
+
+    RouteCheck(ProxyContext context, ManagedProxy managed) {
+        this.context = context;
+        this.managed = managed;
+    }
+
+    ManagedProxy managed() {
+        return managed;
+    }
+
+    /** Returns the proxy's state after any correction. */
+    ProxyState run(Proxy proxy) throws ProxyException {
+        // Taken before the view is read, so that a route never comes from an earlier period of leadership.
+        LeaderLease lease = LeaderLease.acquire(context.services().log());
+        try {
+            ProxyState state = proxy.read();
+            Optional<RouteRules> rules = findCluster(state).map(this::rulesFor);
+            if (lease.rejectionReason().isEmpty()) {
+                state = correct(proxy, state, rules, context.guard(lease));
+            } else {
+                inheritedHold = null;
+            }
+            publishState(state, rules.flatMap(RouteRules::primary));
+            return state;
+        } catch (ProxyException e) {
+            if (lease.nodeName().isEmpty() || lease.rejectionReason().isEmpty()) {
+                publish(Condition.FAILING, Optional.empty(), Optional.ofNullable(e.getMessage()));
+            }
+            throw e;
+        }
+    }
+
+    /** Of several clusters that claim the proxy, only one whose servers the proxy already uses is accepted. */
+    private Optional<ClusterView> findCluster(ProxyState state) throws ProxyException {
+        FleetView view = context.readModel().view();
+        if (managed.cluster().isEmpty()) {
+            List<InstanceKey> servers = state.writers().isEmpty() ? state.readers() : state.writers();
+            List<String> aliases = servers.stream()
+                    .flatMap(server -> view.clusterOf(server).stream())
+                    .map(ClusterView::alias)
+                    .filter(managed.claimants()::contains)
+                    .distinct()
+                    .toList();
+            if (aliases.size() != 1) {
+                throw new ProxyException(managed.claimants().size()
+                        + " clusters match, and would share one route; narrow \"clusters\" in Proxies");
+            }
+            managed.setCluster(aliases.get(0));
+        }
+        return managed.cluster().flatMap(view::clusterByAlias);
+    }
+
+    private RouteRules rulesFor(ClusterView cluster) {
+        return new RouteRules(
+                cluster.topology(),
+                context.services().log().state().recoveries(),
+                context.settings().get().maxReplicaLag(),
+                context.tasks().instant());
+    }
+
+    private ProxyState correct(Proxy proxy, ProxyState found, Optional<RouteRules> rules, Proxy.Guard guard)
+            throws ProxyException {
+        ProxyState state = rules.isPresent() ? correctRoute(proxy, found, rules.get(), guard) : found;
+        if (!state.isHeld() || managed.isHeldByThisNode()) {
+            inheritedHold = null;
+            return state;
+        }
+        if (inheritedHold == null) {
+            inheritedHold = context.tasks().deadline(INHERITED_HOLD_LIMIT);
+        }
+        if (rules.filter(RouteRules::isTakeoverRunning).isPresent() && !inheritedHold.isExpired()) {
+            return state;
+        }
+        proxy.release(guard);
+        inheritedHold = null;
+        record(state, "released the connections that an interrupted takeover had left waiting");
+        return proxy.read();
+    }
+
+    private ProxyState correctRoute(Proxy proxy, ProxyState found, RouteRules rules, Proxy.Guard leaseGuard)
+            throws ProxyException {
+        Optional<InstanceKey> newWriter = rules.primary()
+                .filter(primary -> !found.writers().equals(List.of(primary)))
+                .filter(primary -> !mayBeReplaced(primary) && isWritablePrimary(primary, rules));
+        ProxyRoute route = rules.route(found, newWriter);
+        Proxy.Guard guard = () -> {
+            leaseGuard.check();
+            if (newWriter.filter(this::mayBeReplaced).isPresent()) {
+                throw new ProxyException("nothing was sent: a recovery has begun to replace " + newWriter.get());
+            }
+        };
+        proxy.route(route, guard);
+        for (InstanceKey reader : found.readers()) {
+            if (rules.isFenced(reader)) {
+                proxy.closeReaderConnections(reader, guard);
+            }
+        }
+        if (found.writers().equals(route.primary().stream().toList())
+                && found.readers().equals(route.readers())) {
+            return found;
+        }
+        ProxyState state = proxy.read();
+        if (!state.writers().equals(found.writers())) {
+            record(state, "now sends writes to " + describe(state.writers()) + ", not to " + describe(found.writers()));
+        }
+        if (!state.readers().equals(found.readers())) {
+            LOG.info("Proxy {} now sends reads to {}", managed.definition().name(), describe(state.readers()));
+        }
+        return state;
+    }
+
+    private boolean mayBeReplaced(InstanceKey server) {
+        return RouteRules.mayBeReplaced(server, context.services().log().state().recoveries());
+    }
+
+    /** Asks the server itself, because the topology may be older than the latest takeover. */
+    private boolean isWritablePrimary(InstanceKey server, RouteRules rules) {
+        try (ServerGateway gateway = context.services().gateways().withTimeout(server, CONFIRMATION_TIMEOUT)) {
+            ReplicationStatus status = gateway.readStatus();
+            boolean isDemoted = rules.cluster().member(server).filter(Member::isCoPrimary).isEmpty()
+                    && status.channels().stream()
+                            .anyMatch(channel -> channel.isReplicating()
+                                    && rules.cluster().member(channel.source()).isPresent());
+            return !status.isReadOnly() && !isDemoted;
+        } catch (ServerException e) {
+            return false;
+        }
+    }
+
+    private void record(ProxyState state, String change) {
+        String message = "Proxy " + managed.definition().name() + " " + change;
+        LOG.info("{}", message);
+        context.services().audit().record("correct-proxy", state.writers().stream().findFirst(), "", message);
+    }
+
+    private void publishState(ProxyState state, Optional<InstanceKey> primary) {
+        if (state.isHeld()) {
+            publish(Condition.HELD, Optional.of(state), Optional.of("new writer connections wait for a takeover"));
+        } else if (primary.isPresent() && state.writers().equals(List.of(primary.get()))) {
+            publish(Condition.OK, Optional.of(state), Optional.empty());
+        } else {
+            publish(
+                    Condition.MISROUTED,
+                    Optional.of(state),
+                    Optional.of("writes go to " + describe(state.writers()) + ", but the primary is "
+                            + primary.map(InstanceKey::toString).orElse("unknown")));
+        }
+    }
+
+    private void publish(Condition condition, Optional<ProxyState> state, Optional<String> problem) {
+        Instant now = context.tasks().instant();
+        Optional<Instant> unchangedSince = published.stream()
+                .filter(status -> status.condition() == condition)
+                .map(ProxyStatus::since)
+                .findFirst();
+        ProxyDefinition definition = managed.definition();
+        if (condition == Condition.FAILING && unchangedSince.isEmpty()) {
+            LOG.warn("Cannot control {}", managed.describe(problem.orElse("")));
+        }
+        replacePublished(managed.possibleClusters().stream()
+                .map(alias -> new ProxyStatus(
+                        definition.name(),
+                        definition.type(),
+                        alias,
+                        definition.address(),
+                        definition.writerAddress(),
+                        condition,
+                        state,
+                        problem,
+                        unchangedSince.orElse(now),
+                        now))
+                .toList());
+    }
+
+    /** Withdraws the status and closes the connection, once the proxy is no longer configured. */
+    void retire(Proxy proxy) {
+        replacePublished(List.of());
+        proxy.close();
+    }
+
+    private void replacePublished(List<ProxyStatus> statuses) {
+        statuses.forEach(context.readModel().proxies()::put);
+        published.stream().filter(status -> !statuses.contains(status)).forEach(context.readModel().proxies()::remove);
+        published = statuses;
+    }
+
+    private static String describe(List<InstanceKey> servers) {
+        return servers.isEmpty()
+                ? "no server"
+                : String.join(" and ", servers.stream().map(InstanceKey::toString).toList());
+    }
+}

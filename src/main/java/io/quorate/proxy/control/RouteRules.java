@@ -1,0 +1,113 @@
+package io.quorate.proxy.control;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.Topology;
+import io.quorate.model.proxies.ProxyRoute;
+import io.quorate.model.proxies.ProxyState;
+import io.quorate.publishing.ProxyCheck;
+import io.quorate.publishing.ProxyCheck.Verdict;
+import io.quorate.statemachine.RecoveryHistory;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides where a proxy should send a cluster's connections, without I/O. The topology may be older than the latest
+ * promotion, so a proxy's writer changes only on better evidence: a fence, or a new writer that was just seen writable.
+ */
+record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag, Instant now) {
+
+    /** The server that should get the writes, according to the topology and the fences. */
+    Optional<InstanceKey> primary() {
+        return cluster.primary()
+                .map(Member::key)
+                .map(root -> recoveries
+                        .serverStatuses()
+                        .fenceOf(root)
+                        .map(ServerStatus::primary)
+                        .filter(successor -> cluster.member(successor).isPresent())
+                        .orElse(root))
+                .filter(server -> !isFenced(server));
+    }
+
+    /** Whether the server is fenced, or a recovery may already have promoted another server in its place. */
+    static boolean mayBeReplaced(InstanceKey server, RecoveryHistory recoveries) {
+        return recoveries
+                        .serverStatuses()
+                        .of(server)
+                        .filter(status -> status.isFenced() || status.state() == ServerStatus.State.REPLACING)
+                        .isPresent()
+                || recoveries.running().stream()
+                        .anyMatch(recovery -> recovery.kind().replacesPrimary()
+                                && recovery.failure().key().equals(server)
+                                && recovery.intent().isPresent());
+    }
+
+    /** @param confirmedPrimary {@link #primary}, if it has just been seen writable and is not being replaced */
+    ProxyRoute route(ProxyState current, Optional<InstanceKey> confirmedPrimary) {
+        Optional<InstanceKey> writer = confirmedPrimary.or(() -> writerToKeep(current));
+        return withFallback(writer, readers(current, writer));
+    }
+
+    /** The route right after a promotion, which the topology does not show yet. */
+    static ProxyRoute afterPromotion(ProxyState current, InstanceKey formerPrimary, InstanceKey successor) {
+        return withFallback(
+                Optional.of(successor),
+                current.readers().stream()
+                        .filter(reader -> !reader.equals(formerPrimary) && !reader.equals(successor))
+                        .toList());
+    }
+
+    private static ProxyRoute withFallback(Optional<InstanceKey> writer, List<InstanceKey> replicas) {
+        return new ProxyRoute(writer, replicas.isEmpty() ? writer.stream().toList() : replicas);
+    }
+
+    private Optional<InstanceKey> writerToKeep(ProxyState current) {
+        List<InstanceKey> writers = current.writers();
+        return writers.size() == 1
+                ? Optional.of(writers.get(0)).filter(writer -> !isFenced(writer))
+                : primary().filter(writers::contains);
+    }
+
+    /**
+     * While the primary is down or being replaced, no replica replicates, yet no server has newer data. The proxy then
+     * keeps the readers that are reachable, and gains none.
+     */
+    private List<InstanceKey> readers(ProxyState current, Optional<InstanceKey> writer) {
+        ProxyCheck check = new ProxyCheck(cluster, recoveries.serverStatuses(), /* hasQuorum= */ true, now);
+        boolean isSettled = writer.filter(server -> !mayBeReplaced(server, recoveries))
+                .filter(server -> check.checkPrimary(server) == Verdict.OK)
+                .isPresent();
+        return cluster.members().stream()
+                .filter(member -> !writer.equals(Optional.of(member.key())))
+                .filter(member -> !isFenced(member.key()) && !isOutOfService(member, now))
+                .filter(member -> isSettled && wasProbed(member)
+                        ? check.checkReplica(member.key(), maxLag) == Verdict.OK
+                        : current.readers().contains(member.key()) && (member.isLastCheckValid() || !wasProbed(member)))
+                .map(Member::key)
+                .toList();
+    }
+
+    static boolean isOutOfService(Member server, Instant now) {
+        return server.hasOwnDowntimeAt(now) || server.annotations().isInMaintenanceAt(now);
+    }
+
+    private static boolean wasProbed(Member server) {
+        return server.observation().lastChecked().isPresent();
+    }
+
+    boolean isFenced(InstanceKey server) {
+        return recoveries.serverStatuses().isFenced(server);
+    }
+
+    /** Whether a takeover that may have stopped the cluster's writes has not ended yet. */
+    boolean isTakeoverRunning() {
+        return recoveries.running().stream()
+                .filter(RecoveryRecord::isPlanned)
+                .anyMatch(takeover -> cluster.member(takeover.failure().key()).isPresent());
+    }
+}
