@@ -23,7 +23,7 @@ final class ProxySql implements Proxy {
     private final int writer;
     private final OptionalInt reader;
 
-    /** Whether a route without servers may be applied, although it cannot show whose hostgroups these are. */
+    /** Whether a route without a primary may be applied, although it cannot show whose hostgroups these are. */
     private boolean isKnownToServeCluster;
 
     /** @param isClusterNamed false if the definition matches every cluster, as the keys of ProxySQL's fork do */
@@ -74,17 +74,19 @@ final class ProxySql implements Proxy {
         apply(snapshot, snapshot.memory().following(route), guard);
     }
 
-    /** Keeps a wrong hostgroup number, or another spelling of the host names, from redirecting an application. */
+    /**
+     * Keeps a wrong hostgroup number, or another spelling of the host names, from redirecting an application. The
+     * readers prove nothing, because a route may have taken them from the proxy.
+     */
     private void requireOwnHostgroups(Hostgroups memory, ProxyRoute route) throws ProxyException {
-        List<InstanceKey> servers = Stream.concat(route.primary().stream(), route.readers().stream())
-                .toList();
-        if (servers.stream().anyMatch(memory::lists)) {
+        if (route.primary().map(memory::lists).orElse(isKnownToServeCluster)) {
             isKnownToServeCluster = true;
-        } else if (!servers.isEmpty() || !isKnownToServeCluster) {
-            throw new ProxyException("mysql_servers lists no usable server of this cluster in "
-                    + String.join(" or ", parts())
-                    + "; check the hostgroup numbers, and list the servers under the names that Quorate shows");
+            return;
         }
+        throw new ProxyException("mysql_servers does not list "
+                + route.primary().map(primary -> "the primary " + primary).orElse("a known primary") + " in "
+                + String.join(" or ", parts())
+                + "; check the hostgroup numbers, and list the servers under the names that Quorate shows");
     }
 
     @Override

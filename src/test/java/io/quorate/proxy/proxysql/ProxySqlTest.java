@@ -208,7 +208,7 @@ class ProxySqlTest {
         Proxy anyCluster = open(Map.of("readerHostgroup", "9020"), "*");
         ProxyRoute nobody = new ProxyRoute(Optional.empty(), List.of());
 
-        assertThatThrownBy(() -> proxy.route(route(UNLISTED, UNLISTED), LEADER)).isInstanceOf(ProxyException.class);
+        assertThatThrownBy(() -> proxy.route(route(UNLISTED, DB2, DB3), LEADER)).isInstanceOf(ProxyException.class);
         assertThatThrownBy(() -> anyCluster.route(nobody, LEADER)).isInstanceOf(ProxyException.class);
         assertThat(proxy.read()).isEqualTo(new ProxyState(List.of(DB1), List.of(DB2, DB3), false));
 
@@ -241,6 +241,7 @@ class ProxySqlTest {
     void hostNamesStayText() throws Exception {
         InstanceKey odd = new InstanceKey("é%s\\' OR ''='; --.invalid", 3306);
 
+        proxy.route(route(DB1, odd), LEADER);
         proxy.route(route(odd, DB2), LEADER);
 
         assertThat(proxy.read().writers()).containsExactly(odd);
