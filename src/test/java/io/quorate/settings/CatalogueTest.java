@@ -183,6 +183,8 @@ class CatalogueTest {
                         "DurabilityOnTooFewReplicas=block",
                         "RepairReplication=false",
                         "RepairGraceSeconds=30",
+                        "DrillSchedule=off",
+                        "DrillTable=quorate.drill",
                         "FailMasterPromotionOnKnownLoss=false",
                         "PreventLastResortPromotion=false",
                         "AllowFilteredPromotion=false",
