@@ -52,7 +52,7 @@ class LayersTest {
             supervision: analysis operations.plan recovery.plan policy statemachine mysql hooks probing recovery.run \
             operations readmodel audit log reconcile reconcile.plan
             proxy: connector
-            proxy.control: proxy publishing readmodel log statemachine recovery.run policy audit
+            proxy.control: proxy publishing readmodel log statemachine recovery.run policy audit mysql operations
             jobs.plan: analysis operations.plan recovery.plan reconcile.plan policy statemachine
             jobs: jobs.plan analysis operations.plan recovery.plan reconcile.plan policy statemachine hooks mysql operations \
             recovery.run readmodel log audit proxy

@@ -56,7 +56,13 @@ import java.util.concurrent.CompletionStage;
 public final class SimNode {
 
     /** What a node needs from the rest of the simulation. */
-    record Environment(EventLoop loop, SimRaft raft, SimPeers peers, SimHooks hooks, Configuration configuration) {}
+    record Environment(
+            EventLoop loop,
+            SimRaft raft,
+            SimPeers peers,
+            SimHooks hooks,
+            SimProxies proxies,
+            Configuration configuration) {}
 
     private final String name;
     private final SimTasks tasks;
@@ -103,7 +109,8 @@ public final class SimNode {
                 peers.map(Peers::agreement).orElse(Agreement.NONE),
                 environment.raft()::isConnected,
                 (server, seenAt) -> LastKnownServer.of(server, seenAt, List.of(), List.of()),
-                server -> {}));
+                server -> {},
+                List.of(environment.proxies().forNode(tasks))));
         controlPlane.start();
         this.services = newServices(recoveryServices, configuredPolicy);
         controlPlane.startJobs(services.ports().findings());

@@ -80,6 +80,7 @@ public final class Simulation {
     private final SimPeers peers;
     private final Faults faults;
     private final SimHooks hooks;
+    private final SimProxies proxies;
     private final Invariants invariants;
     private final Map<String, SimNode> nodes = new TreeMap<>();
     private final List<SimClient> clients = new ArrayList<>();
@@ -95,6 +96,7 @@ public final class Simulation {
         this.peers = new SimPeers(raft);
         this.faults = new Faults(this, loop);
         this.hooks = new SimHooks(loop.trace(), faults::countStepAndInjectDueFaults);
+        this.proxies = new SimProxies(this, loop);
         raft.listen(new LogRecorder(this, loop.trace()));
         this.invariants = new Invariants(this, loop);
         network.onStatement(this::beforeStatement);
@@ -191,7 +193,7 @@ public final class Simulation {
                 new SimNode(
                         tasks,
                         network.gateways(name, tasks),
-                        new SimNode.Environment(loop, raft, peers, hooks, configuration)));
+                        new SimNode.Environment(loop, raft, peers, hooks, proxies, configuration)));
     }
 
     // What an operator does
@@ -311,6 +313,10 @@ public final class Simulation {
 
     public Faults faults() {
         return faults;
+    }
+
+    public SimProxies proxies() {
+        return proxies;
     }
 
     public SimHooks hooks() {

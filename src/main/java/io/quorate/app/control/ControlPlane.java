@@ -1,8 +1,12 @@
 package io.quorate.app.control;
 
+import io.quorate.config.mapping.ProxySettingsMapper;
 import io.quorate.jobs.JobPlanning;
 import io.quorate.jobs.JobRunner;
 import io.quorate.jobs.JobServices;
+import io.quorate.proxy.ClusterProxies;
+import io.quorate.proxy.ProxyKind;
+import io.quorate.proxy.control.ProxyController;
 import io.quorate.service.port.FindingQueries;
 import io.quorate.service.port.JobCommands;
 import io.quorate.concurrent.Mailbox;
@@ -35,6 +39,7 @@ import io.quorate.supervision.SupervisionServices;
 import io.quorate.supervision.Supervisors;
 import io.quorate.supervision.peers.Agreement;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -62,7 +67,8 @@ public final class ControlPlane {
             Agreement agreement,
             Predicate<String> isNodeAlive,
             BiFunction<Instance, Instant, LastKnownServer> describeServer,
-            Consumer<LastKnownServer> restoreServer) {}
+            Consumer<LastKnownServer> restoreServer,
+            List<ProxyKind> proxyKinds) {}
 
     private final Dependencies dependencies;
     private final LastKnownTopology lastKnownTopology;
@@ -71,6 +77,7 @@ public final class ControlPlane {
     private final Operations operations;
     private final TakeoverService takeovers;
     private final Reconciler reconciler;
+    private final ProxyController proxies;
 
     /**
      * The reconciler has its own mailbox, so that the supervisors never wait for its repair rules when they route a
@@ -93,6 +100,11 @@ public final class ControlPlane {
         Supplier<TakeoverPolicy> takeoverPolicy = OperatorTakeovers.policy(liveConfiguration);
         this.lastKnownTopology =
                 new LastKnownTopology(services.log(), dependencies.describeServer(), dependencies.restoreServer());
+        this.proxies = new ProxyController(
+                services,
+                dependencies.readModel(),
+                liveConfiguration.derive(config -> ProxySettingsMapper.settings(config, dependencies.proxyKinds())),
+                dependencies.proxyKinds());
         this.runner = new RecoveryRunner(services, ResumedTakeover.factory(takeoverPolicy));
         this.operationServices =
                 OperationSetup.services(services, liveConfiguration, dependencies.readModel(), this::refresh);
@@ -162,6 +174,8 @@ public final class ControlPlane {
         dependencies.configuration().onChange(supervisors::stateChanged);
         supervisors.stateChanged();
         reconcilerMailbox.repeat(Reconciler.TICK_INTERVAL, reconciler::tick);
+        dependencies.configuration().onChange(proxies::startIfConfigured);
+        proxies.startIfConfigured();
         ClusterIdAssigner.start(
                 scheduler,
                 log,
@@ -195,6 +209,7 @@ public final class ControlPlane {
         jobRunner.stop();
         reconciler.stop();
         runner.stop();
+        proxies.stop();
         operations.close();
     }
 
@@ -216,6 +231,10 @@ public final class ControlPlane {
 
     public JobCommands jobs() {
         return request -> dependencies.services().tasks().fork(() -> jobPlanning.preview(request));
+    }
+
+    public ClusterProxies proxies() {
+        return proxies;
     }
 
     public TakeoverService takeovers() {

@@ -38,6 +38,7 @@ import io.quorate.operations.run.RequestRegistry;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.policy.ConfiguredPolicy;
 import io.quorate.policy.ReplicatedPolicies;
+import io.quorate.proxy.kinds.ProxyKinds;
 import io.quorate.publishing.HostNames;
 import io.quorate.publishing.external.PrimaryPublisher;
 import io.quorate.readiness.ConfiguredFilters;
@@ -271,7 +272,8 @@ public final class MonitoringComponents {
                 peerWiring.peers().agreement(),
                 this::isNodeAlive,
                 gateways::remember,
-                gateways::restore));
+                gateways::restore,
+                ProxyKinds.ALL));
         controlPlane = newControlPlane;
         // Stop recoveries and operations explicitly. They are not actors, so they would otherwise outlive the actor
         // system.
