@@ -24,10 +24,9 @@ final class JobFindings {
 
     private volatile Index index = new Index(JobRegistry.EMPTY, Map.of());
 
-    /** Returns the cluster's other findings, followed by those about jobs. */
-    List<DraftFinding> addTo(List<DraftFinding> others, ClusterFacts facts, JobRegistry registry) {
+    List<DraftFinding> evaluate(ClusterFacts facts, JobRegistry registry) {
         String clusterId = facts.cluster().id().orElse("");
-        List<DraftFinding> findings = new ArrayList<>(others);
+        List<DraftFinding> findings = new ArrayList<>();
         for (Job job : indexOf(registry).jobsByClusterId().getOrDefault(clusterId, List.of())) {
             if (job.state() == JobState.STOPPED) {
                 findings.add(stopped(facts, job, job.cluster(clusterId).orElseThrow()));

@@ -55,6 +55,7 @@ public final class LiveFindings implements FindingQueries {
     private final InstantSource clock;
     private final Supplier<FindingSettings> settings;
     private final FailoverObstacles obstacles = new FailoverObstacles();
+    private final JobFindings jobFindings = new JobFindings();
     private final Map<String, Instant> sinceById = new ConcurrentHashMap<>();
     private volatile HistoryIndex historyIndex =
             new HistoryIndex(RecoveryHistory.EMPTY, ServerStatuses.EMPTY, List.of());
@@ -173,6 +174,7 @@ public final class LiveFindings implements FindingQueries {
                 now);
         List<DraftFinding> drafts = new ArrayList<>(ClusterRules.evaluate(facts));
         drafts.addAll(ProxyFindings.evaluate(readModel.proxies().ofCluster(cluster.alias()), now));
+        drafts.addAll(jobFindings.evaluate(facts, view.state().jobRegistry()));
         return complete(
                 drafts,
                 draft -> scopeOf(draft, view, cluster),
