@@ -23,6 +23,7 @@ public final class Catalogue {
             RecoveryKeys.AREA,
             DurabilityKeys.AREA,
             RepairKeys.AREA,
+            DrillKeys.AREA,
             HookKeys.AREA,
             ProxyKeys.AREA,
             AlertKeys.AREA,

@@ -60,6 +60,7 @@ class SettingTest {
             Map.entry("rebuildBandwidth", "50"),
             Map.entry("repairReplication", "true"),
             Map.entry("repairGraceSeconds", "5"),
+            Map.entry("drillSchedule", "sun 03:00 Europe/Berlin"),
             Map.entry("hookSet", "payments"),
             Map.entry("credentialSet", "payments"));
 
