@@ -1,0 +1,27 @@
+package io.quorate.jobs.plan.rolling;
+
+import io.quorate.jobs.plan.ClusterPlan;
+import io.quorate.jobs.plan.ClusterSnapshot;
+import io.quorate.jobs.plan.JobPlanner;
+import io.quorate.model.jobs.Job;
+import io.quorate.model.jobs.JobRequest;
+import java.util.List;
+
+/** Plans a rolling restart or upgrade: each replica, a takeover, the old primary, and optionally a takeover back. */
+public final class RollingPlanner implements JobPlanner {
+
+    @Override
+    public List<String> parameters() {
+        return RollingOptions.NAMES;
+    }
+
+    @Override
+    public List<String> problems(JobRequest request, List<Job> jobs) {
+        return RollingOptions.problems(request);
+    }
+
+    @Override
+    public ClusterPlan plan(JobRequest request, ClusterSnapshot cluster) {
+        return new RestartOrder(RollingOptions.of(request), cluster).plan();
+    }
+}

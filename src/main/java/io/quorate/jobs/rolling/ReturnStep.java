@@ -1,0 +1,202 @@
+package io.quorate.jobs.rolling;
+
+import io.quorate.jobs.StepContext;
+import io.quorate.jobs.plan.ClusterSnapshot;
+import io.quorate.jobs.plan.rolling.CatchUp;
+import io.quorate.jobs.plan.rolling.RollingOptions;
+import io.quorate.jobs.plan.rolling.RollingSteps;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.PendingRestart;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.SemiSyncCluster;
+import io.quorate.model.ThreadState;
+import io.quorate.model.jobs.StepProgress;
+import io.quorate.mysql.ReplicationThreads;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.plan.OperationPolicy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** Gets a restarted replica and its own replicas replicating, waits until they have caught up, and ends their downtime. */
+final class ReturnStep {
+
+    /** A lossless failover distrusts a replica that started up to three seconds before the primary's last probe. */
+    private static final Duration UPTIME_OF_ACKNOWLEDGER = Duration.ofSeconds(5);
+
+    private static final Duration ACKNOWLEDGER_TIMEOUT = Duration.ofMinutes(2);
+
+    private final StepContext context;
+    private final Servers servers;
+    private final RollingOptions options;
+    private final OutOfService outOfService;
+    private final InstanceKey key;
+    private final StepProgress restart;
+
+    ReturnStep(StepContext context, Servers servers, RollingOptions options) {
+        this.context = context;
+        this.servers = servers;
+        this.options = options;
+        this.outOfService = new OutOfService(context);
+        this.key = context.step().server();
+        this.restart = context.work().steps().stream()
+                .filter(step -> step.type().equals(RollingSteps.RESTART) && step.server().equals(key))
+                .findFirst()
+                .orElseThrow()
+                .progress();
+    }
+
+    String run() throws StepFailed {
+        List<Member> affected =
+                new ArrayList<>(RollingSteps.withReplicas(servers.cluster().topology(), servers.member(key)));
+        Collections.reverse(affected);
+        // A replica below the server that an operator has put in downtime is left as it is.
+        affected.removeIf(server -> !server.key().equals(key) && outOfService.hasOtherDowntime(server.key()));
+        for (Member server : affected) {
+            outOfService.beginDowntime(server.key(), RollingRestart.downtime(options));
+        }
+        for (Member server : affected) {
+            new Replica(server.key()).catchUp();
+        }
+        outOfService.downtimedServers().forEach(outOfService::endDowntime);
+        outOfService.removeTags();
+        awaitAcknowledgers();
+        return key + " has caught up, and is in service"
+                + (restart.result(Servers.CAME_BACK_WRITABLE).isPresent()
+                        ? ". It had started writable; set read_only in its option file"
+                        : "");
+    }
+
+    /** The next replica can go down only when this one acknowledges again. */
+    private void awaitAcknowledgers() throws StepFailed {
+        servers.await(ACKNOWLEDGER_TIMEOUT, "see the finding durability_degraded", () -> {
+            servers.requireHealthyPrimary();
+            ClusterSnapshot cluster = servers.cluster();
+            if (!cluster.policy().recovery().durability().isLossless()) {
+                return Optional.empty();
+            }
+            servers.probe(key);
+            servers.probe(cluster.primary().key());
+            boolean isRestored = !PendingRestart.isSetOn(servers.member(key))
+                    && SemiSyncCluster.of(cluster.topology(), cluster.policy().recovery().durability())
+                            .filter(ReturnStep::hasAllAcknowledgers)
+                            .isPresent();
+            return isRestored ? Optional.empty() : Optional.of("the cluster lacks its spare acknowledging replica");
+        });
+    }
+
+    private static boolean hasAllAcknowledgers(SemiSyncCluster cluster) {
+        List<Member> connected =
+                cluster.directReplicas().stream().filter(SemiSyncCluster::isConnected).toList();
+        return cluster.directReplicas().stream().noneMatch(PendingRestart::isSetOn)
+                && cluster.readyCount() >= cluster.choice().choose(connected).size();
+    }
+
+    /** One replica's way back. Each attempt starts its threads once, so that an error stops the job. */
+    private final class Replica {
+
+        private final InstanceKey replica;
+        private final Instant since = context.services().tasks().instant();
+        private boolean isStarted;
+        private Optional<Instance> source = Optional.empty();
+
+        Replica(InstanceKey replica) {
+            this.replica = replica;
+        }
+
+        void catchUp() throws StepFailed {
+            servers.await(options.timeout(), "check its replication, and resume the job", this::pending);
+        }
+
+        private Optional<String> pending() throws StepFailed, ServerException {
+            Optional<Instance> probed = servers.probe(replica);
+            if (probed.isPresent()) {
+                servers.keepReadOnly(probed.get());
+            }
+            servers.requireHealthyPrimary();
+            if (probed.isEmpty()) {
+                return Optional.of(replica + " is unreachable");
+            }
+            Instance server = probed.get();
+            ReplicationChannel channel = server.channel()
+                    .orElseThrow(() -> new StepFailed(replica + " has no source; attach it, and resume the job"));
+            requireNoNewErrantTransactions();
+            if (!isStarted) {
+                start(server, channel);
+                isStarted = true;
+                return Optional.of(replica + " is starting to replicate");
+            }
+            requireNoError(channel);
+            if (source.isEmpty()) {
+                source = servers.probe(channel.source());
+            }
+            Duration reasonableLag = OperationPolicy.thresholds(
+                            servers.cluster().policy().values())
+                    .reasonableLag();
+            if (source.filter(earlier -> CatchUp.isComplete(server, earlier, reasonableLag)).isEmpty()) {
+                return Optional.of(replica + " has not caught up (I/O thread " + channel.ioThread() + ", lag "
+                        + server.lag() + ")");
+            }
+            boolean isTooYoung = servers.cluster().policy().recovery().durability().isLossless()
+                    && server.uptime().compareTo(UPTIME_OF_ACKNOWLEDGER) < 0;
+            return isTooYoung || !isPublished() ? Optional.of(replica + " has caught up") : Optional.empty();
+        }
+
+        /** The findings and the next step's checks read the published topology. */
+        private boolean isPublished() throws StepFailed {
+            Member member = servers.member(replica);
+            return member.isLastCheckValid()
+                    && member.isReplicating()
+                    && member.observation().lastSeen().filter(since::isBefore).isPresent();
+        }
+
+        private void start(Instance server, ReplicationChannel channel) throws StepFailed, ServerException {
+            // Without a declared durability, nothing else restores a setting that was made with SET GLOBAL.
+            boolean restoresSemiSync = replica.equals(key)
+                    && !servers.cluster().policy().recovery().durability().isManaged()
+                    && restart.result(RestartStep.WAS_SEMI_SYNC_REPLICA).equals(Optional.of("true"))
+                    && !server.semiSync().replicaActive();
+            if (restoresSemiSync && !server.semiSync().isAvailable()) {
+                throw new StepFailed(key + " has lost its semi-sync plugin; install it, and resume the job");
+            }
+            if (restoresSemiSync) {
+                servers.toChange(replica).setSemiSyncReplica(true);
+            }
+            // An I/O thread that has lost its source would try again only after a minute.
+            if (channel.ioThread() != ThreadState.STOPPED
+                    && (restoresSemiSync || (!replica.equals(key) && !channel.ioThread().isRunning()))) {
+                // A running SQL thread makes MariaDB keep its relay logs.
+                servers.toChange(replica).stopReplication(channel.name(), ReplicationThreads.IO);
+                servers.toChange(replica).startReplication(channel.name(), ReplicationThreads.BOTH);
+            } else if (channel.ioThread() == ThreadState.STOPPED || channel.sqlThread() == ThreadState.STOPPED) {
+                servers.toChange(replica).startReplication(channel.name(), ReplicationThreads.BOTH);
+            }
+        }
+
+        private void requireNoError(ReplicationChannel channel) throws StepFailed {
+            String error = channel.sqlThread() == ThreadState.STOPPED
+                    ? channel.sqlError().message()
+                    : channel.ioThread() == ThreadState.STOPPED
+                            ? channel.ioError().message()
+                            : "";
+            if (!error.isEmpty()) {
+                throw new StepFailed(
+                        "replication has failed on " + replica + ": " + error + "; repair it, and resume the job");
+            }
+        }
+
+        private void requireNoNewErrantTransactions() throws StepFailed {
+            if (replica.equals(key)
+                    && restart.result(RestartStep.HAD_ERRANT_TRANSACTIONS).equals(Optional.of("false"))
+                    && servers.member(key).instance().filter(server -> server.gtid().hasErrant()).isPresent()) {
+                throw new StepFailed(key + " has errant transactions since its restart, perhaps because it started"
+                        + " writable; resolve them, and resume the job");
+            }
+        }
+    }
+}

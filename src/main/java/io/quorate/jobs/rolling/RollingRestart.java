@@ -1,0 +1,199 @@
+package io.quorate.jobs.rolling;
+
+import io.quorate.jobs.JobContext;
+import io.quorate.jobs.JobDefinition;
+import io.quorate.jobs.StepContext;
+import io.quorate.jobs.StepResult;
+import io.quorate.jobs.plan.ClusterSnapshot;
+import io.quorate.jobs.plan.JobPlanner;
+import io.quorate.jobs.plan.rolling.RollingOptions;
+import io.quorate.jobs.plan.rolling.RollingPlanner;
+import io.quorate.jobs.plan.rolling.RollingSteps;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.findings.Finding;
+import io.quorate.model.jobs.JobCluster;
+import io.quorate.model.jobs.JobKind;
+import io.quorate.model.jobs.JobRequest;
+import io.quorate.model.jobs.JobState;
+import io.quorate.model.jobs.JobStep;
+import io.quorate.model.jobs.WorkState;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.ServerGateways;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.proxy.ClusterProxies;
+import io.quorate.recovery.plan.takeover.TakeoverRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The job that restarts or upgrades the servers of a cluster, one at a time. */
+public final class RollingRestart implements JobDefinition {
+
+    private final ServerGateways gateways;
+    private final RestartHooks hooks;
+    private final ClusterProxies proxies;
+
+    public RollingRestart(ServerGateways gateways, RestartHooks hooks, ClusterProxies proxies) {
+        this.gateways = gateways;
+        this.hooks = hooks;
+        this.proxies = proxies;
+    }
+
+    @Override
+    public JobKind kind() {
+        return JobKind.ROLLING_RESTART;
+    }
+
+    @Override
+    public JobPlanner planner() {
+        return new RollingPlanner();
+    }
+
+    @Override
+    public List<String> preflight(JobRequest request, ClusterSnapshot cluster, List<JobStep> steps) {
+        if (hooks.areConfigured(cluster.policy().hookSet())) {
+            return List.of();
+        }
+        RollingOptions options = RollingOptions.of(request);
+        return steps.stream()
+                .filter(step -> step.type().equals(RollingSteps.RESTART))
+                .flatMap(step -> cluster.topology().member(step.server()).flatMap(Member::instance).stream())
+                .flatMap(server -> needForHook(server, options).or(() -> missingPrivilege(server.key())).stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Why {@code RESTART} cannot do the work on this server. */
+    static Optional<String> needForHook(Instance server, RollingOptions options) {
+        if (options.version().isPresent()) {
+            return Optional.of("an upgrade needs a hook that installs the new version; set RestartProcesses");
+        }
+        return server.version().isMariaDb() || !server.version().isAtLeast(8, 0, 0)
+                ? Optional.of(server.version().flavor().displayName() + " "
+                        + server.version().series() + " has no RESTART statement; set RestartProcesses")
+                : Optional.empty();
+    }
+
+    private Optional<String> missingPrivilege(InstanceKey server) {
+        try (ServerGateway gateway = gateways.forOperations(server)) {
+            return gateway.lifecycle().mayRestart()
+                    ? Optional.empty()
+                    : Optional.of("Quorate's account may not restart " + server
+                            + "; GRANT SHUTDOWN ON *.* to the account, or set RestartProcesses");
+        } catch (ServerException e) {
+            return Optional.of("the privileges on " + server + " cannot be read: " + e.getMessage());
+        }
+    }
+
+    /** Longer than any attempt of a step, each of which extends the downtime. */
+    static Duration downtime(RollingOptions options) {
+        return options.timeout().multipliedBy(2).plusMinutes(5);
+    }
+
+    @Override
+    public StepResult run(StepContext context) {
+        RollingOptions options = RollingOptions.of(context.job().request());
+        try (Servers servers = new Servers(context)) {
+            return switch (context.step().type()) {
+                case RollingSteps.RESTART ->
+                    StepResult.done(
+                            new RestartStep(context, servers, options, new Drain(context, servers, proxies), hooks)
+                                    .run());
+                case RollingSteps.RETURN -> StepResult.done(new ReturnStep(context, servers, options).run());
+                case RollingSteps.WARM_UP -> warmUp(context.step().server(), servers, options);
+                case RollingSteps.TAKEOVER_BY_NEWER -> takeOverByNewer(context);
+                default ->
+                    StepResult.stop("this node does not know the step "
+                            + context.step().type() + "; upgrade the node, and resume the job");
+            };
+        } catch (StepFailed e) {
+            return StepResult.stop(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static StepResult warmUp(InstanceKey key, Servers servers, RollingOptions options) throws StepFailed {
+        servers.await(options.warmUp().plus(options.timeout()), "resume the job to wait longer", () -> {
+            servers.requireHealthyPrimary();
+            Duration uptime = servers.probe(key)
+                    .orElseThrow(() -> new StepFailed(key + " is unreachable; start the server, and resume the job"))
+                    .uptime();
+            if (servers.to(key).lifecycle().isLoadingBufferPool()) {
+                return Optional.of(key + " is loading its buffer pool");
+            }
+            return uptime.compareTo(options.warmUp()) < 0
+                    ? Optional.of(key + " has been up for " + uptime.toSeconds() + " of "
+                            + options.warmUp().toSeconds() + " s")
+                    : Optional.empty();
+        });
+        return StepResult.done(key + " has been up for at least "
+                + options.warmUp().toSeconds() + " s, and is not loading its buffer pool");
+    }
+
+    /**
+     * A takeover accepts an older old primary only if it leaves that server's replication stopped. So no server ever
+     * replicates from a newer one, and {@code LowerReplicaVersionAllowed} is not needed.
+     */
+    private static StepResult takeOverByNewer(StepContext context) {
+        return context.takeOver(
+                context.work().primary(),
+                new TakeoverRequest(
+                        Optional.of(context.step().server()),
+                        /* mayChooseTarget= */ false,
+                        /* startsOldPrimary= */ false));
+    }
+
+    /**
+     * While a server is out, the successor of a semi-sync primary may lack a replica, which the preview mentions. The
+     * runner still checks that a successor exists.
+     */
+    @Override
+    public boolean expects(Finding finding, JobCluster work) {
+        return switch (finding.code()) {
+            case "replication_stopped" ->
+                finding.server().equals(Optional.of(work.primary())) && awaitsUpgradeOfOldPrimary(work);
+            case "failover_not_ready" -> !work.serversOutOfService().isEmpty() || awaitsUpgradeOfOldPrimary(work);
+            default -> false;
+        };
+    }
+
+    private static boolean awaitsUpgradeOfOldPrimary(JobCluster work) {
+        return work.steps().stream()
+                        .anyMatch(step -> step.type().equals(RollingSteps.TAKEOVER_BY_NEWER)
+                                && step.progress().hasBegun())
+                && work.steps().stream()
+                        .anyMatch(step -> step.type().equals(RollingSteps.RETURN)
+                                && step.server().equals(work.primary())
+                                && step.state() != WorkState.DONE);
+    }
+
+    /** Ends the downtimes, so that a server that is still down raises its alerts. */
+    @Override
+    public List<String> cleanUp(JobContext context) {
+        List<String> remarks = new ArrayList<>();
+        OutOfService outOfService = new OutOfService(context);
+        List<InstanceKey> downtimed = new ArrayList<>(outOfService.downtimedServers());
+        for (JobStep step : context.work().steps()) {
+            if (step.type().equals(RollingSteps.RESTART)
+                    && RestartStep.mayHookBeRunning(step.progress())
+                    && downtimed.remove(step.server())) {
+                remarks.add(step.server() + " stays in downtime, because its hook may still be running;"
+                        + " run end-downtime when the server is back");
+            } else if (step.type().equals(RollingSteps.RESTART)
+                    && RestartStep.wasRequested(step.progress())
+                    && context.job().state() == JobState.CANCELLING
+                    && context.work().serversOutOfService().contains(step.server())) {
+                remarks.add(step.server() + " was being restarted; check that it is read-only and replicates");
+            }
+        }
+        downtimed.forEach(outOfService::endDowntime);
+        outOfService.removeTags();
+        if (awaitsUpgradeOfOldPrimary(context.work())
+                && !context.work().expectedPrimary().equals(context.work().primary())) {
+            remarks.add("upgrade " + context.work().primary() + " before you start its replication");
+        }
+        return remarks;
+    }
+}

@@ -1,0 +1,11 @@
+package io.quorate.jobs.rolling;
+
+/** Stops the job. The message tells the operator why, and what to do. */
+final class StepFailed extends Exception {
+
+    private static final long serialVersionUID = 1L;
+
+    StepFailed(String reason) {
+        super(reason, null, false, false);
+    }
+}
