@@ -4,6 +4,7 @@ import io.quorate.jobs.JobDefinition;
 import io.quorate.jobs.TakeoverJob;
 import io.quorate.jobs.plan.EvacuationPlanner;
 import io.quorate.jobs.plan.TakeoverJobPlanner;
+import io.quorate.jobs.rolling.RollingRestart;
 import io.quorate.model.jobs.JobKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,10 @@ final class JobSetup {
     static List<JobDefinition> definitions(ControlPlane controlPlane, ControlPlane.Dependencies dependencies) {
         List<JobDefinition> definitions = new ArrayList<>();
         definitions.add(new TakeoverJob(JobKind.TAKEOVER, new TakeoverJobPlanner()));
+        definitions.add(new RollingRestart(
+                dependencies.services().gateways(),
+                new ConfiguredRestartHooks(dependencies.configuration()),
+                controlPlane.proxies()));
         definitions.add(new TakeoverJob(JobKind.EVACUATE, new EvacuationPlanner()));
         return List.copyOf(definitions);
     }
