@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 /** The commands that start, show and control jobs. Plans and progress go to the error stream, and results to the output. */
 final class JobCommands {
 
-    /** The job has stopped, was cancelled or has expired. */
+    /** The job has stopped, was cancelled or has expired, or a drill did not pass. */
     static final int EXIT_UNSUCCESSFUL = 3;
 
     /** The client could not follow the job to its end. */

@@ -99,6 +99,8 @@ final class Runner {
                         () -> new TokensCommand(commandArguments, outputMode(), style, terminal.err())
                                 .run(client().tokens()));
             case "alerts" -> run(command, () -> new AlertsCommand(commandArguments, outputMode(), style).run(client()));
+            case "proxies" ->
+                run(command, () -> new ProxiesCommand(commandArguments, outputMode(), style).run(client().proxies()));
             case "jobs" -> run(command, jobCommands()::list);
             case "job" -> run(command, jobCommands()::show);
             case "pause-job" -> run(command, jobCommands()::pause);

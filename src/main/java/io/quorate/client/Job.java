@@ -120,8 +120,10 @@ public record Job(
                 json);
     }
 
+    /** A drill that did not pass is no success, although its job can be resumed to the end. */
     public boolean hasSucceeded() {
-        return state.equals("succeeded");
+        return state.equals("succeeded")
+                && work.stream().flatMap(cluster -> cluster.drill().stream()).allMatch(DrillReport::hasPassed);
     }
 
     public boolean hasEnded() {

@@ -94,6 +94,11 @@ public final class QuorateClient {
         return new Jobs(this);
     }
 
+    /** The state of the proxies that Quorate controls. */
+    public Proxies proxies() {
+        return new Proxies(this);
+    }
+
     /** Per-cluster overrides of the configuration. */
     public Policies policies() {
         return new Policies(this);

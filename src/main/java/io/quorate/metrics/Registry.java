@@ -21,6 +21,8 @@ final class Registry {
     private final VoteMeters voteMeters = new VoteMeters(meters, gauges);
     private final FindingGauges findingGauges = new FindingGauges(gauges);
     private final AlertMeters alertMeters = new AlertMeters(meters, gauges);
+    private final JobGauges jobGauges = new JobGauges(gauges);
+    private final ProxyGauges proxyGauges = new ProxyGauges(gauges);
     private final ClusterGauges clusterGauges;
     private final ReadinessCache readinessCache;
     private final OrchestratorMetrics orchestratorMetrics;
@@ -59,6 +61,8 @@ final class Registry {
         alertMeters.update(ports.alerts().statuses());
         findingGauges.update(ports.findings().report());
         clusterGauges.update(view, summaries, now);
+        jobGauges.update(view);
+        proxyGauges.update(ports.readModel().proxies().all());
         gauges.removeUnset();
         return meters.scrape().getBytes(StandardCharsets.UTF_8);
     }

@@ -18,6 +18,7 @@ class BashCompletionTest {
             quorate-client() {
               case $1 in
                 clusters-alias) echo "db1:3306,shop"; [[ -z ${ALIAS:-} ]] || echo "db9:3306,$ALIAS" ;;
+                jobs) printf '%s\\tdrill\\n' 12 7 '$(touch ran)' ;;
                 all-instances) printf '%s\\n' db1:3306 db2:3306 127.0.0.1:3301 127.0.0.1:3302 ;;
               esac
             }
@@ -42,6 +43,9 @@ class BashCompletionTest {
                 "'quorate-client -U http://node:3000 unta' > untag untag-all",
                 "'quorate-client -c which-cluster -a sh' > shop",
                 "'quorate-client tokens ' > create list revoke",
+                "'quorate-client rolling-restart pay sh' > shop",
+                "'quorate-client drill shop --to db2' > db2:3306",
+                "'quorate-client resume-job ' > 12 7",
                 "'quorate-client status sh' > shop",
                 "'quorate-client timeline shop --server db2' > db2:3306",
                 "'quorate-client problems --output ' > text table json",

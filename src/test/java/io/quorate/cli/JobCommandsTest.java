@@ -148,6 +148,17 @@ class JobCommandsTest {
     }
 
     @Test
+    void aDrillThatDidNotPassIsNoSuccess() {
+        String report = "\"drill\":{\"verdict\":\"failed\",\"lostRows\":2},\"steps\"";
+        reads.add(Reply.json(job("succeeded", "done", "").body().replace("\"steps\"", report)));
+
+        ScriptedClient.Result result = follow("job 7 --follow");
+
+        assertThat(result.exitCode()).isEqualTo(JobCommands.EXIT_UNSUCCESSFUL);
+        assertThat(result.stdout()).contains("failed", "lost rows 2");
+    }
+
+    @Test
     void lostContactIsNeitherSuccessNorFailure() {
         reads.add(Reply.text(500, "proxy error"));
 
@@ -194,6 +205,19 @@ class JobCommandsTest {
         ScriptedClient.Result cancelled = follow("cancel 7");
         assertThat(cancelled.exitCode()).isZero();
         assertThat(cancelled.stdout()).contains("cancelled");
+    }
+
+    @Test
+    void proxiesTellsNoServersFromUnknownServers() {
+        client.node.answer("v2/clusters/shop/proxies?limit=1000", """
+                {"items":[{"cluster":"shop","name":"a","type":"haproxy","condition":"misrouted","writers":[],
+                           "readers":["db2:3306"],"problem":null},
+                          {"cluster":"shop","name":"b","type":"haproxy","condition":"failing","problem":"down"}]}""");
+
+        assertThat(client.run("proxies shop").stdout().lines())
+                .containsExactly(
+                        "shop\ta\thaproxy\tmisrouted\tnone\tdb2:3306\t-",
+                        "shop\tb\thaproxy\tfailing\tunknown\tunknown\tdown");
     }
 
     @Test

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Map;
 
 /** Jobs for the tests of the interfaces, which have no runner. */
-final class SampleJobs {
+public final class SampleJobs {
 
     private SampleJobs() {}
 
     /** A running takeover that has begun no step. */
-    static Job takeover(String clusterId, String alias, InstanceKey primary) {
+    public static Job takeover(String clusterId, String alias, InstanceKey primary) {
         JobRequest request = JobRequest.of(JobKind.TAKEOVER, List.of(clusterId), Map.of());
         return new JobPreview(request, "plan", List.of(), List.of(entry(clusterId, alias, primary)))
                 .toJob("eva", "request-" + clusterId, TestNode.NOW);

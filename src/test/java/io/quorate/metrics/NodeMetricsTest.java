@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.PlainHttp;
 import io.quorate.http.HttpSettingsFixtures;
+import io.quorate.http.SampleJobs;
+import io.quorate.http.SampleProxies;
 import io.quorate.http.TestNode;
 import io.quorate.http.server.HttpServer;
 import io.quorate.log.StoreQuota;
@@ -18,6 +20,7 @@ import io.quorate.model.ServerStatus;
 import io.quorate.readmodel.PastRecoveries;
 import io.quorate.readmodel.ProbeSample;
 import io.quorate.readmodel.SampleServers;
+import io.quorate.statemachine.JobChange;
 import io.quorate.statemachine.MetadataChange;
 import io.quorate.statemachine.RecoveryChange;
 import java.io.IOException;
@@ -89,6 +92,27 @@ class NodeMetricsTest {
                 .doesNotContain("server=");
         assertThat(scrape(metrics(/* servesPrometheus= */ true, /* isPerServer= */ true)))
                 .contains("quorate_server_up{cluster=\"shop\",server=\"db1:3306\"} 1.0");
+    }
+
+    @Test
+    void exportsOpenJobsAndOnlyWhatIsKnownOfAProxy() {
+        NodeMetrics metrics = metrics(/* servesPrometheus= */ true, /* isPerServer= */ false);
+        assertThat(scrape(metrics)).doesNotContain("quorate_job", "quorate_proxy");
+        node.log.propose(new JobChange.CreateJob(SampleJobs.takeover("c1", "shop", SampleServers.key("db1"))));
+        node.readModel.proxies().put(SampleProxies.routing("shop", "a"));
+        node.readModel.proxies().put(SampleProxies.failing("shop", "b"));
+
+        assertThat(scrape(metrics))
+                .contains(
+                        "quorate_jobs{kind=\"takeover\",state=\"running\"} 1.0",
+                        "quorate_job_steps{id=\"1\",kind=\"takeover\"} 1.0",
+                        "quorate_job_done_steps{id=\"1\",kind=\"takeover\"} 0.0",
+                        "quorate_proxy_up{cluster=\"shop\",proxy=\"b\"} 0.0",
+                        "quorate_proxy_readers{cluster=\"shop\",proxy=\"a\"} 2.0")
+                .doesNotContain("quorate_proxy_misrouted{cluster=\"shop\",proxy=\"b\"}");
+
+        node.log.propose(new JobChange.CancelJob(1, "eva", TestNode.NOW));
+        assertThat(scrape(metrics)).contains("state=\"cancelled\"} 1.0").doesNotContain("quorate_job_steps");
     }
 
     @Test

@@ -82,14 +82,14 @@ public record JobDocument(
             List<JobWorkStep> steps,
             @ApiDoc("Null until a drill has a result.") Optional<DrillReportDocument> drill) {
 
-        static JobWork of(JobCluster work) {
+        static JobWork of(JobCluster work, Map<String, DrillReportDocument> drills) {
             return new JobWork(
                     work.alias(),
                     work.primary().toString(),
                     work.state(),
                     text(work.message()),
                     work.steps().stream().map(JobWorkStep::of).toList(),
-                    DrillReportDocument.of(work));
+                    Optional.ofNullable(drills.get(work.clusterId())));
         }
     }
 
@@ -124,7 +124,12 @@ public record JobDocument(
     }
 
     public static JobDocument of(Job job) {
-        return of(job, Optional.of(job.clusters().stream().map(JobWork::of).toList()));
+        Map<String, DrillReportDocument> drills = DrillReportDocument.latestByClusterId(List.of(job));
+        return of(
+                job,
+                Optional.of(job.clusters().stream()
+                        .map(work -> JobWork.of(work, drills))
+                        .toList()));
     }
 
     public static JobDocument withoutSteps(Job job) {
@@ -141,7 +146,7 @@ public record JobDocument(
                 job.kind().apiName(),
                 title(request),
                 job.state(),
-                text(job.message()),
+                text(job.message()).or(() -> drillsNotPassed(job)),
                 isWorking,
                 job.owner(),
                 text(request.reason()),
@@ -155,6 +160,16 @@ public record JobDocument(
                 job.stepCount(),
                 job.clusters().stream().map(JobCluster::alias).toList(),
                 work);
+    }
+
+    /** A drill's job can succeed although the drill did not pass, if an operator resumes the job. */
+    private static Optional<String> drillsNotPassed(Job job) {
+        long count = DrillReportDocument.latestByClusterId(List.of(job)).values().stream()
+                .filter(report -> !report.verdict().equals("passed"))
+                .count();
+        return count == 0
+                ? Optional.empty()
+                : Optional.of("the drill did not pass on " + count + (count == 1 ? " cluster" : " clusters"));
     }
 
     public static String title(JobRequest request) {

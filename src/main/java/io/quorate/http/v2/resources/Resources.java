@@ -46,6 +46,7 @@ public final class Resources {
         endpoints.addAll(new RecoveryResource(fleet, services.recoveries()).endpoints());
         endpoints.addAll(new TakeoverResource(fleet, services.recoveries()).endpoints());
         endpoints.addAll(new JobResource(fleet, services.jobs()).endpoints());
+        endpoints.addAll(new ProxyResource(fleet, ports.readModel().proxies()).endpoints());
         endpoints.addAll(new OperationResource(fleet, services).endpoints());
         endpoints.addAll(new ServerQueryResource(fleet, ports).endpoints());
         endpoints.addAll(new BinlogResource(fleet, ports).endpoints());

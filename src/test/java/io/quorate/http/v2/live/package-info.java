@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.http.v2.live;
+
+import org.jspecify.annotations.NullMarked;
