@@ -27,6 +27,8 @@ const stream = new Stream("api/v2/", {
         store.update((state) => applyMessages({ ...state, now: Date.now() }, messages));
         if (messages.some(({ type }) => ["detection", "recovery", "leader"].includes(type))) {
             resources.invalidate();
+        } else if (messages.some(({ type }) => type === "job")) {
+            resources.invalidate("jobs");
         }
         // With log format 1, no event reports the servers that a recovery left behind.
         if (messages.some(({ type, value }) => type === "recovery" && value.endedAt !== null)) {

@@ -39,8 +39,13 @@ export class Resources {
         }
     }
 
-    invalidate() {
-        this.#entries.forEach((entry) => (entry.dueAt = 0));
+    /** @param {string} [prefix] of the paths to read again */
+    invalidate(prefix = "") {
+        for (const [path, entry] of this.#entries) {
+            if (path.startsWith(prefix)) {
+                entry.dueAt = 0;
+            }
+        }
         this.#onChange();
     }
 

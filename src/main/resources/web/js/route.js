@@ -35,3 +35,8 @@ export function serverHref(key) {
 export function recoveryHref(uid) {
     return path`#/recovery/${uid}`;
 }
+
+/** @param {number} id */
+export function jobHref(id) {
+    return `#/job/${id}`;
+}

@@ -32,6 +32,7 @@ const READERS = {
     "recovery-step": (json) => ({ type: "step", value: readStep(json) }),
     "recovery-ended": (json) => ({ type: "recovery", value: readRecovery(json) }),
     findings: (json) => ({ type: "serviceFindings", value: readFindings(json) }),
+    job: (json) => ({ type: "job", value: json.id }),
     leadership: (json) => ({ type: "leader", value: readLeader(json) }),
 };
 

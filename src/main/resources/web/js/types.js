@@ -100,6 +100,8 @@
  * @property {string} [value]
  * @property {string} [hint]
  * @property {boolean} [isOptional]
+ * @property {boolean} [isAdvanced] shown under "More options"
+ * @property {string} [type] the type of its input element
  * @property {string[][]} [choices] pairs of value and label
  *
  * @typedef {object} Command A change that a user can request.
@@ -120,13 +122,15 @@
  * @property {boolean} [isNotIdempotent] a retry with the same request ID would run it again
  * @property {boolean} [showsResult] the dialog stays open after success
  * @property {boolean} [isDestructive] the user must type the subject
+ * @property {boolean} [startsJob] its plan is that of a job, and the job's page shows the progress
  * @property {Cluster} [recovers] the cluster whose recovery timeline shows the progress
  * @property {(values: Values) => string} [copiesTo] the server whose copy shows the progress
  * @property {(response: Json) => string} [next] the link to open after success
  *
  * @typedef {{instance: string, stage: string, what: string, statements: string[]}} Step
  * @typedef {{instance: string, reason: string}} Left
- * @typedef {{planId?: string, operation: string, steps: Step[], tree: string[], left: Left[], risks: string[]}} Plan
+ * @typedef {{planId?: string, operation: string, steps: Step[], tree: string[], left: Left[], risks: string[],
+ *     canStart?: boolean}} Plan
  *
  * @typedef {{sentences: string[], isAccepted?: boolean}} FailoverCheck One sentence for each failover that would start.
  *

@@ -4,6 +4,7 @@ import { dryRun, path, send } from "../api.js";
 import { clusterHref } from "../route.js";
 import { addReplica } from "./copies.js";
 import { PERIOD_FIELDS, periodBody, targetField } from "./fields.js";
+import { clusterJobCommands } from "./jobs.js";
 
 /** @type {(cluster: Cluster, kind: string, label: string) => Command} */
 function promotion(cluster, kind, label) {
@@ -195,6 +196,7 @@ export function clusterCommands(cluster) {
     return [
         { title: "Primary", commands: [takeover(cluster), forceFailover(cluster)] },
         { title: "Replicas", commands: [addReplica(cluster)] },
+        { title: "Planned work", commands: clusterJobCommands(cluster) },
         { title: "Monitoring", commands: monitoring },
     ];
 }

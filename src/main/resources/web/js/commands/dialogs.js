@@ -125,11 +125,13 @@ export class Dialogs {
         // A refused retry says nothing about the first attempt.
         const phase = isRetry && outcome === "refused" ? "unknown" : outcome;
         const isOpen = this.#current()?.id === id;
-        if (isOpen && (phase !== "done" || command.preview || command.showsResult)) {
+        if (isOpen && (phase !== "done" || (command.preview && !command.startsJob) || command.showsResult)) {
             this.#change({ phase, result: data, problem });
             return;
         }
-        const text = `${command.label} (${command.subject}): ${OUTCOMES[phase]} ${problem?.detail ?? ""}`;
+        const subject = command.subject && ` (${command.subject})`;
+        const result = phase === "done" && command.startsJob ? `Job ${data.id} is ${data.state}.` : OUTCOMES[phase];
+        const text = `${command.label}${subject}: ${result} ${problem?.detail ?? ""}`;
         this.#onResult(phase === "done" ? "ok" : "failing", text);
         if (isOpen) {
             this.close();
@@ -166,8 +168,9 @@ export const OUTCOMES = {
 };
 
 /** @param {CommandDialog} dialog */
-export function isConfirmed({ command, confirmation, failovers }) {
+export function isConfirmed({ command, confirmation, failovers, plan }) {
     return (
+        plan?.canStart !== false &&
         (!command.isDestructive || confirmation.trim() === command.subject) &&
         (!failovers?.sentences.length || !!failovers.isAccepted)
     );

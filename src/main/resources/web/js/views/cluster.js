@@ -10,9 +10,11 @@ import { poolTable } from "../pages/pools.js";
 import { mayOperate } from "../permissions.js";
 import { clusterHref } from "../route.js";
 import { lagText } from "./clusters.js";
+import { jobTable, openJobs } from "./jobs.js";
 import { lagSection } from "./lag.js";
 import { mark, serverName } from "./parts.js";
 import { policyTab } from "./policy.js";
+import { proxySection } from "./proxies.js";
 import { readinessLine, readinessTab } from "./readiness.js";
 import { recoveries } from "./recovery.js";
 import { timeline } from "./timeline.js";
@@ -29,6 +31,7 @@ const TABS = [
         "Topology",
         (state, cluster, actions) => [
             topology(state, cluster, actions),
+            proxySection(cluster, actions),
             lagSection(cluster, actions),
             recoveries(state, recoveriesOf(state, cluster), actions),
         ],
@@ -40,6 +43,7 @@ const TABS = [
         "Recoveries",
         (state, { name }, actions) => recoveryTable(state, actions, path`clusters/${name}/recoveries`),
     ],
+    ["jobs", "Jobs", (state, { id, name }, actions) => jobTable(state, actions, { cluster: id ?? name })],
     ["policy", "Policy", policyTab],
     ["pools", "Pools", (state, { name }, actions) => poolTable(state, actions, path`clusters/${name}/pools`)],
 ];
@@ -61,6 +65,7 @@ export function clusterPage(state, item, actions) {
         ],
         facts(cluster, lag, title),
         verdict(state, item, actions, { footer: showsReadiness && readinessLine(cluster, actions) }),
+        openJobs(cluster, actions),
         h("nav", { class: "tabs", "aria-label": "Cluster" }, tabs),
         view(state, cluster, actions),
     );

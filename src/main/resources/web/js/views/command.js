@@ -1,5 +1,5 @@
 /** The phases of a command: form, plan, progress and result. */
-/** @import { Actions, CommandDialog, Field, Json, State, View } from "../types.js" */
+/** @import { Actions, CommandDialog, Field, Json, State, Values, View } from "../types.js" */
 import { path } from "../api.js";
 import { isConfirmed, OUTCOMES } from "../commands/dialogs.js";
 import { h } from "../dom.js";
@@ -7,6 +7,7 @@ import { concerns } from "../fleet.js";
 import { sentence, span } from "../format.js";
 import { recoveryHref } from "../route.js";
 import { copyProgress } from "./copy.js";
+import { jobPlanView } from "./jobs.js";
 import { planView } from "./plan.js";
 import { bullets, button, callout, select, status } from "./widgets.js";
 
@@ -18,6 +19,9 @@ const PROGRESS_REFRESH_MS = 250;
 export function commandForm(state, dialog, actions) {
     const { command, phase, plan, values } = dialog;
     const fields = phase === "form" ? (command.fields ?? []) : [];
+    const basic = fields.filter((field) => !field.isAdvanced);
+    const advanced = fields.filter((field) => field.isAdvanced);
+    const hasProgress = plan && !command.startsJob && ["running", "done", "failed", "unknown"].includes(phase);
     /** @param {Event} event */
     const onsubmit = (event) => {
         event.preventDefault();
@@ -32,11 +36,12 @@ export function commandForm(state, dialog, actions) {
             { class: "dialog-body", key: phase, tabindex: "0", takesFocus: true },
             phase === "form" && failoverWarning(dialog),
             ["form", "review"].includes(phase) && command.description && h("p", null, command.description),
-            fields.map((field, i) => control(field, values[field.name], i === 0, actions)),
+            basic.map((field, i) => control(field, values[field.name], i === 0, actions)),
+            advanced.length > 0 && moreOptions(advanced, values, actions),
             phase === "planning" && callout("recovering", "Checking the servers and preparing the plan…"),
-            phase === "review" && plan && planView(plan),
+            phase === "review" && plan && (command.startsJob ? jobPlanView(plan) : planView(plan)),
             outcome(dialog),
-            plan && ["running", "done", "failed", "unknown"].includes(phase) && progress(state, dialog, actions),
+            hasProgress && progress(state, dialog, actions),
         ),
         h("div", { class: "dialog-foot" }, footer(dialog, actions)),
     );
@@ -50,15 +55,21 @@ function failoverWarning({ command, failovers }) {
     return lines.length > 0 && h("div", props, callout("failing", lines));
 }
 
+/** @type {(fields: Field[], values: Values, actions: Actions) => View} */
+function moreOptions(fields, values, actions) {
+    const controls = fields.map((field) => control(field, values[field.name], false, actions));
+    return h("details", null, h("summary", null, "More options"), h("div", { class: "stack" }, controls));
+}
+
 /** @type {(field: Field, value: string, takesFocus: boolean, actions: Actions) => View} */
-function control({ name, label, hint, choices, isOptional }, value, takesFocus, actions) {
+function control({ name, label, hint, choices, type, isOptional }, value, takesFocus, actions) {
     const oninput = (/** @type {InputEvent} */ event) => actions.dialogs.edit({ [name]: event.target.value });
     const props = { name, required: !isOptional, takesFocus, oninput };
     return h(
         "label",
         { class: "field" },
         isOptional && !choices ? `${label} (optional)` : label,
-        choices ? select(props, choices, value) : h("input", { ...props, value, autocomplete: "off" }),
+        choices ? select(props, choices, value) : h("input", { ...props, type, value, autocomplete: "off" }),
         hint && h("span", { class: "hint" }, hint),
     );
 }
@@ -101,7 +112,7 @@ function footer(dialog, { dialogs }) {
     return [
         isFinal && command.isDestructive && confirmation,
         startsFailover && consent,
-        button(isPending ? "Cancel" : "Close", () => dialogs.close(), { "data-close": true }),
+        button(isPending && !command.label.startsWith("Cancel") ? "Cancel" : "Close", () => dialogs.close(), { "data-close": true }),
         canGoBack && button("Back", () => dialogs.back()),
         phase === "form" && command.preview && submit("Show plan"),
         isFinal && submit(command.preview ? "Run plan" : command.label, final),

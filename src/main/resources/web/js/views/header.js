@@ -14,6 +14,7 @@ const SECTIONS = [
     ["Clusters", "", "cluster"],
     ["Servers", "servers", "server"],
     ["Recoveries", "recoveries", "recovery"],
+    ["Jobs", "jobs", "job"],
     ["Detections", "detections"],
     ["Audit", "audit"],
     ["Pools", "pools"],

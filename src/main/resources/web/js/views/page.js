@@ -4,6 +4,7 @@ import { sentence } from "../format.js";
 import { isDisconnected, uncertainty } from "../health.js";
 import { discoverPage } from "../pages/discover.js";
 import { auditPage, detectionsPage, recoveriesPage, recoveryPage } from "../pages/history.js";
+import { jobPage, jobsPage } from "../pages/jobs.js";
 import { nodesPage } from "../pages/nodes.js";
 import { poolsPage } from "../pages/pools.js";
 import { serverPage, serversPage } from "../pages/server.js";
@@ -23,6 +24,8 @@ const PAGES = new Map([
     ["server", serverPage],
     ["recoveries", recoveriesPage],
     ["recovery", recoveryPage],
+    ["jobs", jobsPage],
+    ["job", jobPage],
     ["detections", detectionsPage],
     ["audit", auditPage],
     ["pools", poolsPage],

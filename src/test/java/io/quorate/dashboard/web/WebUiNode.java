@@ -22,6 +22,8 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.jobs.JobPreview;
+import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.publishing.HostNames;
 import io.quorate.readiness.ConfiguredFilters;
@@ -34,6 +36,7 @@ import io.quorate.readmodel.ProbeSamples;
 import io.quorate.readmodel.SampleServers;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.service.port.DiscoveryCommands;
+import io.quorate.service.port.JobCommands;
 import io.quorate.service.port.OperationCommands;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.ReadinessQueries;
@@ -76,17 +79,22 @@ final class WebUiNode implements AutoCloseable {
             readModel,
             log,
             new StubDiscovery(),
-            new StubRecovery(readiness()),
+            new StubRecovery(readiness(), this::previewJob),
             OperationCommands.NONE,
             new StubHostNames(),
             InstantSource.fixed(NOW),
             Optional.empty(),
             Audit.NONE));
+    volatile JobCommands jobs = JobCommands.NONE;
     private Authentication authentication = Authentication.NONE;
     private HttpServer server = start(0);
 
     private static Ports withFindings(Ports ports) {
         return ports.withFindings(new LiveFindings(ports, () -> FindingSettings.DEFAULTS));
+    }
+
+    private CompletionStage<JobPreview> previewJob(JobRequest request) {
+        return jobs.preview(request);
     }
 
     private HttpServer start(int port) {
@@ -200,7 +208,7 @@ final class WebUiNode implements AutoCloseable {
                 InstantSource.fixed(NOW));
     }
 
-    private record StubRecovery(ReadinessQueries readinessQueries) implements RecoveryCommands {
+    private record StubRecovery(ReadinessQueries readinessQueries, JobCommands jobs) implements RecoveryCommands {
         @Override
         public CompletionStage<ManualRecoveryResult> recover(
                 InstanceKey failedServer, Optional<InstanceKey> candidate, boolean skipHooks) {
