@@ -178,11 +178,13 @@ class HaProxyRuntimeApiIT {
         assertThatThrownBy(open(address, "billing", Map.of())::read).hasMessageContaining("billing_primary");
         assertThatThrownBy(open(address, "shop", Map.of("readerBackend", "absent"))::read)
                 .hasMessageContaining("absent");
-        assertThatThrownBy(open(address, "x; set server shop_primary/" + key(first) + " state ready; y", Map.of())::read)
+        assertThatThrownBy(
+                        open(address, "x; set server shop_primary/" + key(first) + " state ready; y", Map.of())::read)
                 .isInstanceOf(ProxyException.class);
         assertThat(proxy.read().writers()).isEmpty();
 
-        Proxy silent = new HaProxyKind().open(definition(key(first).toString(), Map.of()), "shop", Duration.ofMillis(100));
+        Proxy silent =
+                new HaProxyKind().open(definition(key(first).toString(), Map.of()), "shop", Duration.ofMillis(100));
         assertThatThrownBy(silent::read).hasCauseInstanceOf(SocketTimeoutException.class);
         haproxy.kill();
         assertThatThrownBy(proxy::read).isInstanceOf(ProxyException.class);
