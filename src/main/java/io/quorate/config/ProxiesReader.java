@@ -1,7 +1,6 @@
 package io.quorate.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.quorate.model.Printable;
 import io.quorate.model.Secret;
 import io.quorate.model.UserPattern;
@@ -87,7 +86,8 @@ final class ProxiesReader {
                 error("needs \"address\", the proxy's administrative interface");
             }
             Optional<String> writerAddress = text("writerAddress");
-            if (writerAddress.isPresent() && ProxyDefinition.parseAddress(writerAddress.get()).isEmpty()) {
+            if (writerAddress.isPresent()
+                    && ProxyDefinition.parseAddress(writerAddress.get()).isEmpty()) {
                 error("has an invalid \"writerAddress\"; expected host:port");
             }
             Map<String, String> options = new LinkedHashMap<>();

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Finds proxies that would overwrite each other's routes or status. */
+/** Checks the proxies of all keys together, so that none overwrites the route or status of another. */
 final class ProxyChecks {
 
     private ProxyChecks() {}
@@ -21,13 +21,19 @@ final class ProxyChecks {
         Map<List<String>, String> nameByPart = new HashMap<>();
         for (ProxyKind kind : ProxyKinds.ALL) {
             List<ProxyDefinition> fromOwnKeys = kind.fromOwnKeys(config);
+            // Not an error, because earlier versions ignored these keys, and the node must still start.
+            fromOwnKeys.forEach(proxy -> kind.check(proxy)
+                    .forEach(problem -> checks.warn(
+                            PROXIES,
+                            "The keys that define the proxy \"" + proxy.name() + "\" are ignored: " + problem)));
             fromOwnKeys.stream()
                     .map(ProxyDefinition::name)
                     .filter(config.get(PROXIES)::containsKey)
                     .forEach(name -> checks.error(
                             PROXIES, "Proxies: other keys already define a proxy \"" + name + "\"; rename this one"));
             Stream.concat(config.get(PROXIES).values().stream(), fromOwnKeys.stream())
-                    .filter(proxy -> proxy.type().equals(kind.type()) && kind.check(proxy).isEmpty())
+                    .filter(proxy -> proxy.type().equals(kind.type())
+                            && kind.check(proxy).isEmpty())
                     .forEach(proxy -> {
                         for (String part : partsOf(kind, proxy, config)) {
                             String other = nameByPart.putIfAbsent(List.of(proxy.address(), part), proxy.name());

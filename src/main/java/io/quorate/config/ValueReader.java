@@ -111,7 +111,8 @@ final class ValueReader {
                         CLUSTER_FILTERS,
                         MAPPING,
                         HOOK_SETS,
-                        ALERT_RECEIVERS, PROXIES -> reportInvalidValue();
+                        ALERT_RECEIVERS,
+                        PROXIES -> reportInvalidValue();
             };
         }
 
@@ -131,8 +132,15 @@ final class ValueReader {
                 case WORD -> word(text);
                 case FLAG -> mayConvert ? flag(text) : reportInvalidValue();
                 case INTEGER, NUMBER -> mayConvert ? parseNumber(text) : reportInvalidValue();
-                case TEXTS, COMMANDS, PATTERNS, HOST_PATTERNS, CLUSTER_FILTERS, MAPPING, HOOK_SETS, ALERT_RECEIVERS, PROXIES ->
-                    reportInvalidValue();
+                case TEXTS,
+                        COMMANDS,
+                        PATTERNS,
+                        HOST_PATTERNS,
+                        CLUSTER_FILTERS,
+                        MAPPING,
+                        HOOK_SETS,
+                        ALERT_RECEIVERS,
+                        PROXIES -> reportInvalidValue();
             };
         }
 
@@ -240,7 +248,8 @@ final class ValueReader {
                         COMMANDS,
                         MAPPING,
                         HOOK_SETS,
-                        ALERT_RECEIVERS, PROXIES -> true;
+                        ALERT_RECEIVERS,
+                        PROXIES -> true;
             };
         }
 

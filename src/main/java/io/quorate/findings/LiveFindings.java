@@ -1,6 +1,5 @@
 package io.quorate.findings;
 
-import java.util.ArrayList;
 import io.quorate.findings.ServiceRules.ServiceFacts;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.InstanceKey;
@@ -24,6 +23,7 @@ import io.quorate.statemachine.ServerStatuses;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -175,11 +175,7 @@ public final class LiveFindings implements FindingQueries {
         List<DraftFinding> drafts = new ArrayList<>(ClusterRules.evaluate(facts));
         drafts.addAll(ProxyFindings.evaluate(readModel.proxies().ofCluster(cluster.alias()), now));
         drafts.addAll(jobFindings.evaluate(facts, view.state().jobRegistry()));
-        return complete(
-                drafts,
-                draft -> scopeOf(draft, view, cluster),
-                Optional.of(cluster.alias()),
-                now);
+        return complete(drafts, draft -> scopeOf(draft, view, cluster), Optional.of(cluster.alias()), now);
     }
 
     @SuppressWarnings("ReferenceEquality") // an unchanged history is the same object, and equals is costly

@@ -127,10 +127,13 @@ public final class SandboxHaProxy implements AutoCloseable {
                 .orElseThrow(() -> new SandboxException("HAProxy is not installed; install the package haproxy"));
         Path log = folder.resolve("haproxy.log");
         try {
-            Process started = Launcher.start(
-                    new ProcessBuilder(program.toString(), "-db", "-f", folder.resolve("haproxy.cfg").toString())
-                            .redirectErrorStream(true)
-                            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())));
+            Process started = Launcher.start(new ProcessBuilder(
+                            program.toString(),
+                            "-db",
+                            "-f",
+                            folder.resolve("haproxy.cfg").toString())
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())));
             process = started;
             if (!Poll.until(TIMEOUT, () -> !started.isAlive() || isAnswering()) || !started.isAlive()) {
                 kill();

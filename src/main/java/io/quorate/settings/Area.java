@@ -1,8 +1,8 @@
 package io.quorate.settings;
 
-import io.quorate.model.proxies.ProxyDefinition;
 import io.quorate.model.Secret;
 import io.quorate.model.alerts.Receiver;
+import io.quorate.model.proxies.ProxyDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -55,7 +55,8 @@ public enum KeyType {
     public boolean isList() {
         return switch (this) {
             case TEXTS, COMMANDS, PATTERNS, HOST_PATTERNS, CLUSTER_FILTERS -> true;
-            case FLAG, INTEGER, NUMBER, TEXT, WORD, SECRET, PATTERN, MAPPING, HOOK_SETS, ALERT_RECEIVERS, PROXIES -> false;
+            case FLAG, INTEGER, NUMBER, TEXT, WORD, SECRET, PATTERN, MAPPING, HOOK_SETS, ALERT_RECEIVERS, PROXIES ->
+                false;
         };
     }
 }

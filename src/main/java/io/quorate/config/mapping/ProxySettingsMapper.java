@@ -16,8 +16,11 @@ public final class ProxySettingsMapper {
 
     /** With {@code ObserveOnly}, the settings list no proxy. */
     public static ProxySettings settings(Configuration config, List<ProxyKind> kinds) {
-        List<ProxyDefinition> proxies = new ArrayList<>(config.get(ProxyKeys.PROXIES).values());
-        kinds.forEach(kind -> proxies.addAll(kind.fromOwnKeys(config)));
+        List<ProxyDefinition> proxies =
+                new ArrayList<>(config.get(ProxyKeys.PROXIES).values());
+        kinds.forEach(kind -> kind.fromOwnKeys(config).stream()
+                .filter(proxy -> kind.check(proxy).isEmpty())
+                .forEach(proxies::add));
         return new ProxySettings(
                 config.get(RecoveryKeys.OBSERVE_ONLY) ? List.of() : proxies,
                 config.duration(ProxyKeys.CHECK_MILLISECONDS),

@@ -2,6 +2,7 @@ package io.quorate.proxy.control;
 
 import io.quorate.concurrent.Deadline;
 import io.quorate.model.proxies.ProxyDefinition;
+import io.quorate.model.proxies.ProxyState;
 import io.quorate.proxy.Proxy;
 import io.quorate.proxy.ProxyException;
 import java.time.Duration;
@@ -41,6 +42,7 @@ final class ManagedProxy {
 
     private volatile List<String> claimants = List.of();
     private volatile Optional<String> cluster = Optional.empty();
+    private volatile Optional<ProxyState> lastState = Optional.empty();
 
     ManagedProxy(ProxyContext context, ProxyDefinition definition, Proxy proxy) {
         this.context = context;
@@ -74,6 +76,15 @@ final class ManagedProxy {
     /** {@link #cluster}, or else all claimants. */
     List<String> possibleClusters() {
         return cluster.map(List::of).orElse(claimants);
+    }
+
+    /** Empty if the latest check failed. */
+    Optional<ProxyState> lastState() {
+        return lastState;
+    }
+
+    void setLastState(Optional<ProxyState> state) {
+        lastState = state;
     }
 
     /** Tells the periodic check that a takeover on this node needs the hold. */

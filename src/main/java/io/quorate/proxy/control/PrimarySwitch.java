@@ -76,18 +76,23 @@ final class PrimarySwitch implements RecoveryProxies {
         Proxy.Guard leaseGuard = context.guard(recovery.lease());
         Proxy.Guard guard = () -> {
             leaseGuard.check();
-            if (RouteRules.mayBeReplaced(successor, context.services().log().state().recoveries())) {
+            if (RouteRules.mayBeReplaced(
+                    successor, context.services().log().state().recoveries())) {
                 throw new ProxyException("nothing was sent: a later recovery replaces " + successor);
             }
         };
         ManagedProxy.Batch batch = ManagedProxy.submitAll(context, proxies, Duration.ZERO, managed -> proxy -> {
             requireOneCluster(managed);
-            proxy.route(RouteRules.afterPromotion(proxy.read(), formerPrimary, successor), guard);
+            // The latest check supplies the readers, which saves a round trip while the applications cannot write.
+            Optional<ProxyState> lastState = managed.lastState();
+            ProxyState before = lastState.isPresent() ? lastState.get() : proxy.read();
+            proxy.route(RouteRules.afterPromotion(before, formerPrimary, successor), guard);
             proxy.release(WITHOUT_LEASE);
             if (!recovery.request().kind().equals(Optional.of(RecoveryKind.TAKEOVER))) {
                 proxy.closeReaderConnections(formerPrimary, guard);
             }
             ProxyState state = proxy.read();
+            managed.setLastState(Optional.of(state));
             if (!state.writers().equals(List.of(successor))) {
                 throw new ProxyException("it does not send writes to " + successor + "; check its configuration");
             }

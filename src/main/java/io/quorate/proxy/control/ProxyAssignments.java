@@ -71,7 +71,8 @@ final class ProxyAssignments {
             RouteCheck check = previous != null ? previous.check() : newCheck(claim, settings);
             check.managed().setClaimants(claim.aliases());
             Duration timeout = previous != null ? previous.timeout() : settings.timeout();
-            assignments.put(target, new Assignment(check, timeout, context.tasks().deadline(ABSENCE_LIMIT)));
+            assignments.put(
+                    target, new Assignment(check, timeout, context.tasks().deadline(ABSENCE_LIMIT)));
         });
         checks = assignments.values().stream().map(Assignment::check).toList();
     }
@@ -83,7 +84,8 @@ final class ProxyAssignments {
 
     private Map<Target, Claim> findClaims(ProxySettings settings) {
         Map<Target, Claim> claims = new LinkedHashMap<>();
-        List<ClusterView> clusters = LeftBehindServers.clusters(context.readModel().view());
+        List<ClusterView> clusters =
+                LeftBehindServers.clusters(context.readModel().view());
         for (ProxyDefinition definition : settings.proxies()) {
             ClusterFilter filter = ClusterFilter.of(definition.clusters());
             for (ClusterView cluster : clusters) {

@@ -11,8 +11,8 @@ import io.quorate.proxy.Proxy;
 import io.quorate.proxy.ProxyException;
 import io.quorate.proxy.ProxyKind;
 import io.quorate.readmodel.ClusterView;
-import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.readmodel.FleetView;
+import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.recovery.run.RecoveryProxies;
 import io.quorate.recovery.run.RecoveryServices;
@@ -107,7 +107,8 @@ public final class ProxyController implements ClusterProxies {
         return checksOf(member).stream()
                 .map(RouteCheck::managed)
                 .filter(managed -> managed.cluster().isPresent())
-                .flatMap(managed -> managed.definition().writerAddress().flatMap(ProxyDefinition::parseAddress).stream())
+                .flatMap(
+                        managed -> managed.definition().writerAddress().flatMap(ProxyDefinition::parseAddress).stream())
                 .distinct()
                 .toList();
     }
@@ -121,7 +122,8 @@ public final class ProxyController implements ClusterProxies {
         boolean isOutOfService = context.readModel()
                 .view()
                 .member(replica)
-                .filter(member -> RouteRules.isOutOfService(member, context.tasks().instant()))
+                .filter(member ->
+                        RouteRules.isOutOfService(member, context.tasks().instant()))
                 .isPresent();
         if (!isOutOfService) {
             return new DrainResult(0, List.of(replica + " is not in downtime, so the proxies would use it again"));

@@ -164,10 +164,13 @@ final class RouteCheck {
     private boolean isWritablePrimary(InstanceKey server, RouteRules rules) {
         try (ServerGateway gateway = context.services().gateways().withTimeout(server, CONFIRMATION_TIMEOUT)) {
             ReplicationStatus status = gateway.readStatus();
-            boolean isDemoted = rules.cluster().member(server).filter(Member::isCoPrimary).isEmpty()
-                    && status.channels().stream()
-                            .anyMatch(channel -> channel.isReplicating()
-                                    && rules.cluster().member(channel.source()).isPresent());
+            boolean isDemoted =
+                    rules.cluster().member(server).filter(Member::isCoPrimary).isEmpty()
+                            && status.channels().stream()
+                                    .anyMatch(channel -> channel.isReplicating()
+                                            && rules.cluster()
+                                                    .member(channel.source())
+                                                    .isPresent());
             return !status.isReadOnly() && !isDemoted;
         } catch (ServerException e) {
             return false;
@@ -177,7 +180,9 @@ final class RouteCheck {
     private void record(ProxyState state, String change) {
         String message = "Proxy " + managed.definition().name() + " " + change;
         LOG.info("{}", message);
-        context.services().audit().record("correct-proxy", state.writers().stream().findFirst(), "", message);
+        context.services()
+                .audit()
+                .record("correct-proxy", state.writers().stream().findFirst(), "", message);
     }
 
     private void publishState(ProxyState state, Optional<InstanceKey> primary) {
@@ -195,6 +200,7 @@ final class RouteCheck {
     }
 
     private void publish(Condition condition, Optional<ProxyState> state, Optional<String> problem) {
+        managed.setLastState(state);
         Instant now = context.tasks().instant();
         Optional<Instant> unchangedSince = published.stream()
                 .filter(status -> status.condition() == condition)
@@ -227,13 +233,16 @@ final class RouteCheck {
 
     private void replacePublished(List<ProxyStatus> statuses) {
         statuses.forEach(context.readModel().proxies()::put);
-        published.stream().filter(status -> !statuses.contains(status)).forEach(context.readModel().proxies()::remove);
+        published.stream()
+                .filter(status -> !statuses.contains(status))
+                .forEach(context.readModel().proxies()::remove);
         published = statuses;
     }
 
     private static String describe(List<InstanceKey> servers) {
         return servers.isEmpty()
                 ? "no server"
-                : String.join(" and ", servers.stream().map(InstanceKey::toString).toList());
+                : String.join(
+                        " and ", servers.stream().map(InstanceKey::toString).toList());
     }
 }

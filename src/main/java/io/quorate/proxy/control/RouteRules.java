@@ -85,7 +85,7 @@ record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag,
         return cluster.members().stream()
                 .filter(member -> !writer.equals(Optional.of(member.key())))
                 .filter(member -> !isFenced(member.key()) && !isOutOfService(member, now))
-                .filter(member -> isSettled && wasProbed(member)
+                .filter(member -> (isSettled && wasProbed(member))
                         ? check.checkReplica(member.key(), maxLag) == Verdict.OK
                         : current.readers().contains(member.key()) && (member.isLastCheckValid() || !wasProbed(member)))
                 .map(Member::key)

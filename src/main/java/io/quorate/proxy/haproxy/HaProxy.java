@@ -251,7 +251,10 @@ final class HaProxy implements Proxy {
                 List.of("OPEN", "FULL").contains(row.text("status")) && row.number("slim") > 0,
                 hasScript && Boolean.parseBoolean(script.group(1)),
                 hasScript,
-                hasScript && !Boolean.parseBoolean(script.group(2)) && isServerUsed && !row.text("stot").equals("0"));
+                hasScript
+                        && !Boolean.parseBoolean(script.group(2))
+                        && isServerUsed
+                        && !row.text("stot").equals("0"));
     }
 
     private static Backend backend(String name, String states, String statistics) throws ProxyException {

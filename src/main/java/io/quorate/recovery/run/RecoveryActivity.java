@@ -1,6 +1,5 @@
 package io.quorate.recovery.run;
 
-import java.util.function.Function;
 import io.quorate.model.InstanceKey;
 import io.quorate.recovery.plan.retry.PromotionPoint;
 import java.time.Duration;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /**
  * In-memory state that this node's recoveries share with the metrics and with the reconciler, the background task that

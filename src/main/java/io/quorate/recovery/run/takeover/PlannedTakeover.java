@@ -1,6 +1,5 @@
 package io.quorate.recovery.run.takeover;
 
-import io.quorate.recovery.run.RecoveryProxies;
 import io.quorate.concurrent.Deadline;
 import io.quorate.concurrent.Tasks;
 import io.quorate.hooks.HookContext;
@@ -30,6 +29,7 @@ import io.quorate.recovery.run.Procedure;
 import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.PromotionChanges;
 import io.quorate.recovery.run.RecoveryContext;
+import io.quorate.recovery.run.RecoveryProxies;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -211,7 +211,8 @@ final class PlannedTakeover implements Procedure {
     }
 
     private void releaseProxies() {
-        proxies.release().forEach(problem -> context.record("connections may be held until the next check: " + problem));
+        proxies.release()
+                .forEach(problem -> context.record("connections may be held until the next check: " + problem));
     }
 
     // The write outage: no server accepts writes.

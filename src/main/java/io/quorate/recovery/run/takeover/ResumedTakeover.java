@@ -1,6 +1,5 @@
 package io.quorate.recovery.run.takeover;
 
-import java.util.concurrent.CompletionStage;
 import io.quorate.concurrent.Deadline;
 import io.quorate.hooks.HookPoint;
 import io.quorate.model.BinlogCoordinates;
@@ -23,6 +22,7 @@ import io.quorate.statemachine.RecoveryChange.RecordIntent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 

@@ -1,7 +1,5 @@
 package io.quorate.recovery.run.takeover;
 
-import io.quorate.operations.plan.RefusalCode;
-import java.util.ArrayList;
 import io.quorate.concurrent.Tasks;
 import io.quorate.model.BusyClient;
 import io.quorate.model.Instance;
@@ -17,6 +15,7 @@ import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.PlanningResult.Refusal;
+import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.run.PurgedGtids;
 import io.quorate.operations.run.TopologyProbe;
 import io.quorate.recovery.plan.takeover.TakeoverPair;
@@ -30,6 +29,7 @@ import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,7 +101,8 @@ final class TakeoverPreflight {
         TakeoverResult result = planner.plan(pair, request, inspect(pair, currentTopology));
         List<Refusal> proxyObstacles = findProxyObstacles(pair);
         if (!proxyObstacles.isEmpty()) {
-            List<Refusal> refusals = new ArrayList<>(result.fold(plan -> List.of(), TakeoverResult.Obstacles::refusals));
+            List<Refusal> refusals =
+                    new ArrayList<>(result.fold(plan -> List.of(), TakeoverResult.Obstacles::refusals));
             refusals.addAll(proxyObstacles);
             return new Findings(new TakeoverResult.Obstacles(refusals), currentTopology);
         }
@@ -119,7 +120,11 @@ final class TakeoverPreflight {
 
     /** A proxy that misses the takeover would keep sending writes to a read-only server. */
     private List<Refusal> findProxyObstacles(TakeoverPair pair) {
-        return services.activity().proxiesOf(pair.primary().key()).findObstacles(pair.target().key()).stream()
+        return services
+                .activity()
+                .proxiesOf(pair.primary().key())
+                .findObstacles(pair.target().key())
+                .stream()
                 .map(problem -> new Refusal(
                         RefusalCode.WRONG_STATE,
                         "cannot switch " + problem,
