@@ -63,8 +63,7 @@ public final class JobPlanning {
                 .flatMap(Optional::stream)
                 .toList();
         int steps = entries.stream()
-                .filter(entry -> !entry.isBlocked())
-                .mapToInt(entry -> entry.work().steps().size())
+                .mapToInt(entry -> entry.isBlocked() ? 1 : entry.work().steps().size())
                 .sum();
         if (steps > JobRegistry.MAX_STEPS_PER_JOB) {
             return invalid(

@@ -118,7 +118,7 @@ public record Jobs(FleetLookup fleet, Changes changes, Ports ports) {
                 .toList();
     }
 
-    private CompletionStage<Job> send(Requester requester, JobChange.OperatorCommand command) {
+    private <C extends JobChange & JobChange.OperatorCommand> CompletionStage<Job> send(Requester requester, C command) {
         long id = get(command.id()).id();
         return changes.propose(requester, command).thenApply(state -> find(state, id));
     }

@@ -21,7 +21,7 @@ public sealed interface JobChange extends Change {
     }
 
     /** A request of an operator about a stored job. */
-    sealed interface OperatorCommand extends JobChange {
+    sealed interface OperatorCommand {
         long id();
     }
 
@@ -48,7 +48,7 @@ public sealed interface JobChange extends Change {
         }
     }
 
-    record PauseJob(long id, String user, Instant at) implements OperatorCommand {
+    record PauseJob(long id, String user, Instant at) implements JobChange, OperatorCommand {
         @Override
         public Transition applyTo(ReplicatedState state) {
             return JobTransitions.on(state, id, at, job -> job.pause(user));
@@ -56,14 +56,14 @@ public sealed interface JobChange extends Change {
     }
 
     /** @param acceptedFindings by cluster ID, the keys of the warnings that replace those accepted before */
-    record ResumeJob(long id, SortedMap<String, List<String>> acceptedFindings, Instant at) implements OperatorCommand {
+    record ResumeJob(long id, SortedMap<String, List<String>> acceptedFindings, Instant at) implements JobChange, OperatorCommand {
         @Override
         public Transition applyTo(ReplicatedState state) {
             return JobTransitions.on(state, id, at, job -> job.resume(acceptedFindings));
         }
     }
 
-    record CancelJob(long id, String user, Instant at) implements OperatorCommand {
+    record CancelJob(long id, String user, Instant at) implements JobChange, OperatorCommand {
         @Override
         public Transition applyTo(ReplicatedState state) {
             return JobTransitions.on(state, id, at, job -> job.cancel(user));

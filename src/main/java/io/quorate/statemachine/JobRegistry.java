@@ -60,11 +60,11 @@ public record JobRegistry(long lastId, List<Job> jobs) {
 
     /** Why there is no room for the job, even if all jobs that have ended were removed. */
     Optional<String> lackOfRoomFor(Job job) {
-        if (job.stepCount() > MAX_STEPS_PER_JOB) {
-            return Optional.of("the job has " + job.stepCount() + " steps, and the limit is " + MAX_STEPS_PER_JOB
+        if (sizeOf(job) > MAX_STEPS_PER_JOB) {
+            return Optional.of("the job has " + sizeOf(job) + " steps, and the limit is " + MAX_STEPS_PER_JOB
                     + "; select fewer clusters");
         }
-        if (open().count() >= MAX_OPEN_JOBS || open().mapToInt(Job::stepCount).sum() + job.stepCount() > MAX_STEPS) {
+        if (open().count() >= MAX_OPEN_JOBS || open().mapToInt(JobRegistry::sizeOf).sum() + sizeOf(job) > MAX_STEPS) {
             return Optional.of("the jobs that have not ended are limited to " + MAX_OPEN_JOBS + " jobs and " + MAX_STEPS
                     + " steps; cancel a job, or wait for one to end");
         }
@@ -75,16 +75,21 @@ public record JobRegistry(long lastId, List<Job> jobs) {
     JobRegistry plus(Job job) {
         List<Job> kept = new ArrayList<>(jobs);
         kept.add(job.withId(lastId + 1));
-        int steps = kept.stream().mapToInt(Job::stepCount).sum();
+        int steps = kept.stream().mapToInt(JobRegistry::sizeOf).sum();
         for (Iterator<Job> oldest = kept.iterator();
                 oldest.hasNext() && (kept.size() > MAX_JOBS || steps > MAX_STEPS); ) {
             Job candidate = oldest.next();
             if (candidate.state().hasEnded()) {
-                steps -= candidate.stepCount();
+                steps -= sizeOf(candidate);
                 oldest.remove();
             }
         }
         return new JobRegistry(lastId + 1, kept);
+    }
+
+    /** The job's steps, including those that stand for skipped clusters. */
+    private static int sizeOf(Job job) {
+        return job.clusters().stream().mapToInt(work -> work.steps().size()).sum();
     }
 
     JobRegistry with(Job changed) {

@@ -83,7 +83,7 @@ record JobTransitions(ReplicatedState state, Job job, Instant at) {
     Transition expire(String reason) {
         return job.hasBegun()
                 ? wrongState()
-                : store(withEachCluster(JobTransitions::cancelled).withState(JobState.EXPIRED, shorten(reason), at));
+                : store(withEachCluster(work -> work.hasEnded() ? work : cancelled(work)).withState(JobState.EXPIRED, shorten(reason), at));
     }
 
     Transition beginStep(JobChange.BeginJobStep change) {
@@ -181,12 +181,20 @@ record JobTransitions(ReplicatedState state, Job job, Instant at) {
     private Transition store(Job changed) {
         Job stored = changed;
         if (!changed.state().hasEnded() && changed.clusters().stream().allMatch(JobCluster::hasEnded)) {
-            boolean isAllDone = changed.clusters().stream().allMatch(work -> work.state() == WorkState.DONE);
-            stored = isAllDone
-                    ? changed.withState(JobState.SUCCEEDED, "", at)
-                    : changed.withState(JobState.CANCELLED, changed.message(), at);
+            boolean isCancelled = changed.clusters().stream().anyMatch(work -> work.state() == WorkState.CANCELLED);
+            stored = isCancelled
+                    ? changed.withState(JobState.CANCELLED, changed.message(), at)
+                    : changed.withState(JobState.SUCCEEDED, describeSkipped(), at);
         }
         return Transition.done(state.with(state.jobRegistry().with(stored)), job.id());
+    }
+
+    private String describeSkipped() {
+        List<String> aliases = job.clusters().stream()
+                .filter(work -> work.state() == WorkState.SKIPPED)
+                .map(JobCluster::alias)
+                .toList();
+        return aliases.isEmpty() ? "" : shorten("left out because of obstacles: " + String.join(", ", aliases));
     }
 
     private Job with(JobCluster changed) {

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param requestId identifies the request that started the job, so that a retry starts no second job
  * @param message why the job is in its state; may be empty
  * @param updatedAt the time of the last change; for a job that has ended, its end
- * @param clusters the clusters that have work, in the order in which the job takes them
+ * @param clusters the clusters that have work or were skipped, in the order in which the job takes them
  */
 public record Job(
         long id,
@@ -77,8 +77,9 @@ public record Job(
         return state.hasEnded() ? Optional.of(updatedAt) : Optional.empty();
     }
 
+    /** Skipped clusters do not count. */
     public int stepCount() {
-        return clusters.stream().mapToInt(cluster -> cluster.steps().size()).sum();
+        return clusters.stream().filter(cluster -> cluster.state() != WorkState.SKIPPED).mapToInt(cluster -> cluster.steps().size()).sum();
     }
 
     public int doneStepCount() {

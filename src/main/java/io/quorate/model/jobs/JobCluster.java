@@ -10,12 +10,12 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * A job's work on one cluster. The steps run in order.
+ * A job's work on one cluster. A stored job has at least one step on each cluster, and the steps run in order.
  *
  * @param alias the cluster's alias when the job was planned
  * @param primary the cluster's primary when the job was planned
  * @param acceptedFindings the {@linkplain #keyOf keys} of the warnings that do not stop the job, because the operator has seen them
- * @param message why the work stopped, or what the cleanup could not do; may be empty
+ * @param message why the work stopped or was skipped, or what the cleanup could not do; may be empty
  * @param needsCleanUp whether the work has stopped or was cancelled, and the leader has yet to remove what the job set
  */
 public record JobCluster(
@@ -61,7 +61,7 @@ public record JobCluster(
     }
 
     public boolean hasEnded() {
-        return state == WorkState.DONE || state == WorkState.CANCELLED;
+        return state == WorkState.DONE || state == WorkState.CANCELLED || state == WorkState.SKIPPED;
     }
 
     /** Whether a pause must wait, because a step is unfinished or a server is out of service. */

@@ -2,6 +2,7 @@ package io.quorate.model.jobs;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -12,6 +13,9 @@ import java.util.Optional;
  * @param clusters the selected clusters that have work or obstacles, by alias
  */
 public record JobPreview(JobRequest request, String planId, List<String> problems, List<Entry> clusters) {
+
+    /** Short, because one log entry holds the reasons of all clusters. */
+    private static final int MAX_SKIP_REASON_LENGTH = 250;
 
     public JobPreview {
         problems = List.copyOf(problems);
@@ -32,6 +36,22 @@ public record JobPreview(JobRequest request, String planId, List<String> problem
         public boolean isBlocked() {
             return !obstacles.isEmpty();
         }
+
+        /** A cluster that is left out stays in the job, so that the job's result cannot hide it. */
+        private JobCluster toStoredWork() {
+            if (!isBlocked()) {
+                return work;
+            }
+            String reason = obstacles.get(0);
+            JobStep skip = JobStep.of("skip", work.primary(), JobStep.Effect.NONE, Map.of(), "leave the cluster out");
+            return work.withSteps(List.of(skip.withProgress(StepProgress.PENDING.withState(WorkState.SKIPPED))))
+                    .withAcceptedFindings(List.of())
+                    .withState(
+                            WorkState.SKIPPED,
+                            reason.length() <= MAX_SKIP_REASON_LENGTH
+                                    ? reason
+                                    : reason.substring(0, MAX_SKIP_REASON_LENGTH) + "...");
+        }
     }
 
     /** The work on the clusters without obstacles. */
@@ -49,7 +69,7 @@ public record JobPreview(JobRequest request, String planId, List<String> problem
     /** The job to store. Call only if {@link #canStart()}. */
     public Job toJob(String owner, String requestId, Instant now) {
         JobState state = request.schedule().isPresent() ? JobState.SCHEDULED : JobState.RUNNING;
-        return new Job(0, request, owner, requestId, now, state, "", now, work());
+        return new Job(0, request, owner, requestId, now, state, "", now, clusters.stream().map(Entry::toStoredWork).toList());
     }
 
     /** Why the job cannot start; empty if it can. */

@@ -9,7 +9,9 @@ public enum WorkState {
     DONE,
     /** Failed, or met something unexpected. Resuming the job repeats the step. */
     STOPPED,
-    CANCELLED;
+    CANCELLED,
+    /** The cluster had obstacles when the job was planned, and the operator chose to leave it out. */
+    SKIPPED;
 
     public String apiName() {
         return name().toLowerCase(Locale.ROOT);
