@@ -1,5 +1,9 @@
 package io.quorate.sim;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
 import io.quorate.model.RecoveryRecord;
 import io.quorate.mysql.MySqlSettings;
 import io.quorate.settings.DiscoveryKeys;
@@ -8,8 +12,10 @@ import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.StatementOutcome;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Runs the checks of each {@link Invariant}: at every statement, at every commit, periodically, and at the end. */
 final class Invariants {
@@ -58,8 +64,11 @@ final class Invariants {
         List<String> writableHosts = simulation.servers().stream()
                 .filter(server ->
                         server.isWritable() && faults.ongoingOutage(server).isEmpty())
-                .map(SimServer::name)
-                .toList();
+                .collect(groupingBy(simulation::separateClusterOf, TreeMap::new, mapping(SimServer::name, toList())))
+                .values()
+                .stream()
+                .max(Comparator.comparingInt(List::size))
+                .orElse(List.of());
         if (writableHosts.size() < 2 || faults.hasUnfencedWriter()) {
             lastSingleWriterNanos = loop.now();
             return;

@@ -83,6 +83,7 @@ public final class Simulation {
     private final SimProxies proxies;
     private final Invariants invariants;
     private final Map<String, SimNode> nodes = new TreeMap<>();
+    private final Map<String, String> separateClusters = new TreeMap<>();
     private final List<SimClient> clients = new ArrayList<>();
     private final Map<Coverage, Long> coverage = new EnumMap<>(Coverage.class);
     private Configuration configuration = CONFIGURATION;
@@ -160,6 +161,21 @@ public final class Simulation {
         network.addServer(primary, flavor);
         loop.trace().add("setup", primary + " is the " + flavor + " primary");
         List.of(replicas).forEach(replica -> addReplica(replica, primary));
+    }
+
+    /**
+     * Adds a cluster that has nothing to do with the others. The checks at each statement and the check for a single
+     * writable server then apply to each cluster, but {@link #settle} supports only one.
+     */
+    public void addSeparateCluster(String primary, String... replicas) {
+        addCluster(primary, replicas);
+        separateClusters.put(primary, primary);
+        List.of(replicas).forEach(replica -> separateClusters.put(replica, primary));
+    }
+
+    /** The first primary of the server's {@linkplain #addSeparateCluster separate cluster}; otherwise empty. */
+    String separateClusterOf(SimServer server) {
+        return separateClusters.getOrDefault(server.name(), "");
     }
 
     public SimServer addReplica(String host, String source) {

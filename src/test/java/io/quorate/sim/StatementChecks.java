@@ -208,6 +208,7 @@ final class StatementChecks implements SimRaft.Listener {
                             || readOnlyBlockedAt.getOrDefault(otherServer, -1L) >= start)
                     .isPresent();
             if (otherServer != statement.server()
+                    && simulation.separateClusterOf(otherServer).equals(simulation.separateClusterOf(statement.server()))
                     && otherServer.isWritable()
                     && !faults.hadOutage(otherServer, since)
                     && !couldNotBeSetReadOnly
