@@ -7,6 +7,7 @@ import io.quorate.cli.output.Style.Tone;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Prints failover readiness: one cluster in detail, or all clusters with the worst first. */
 final class ReadinessText {
@@ -33,8 +34,8 @@ final class ReadinessText {
     }
 
     /**
-     * Returns the output for scripts: one line per cluster, then one line per idle entry. An idle entry is a configured
-     * filter that matches nothing.
+     * Returns the output for scripts: one line per cluster, then one per idle entry and one per cluster that has had a
+     * drill. An idle entry is a configured filter that matches nothing.
      */
     static List<String> plainLines(JsonNode response) {
         List<String> lines = new ArrayList<>();
@@ -49,7 +50,18 @@ final class ReadinessText {
         response.path("idleEntries")
                 .forEach(entry ->
                         lines.add("idle_entry " + entry.path("sentence").asText()));
+        for (JsonNode cluster : summaries(response)) {
+            describeLastDrill(cluster)
+                    .ifPresent(drill -> lines.add("last_drill " + cluster.path("alias").asText() + " " + drill));
+        }
         return lines;
+    }
+
+    private static Optional<String> describeLastDrill(JsonNode cluster) {
+        return Optional.of(cluster.path("lastDrill"))
+                .filter(JsonNode::isObject)
+                .map(drill -> drill.path("sentence").asText() + "; job " + drill.path("job").asLong() + ", started "
+                        + drill.path("startedAt").asText().replaceFirst("\\.[0-9]+", ""));
     }
 
     private static Iterable<JsonNode> summaries(JsonNode response) {
@@ -116,6 +128,7 @@ final class ReadinessText {
         cluster.path("warnings")
                 .forEach(warning -> lines.addAll(Paragraph.lines(
                         indent + "warning: ", warning.path("sentence").asText())));
+        describeLastDrill(cluster).ifPresent(drill -> lines.addAll(Paragraph.lines(indent + "last drill: ", drill)));
     }
 
     private void addDetails(List<String> lines, JsonNode response) {

@@ -1,6 +1,9 @@
 package io.quorate.config;
 
-import io.quorate.mysql.WriteProbeTable;
+import io.quorate.settings.DrillKeys;
+import io.quorate.model.jobs.DrillSchedule;
+import io.quorate.mysql.TableName;
+import java.util.List;
 import io.quorate.settings.BackendKeys;
 import io.quorate.settings.Key;
 import io.quorate.settings.TopologyKeys;
@@ -28,12 +31,19 @@ final class DatabaseChecks {
                         "BackendDB is \"" + config.get(BackendKeys.BACKEND_DB)
                                 + "\"; expected \"sqlite\" (an embedded database)" + " or \"mysql\"");
         }
-        if (WriteProbeTable.parse(config.get(TopologyKeys.WRITE_PROBE_TABLE)).isEmpty()) {
+        for (Key<String> table : List.of(TopologyKeys.WRITE_PROBE_TABLE, DrillKeys.TABLE)) {
+            if (TableName.parse(config.get(table)).isEmpty()) {
+                checks.error(
+                        table,
+                        table.name() + " is \"" + config.get(table)
+                                + "\"; expected schema.table using only letters, digits, _ and $, such as \""
+                                + table.defaultValue() + "\"");
+            }
+        }
+        if (!DrillSchedule.isValid(config.get(DrillKeys.SCHEDULE))) {
             checks.error(
-                    TopologyKeys.WRITE_PROBE_TABLE,
-                    "WriteProbeTable is \"" + config.get(TopologyKeys.WRITE_PROBE_TABLE)
-                            + "\"; expected schema.table using only letters, digits, _ and $, such as"
-                            + " \"quorate.write_probe\"");
+                    DrillKeys.SCHEDULE,
+                    "DrillSchedule is \"" + config.get(DrillKeys.SCHEDULE) + "\"; expected " + DrillSchedule.SYNTAX);
         }
         requireBoth(
                 TopologyKeys.MYSQL_TOPOLOGY_SSL_PRIVATE_KEY_FILE,

@@ -20,6 +20,18 @@ public interface ServerGateways {
     ServerGateway withTimeout(InstanceKey key, Duration timeout);
 
     /**
+     * A connection for a drill's canary writer.
+     *
+     * @param address a server or a proxy
+     * @param member the server whose account to use
+     * @param timeout for each call
+     * @throws UnsupportedOperationException if these gateways serve no drills
+     */
+    default CanaryConnection forCanary(InstanceKey address, InstanceKey member, TableName table, Duration timeout) {
+        throw new UnsupportedOperationException("These gateways serve no drills");
+    }
+
+    /**
      * Makes the next regular probe of the server check which variables it has. Otherwise the probes notice a new plugin
      * only after up to a minute.
      */

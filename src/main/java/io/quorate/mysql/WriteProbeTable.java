@@ -1,20 +1,13 @@
 package io.quorate.mysql;
 
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/** The one-row table of the write probe, and its statements. The names contain no character that needs escaping. */
-public record WriteProbeTable(String schema, String name) {
-
-    private static final Pattern NAME_PATTERN = Pattern.compile("([A-Za-z0-9_$]{1,64})\\.([A-Za-z0-9_$]{1,64})");
+/** The one-row table of the write probe, and its statements. */
+public record WriteProbeTable(TableName name) {
 
     /** Parses {@code schema.table}. Empty unless both parts consist of letters, digits, {@code _} and {@code $}. */
     public static Optional<WriteProbeTable> parse(String text) {
-        Matcher matcher = NAME_PATTERN.matcher(text);
-        return matcher.matches()
-                ? Optional.of(new WriteProbeTable(matcher.group(1), matcher.group(2)))
-                : Optional.empty();
+        return TableName.parse(text).map(WriteProbeTable::new);
     }
 
     /**
@@ -34,7 +27,7 @@ public record WriteProbeTable(String schema, String name) {
     }
 
     public String createSchemaSql() {
-        return "CREATE DATABASE IF NOT EXISTS `" + schema + "`";
+        return name.createSchemaSql();
     }
 
     public String createTableSql() {
@@ -45,6 +38,6 @@ public record WriteProbeTable(String schema, String name) {
     /** The quoted name for use in SQL. */
     @Override
     public String toString() {
-        return "`" + schema + "`.`" + name + "`";
+        return name.toString();
     }
 }

@@ -1,5 +1,8 @@
 package io.quorate.policy;
 
+import io.quorate.settings.DrillKeys;
+import io.quorate.model.jobs.DrillSchedule;
+import java.util.function.Predicate;
 import io.quorate.model.UserPattern;
 import io.quorate.recovery.plan.gate.RecoveryKindRule;
 import io.quorate.settings.Catalogue;
@@ -74,6 +77,7 @@ public record Setting(
                     RecoveryKeys.FAIL_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE,
                     RecoveryKeys.DELAY_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE),
             NEVER_PROMOTE,
+            textSetting("drillSchedule", DrillKeys.SCHEDULE, DrillSchedule.SYNTAX, DrillSchedule::isValid),
             HOOK_SET,
             CREDENTIAL_SET);
 
@@ -178,6 +182,16 @@ public record Setting(
                 (policy, cluster) -> policy.values().get(second)
                         ? choices.get(2)
                         : choices.get(policy.values().get(first) ? 1 : 0));
+    }
+
+    private static Setting textSetting(String label, Key<String> key, String expectation, Predicate<String> isValid) {
+        return new Setting(
+                label,
+                key.description(),
+                List.of(key),
+                expectation,
+                text -> isValid.test(text) ? Optional.of(Map.of(key, text)) : Optional.empty(),
+                (policy, cluster) -> policy.values().get(key));
     }
 
     private static Setting hostPatternSetting(String label, Key<List<String>> key) {

@@ -1,5 +1,9 @@
 package io.quorate.readiness;
 
+import io.quorate.api.v2.DrillDocument;
+import io.quorate.jobs.plan.drill.LastDrill;
+import java.util.Map;
+import java.util.HashMap;
 import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.api.v2.ReadinessDocument.FleetReadiness;
 import io.quorate.api.v2.RecoveryExplanationDocument;
@@ -98,7 +102,23 @@ public final class LiveReadiness implements ReadinessQueries {
                 LeaderHealth.defect(health), Readiness.of(evaluator(cluster, nodesReport(), clock.instant())));
         return Optional.of(
                 ReadinessDocument.of(readiness, readinessForecast -> plannedSteps(readinessForecast, cluster))
+                        .withLastDrill(cluster.id().map(lastDrills()::get).map(DrillDocument::of))
                         .withNodes(health));
+    }
+
+    private Map<String, LastDrill> lastDrills() {
+        return LastDrill.byCluster(readModel.state().jobRegistry().jobs());
+    }
+
+    private FleetReadiness withLastDrills(FleetReadiness answer, FleetView fleet) {
+        Map<String, LastDrill> byId = lastDrills();
+        if (byId.isEmpty()) {
+            return answer;
+        }
+        Map<String, LastDrill> byName = new HashMap<>();
+        fleet.clusters()
+                .forEach(cluster -> cluster.id().map(byId::get).ifPresent(drill -> byName.put(cluster.name(), drill)));
+        return answer.withLastDrills(name -> Optional.ofNullable(byName.get(name)).map(DrillDocument::of));
     }
 
     @Override
@@ -164,7 +184,7 @@ public final class LiveReadiness implements ReadinessQueries {
                 cachedFleetAnswer.filter(cachedAnswer -> cachedAnswer.isValid(readModel, now)
                         && cachedAnswer.leaderDefect().equals(leaderDefect));
         if (validAnswer.isPresent()) {
-            return validAnswer.get().answer().withNodes(health);
+            return withLastDrills(validAnswer.get().answer(), fleet).withNodes(health);
         }
         ReplicatedState state = readModel.state();
         Leadership leadership = readModel.leadership();
@@ -173,7 +193,7 @@ public final class LiveReadiness implements ReadinessQueries {
         Instant expiresAt = finishedAt.plus(Duration.between(now, finishedAt).multipliedBy(CACHE_TIME_FACTOR));
         cachedFleetAnswer = Optional.of(new CachedAnswer(
                 state.recoveries(), state.metadata(), state.clusters(), leadership, leaderDefect, expiresAt, answer));
-        return answer.withNodes(health);
+        return withLastDrills(answer, fleet).withNodes(health);
     }
 
     private FleetReadiness compute(FleetView fleet, Optional<Defect> leaderDefect, Instant now) {

@@ -88,7 +88,7 @@ export function readinessTab(state, cluster, actions) {
 }
 
 /** @param {Json} summary */
-function summaryView({ state, sentence, remedy, risk, stall, warnings }) {
+function summaryView({ state, sentence, remedy, risk, stall, warnings, lastDrill }) {
     return [
         facts([
             ["Readiness", readinessStatus(state)],
@@ -96,6 +96,7 @@ function summaryView({ state, sentence, remedy, risk, stall, warnings }) {
             ["Remedy", remedy && h("code", null, remedy)],
             ["Data at risk", risk],
             ["Hung primary", stall && `Replaced after at least ${span(stall.waitMilliseconds)}: ${stall.reason}`],
+            ["Last drill", lastDrill && inOwnTime(`${lastDrill.startedAt}, job ${lastDrill.job}, ${lastDrill.sentence}`)],
         ]),
         warnings.length > 0 && callout("warning", bullets(warnings.map((/** @type {Json} */ w) => w.sentence))),
     ];

@@ -66,7 +66,10 @@ public record ReadinessDocument(
             @ApiDoc("Null when no primary is known.") Optional<ReadinessStall> stall,
 
             @ApiDoc("Warnings that do not block a recovery.")
-            List<ReadinessWarning> warnings) {
+            List<ReadinessWarning> warnings,
+
+            @ApiDoc("The most recent drill that has ended or stopped; null if no stored job has one.")
+            Optional<DrillDocument> lastDrill) {
 
         public static ReadinessSummary of(Readiness readiness) {
             Optional<Check> obstacle = readiness.primaryForecast().flatMap(ReadinessForecast::blockingCheck);
@@ -100,7 +103,13 @@ public record ReadinessDocument(
                     readiness.stallPolicy().map(ReadinessStall::of),
                     readiness.warnings().stream()
                             .map(warning -> new ReadinessWarning(warning.kind(), warning.sentence()))
-                            .toList());
+                            .toList(),
+                    Optional.empty());
+        }
+
+        ReadinessSummary withLastDrill(Optional<DrillDocument> drill) {
+            return new ReadinessSummary(cluster, alias, state, description, obstacle, remedy, primary, hasFailed,
+                    successor, risk, maxLoss, alternativeSuccessors, stall, warnings, drill);
         }
     }
 
@@ -147,6 +156,14 @@ public record ReadinessDocument(
                     now, isReady, clusters, unmatchedFilterEntries, Optional.of(ReadinessNodes.of(health)));
         }
 
+        /** @param drills finds the last drill by a cluster's name */
+        public FleetReadiness withLastDrills(Function<String, Optional<DrillDocument>> drills) {
+            List<ReadinessSummary> summaries = clusters.stream()
+                    .map(summary -> summary.withLastDrill(drills.apply(summary.cluster())))
+                    .toList();
+            return new FleetReadiness(now, isReady, summaries, unmatchedFilterEntries, nodes);
+        }
+
         public static FleetReadiness of(
                 Instant now, List<Readiness> clusters, List<UnmatchedFilterEntry> unmatchedEntries) {
             return new FleetReadiness(
@@ -188,6 +205,10 @@ public record ReadinessDocument(
                         .map(source -> RecoveryForecastDocument.of(source, stepRenderer.apply(source)))
                         .toList(),
                 Optional.empty());
+    }
+
+    public ReadinessDocument withLastDrill(Optional<DrillDocument> drill) {
+        return new ReadinessDocument(summary.withLastDrill(drill), primary, intermediates, nodes);
     }
 
     public ReadinessDocument withNodes(ServiceHealth health) {

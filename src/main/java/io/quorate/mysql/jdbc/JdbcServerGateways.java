@@ -1,5 +1,7 @@
 package io.quorate.mysql.jdbc;
 
+import io.quorate.mysql.CanaryConnection;
+import io.quorate.mysql.TableName;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
@@ -42,6 +44,7 @@ public final class JdbcServerGateways implements ServerGateways {
 
     private volatile MySqlSettings settings;
     private final Accounts accounts;
+    private final NameService nameService;
     private final HostnameResolver resolver;
     private final KnownPeers peers;
     private final RegisteredNames registeredNames;
@@ -64,6 +67,7 @@ public final class JdbcServerGateways implements ServerGateways {
             InstantSource clock) {
         this.settings = settings;
         this.accounts = accounts;
+        this.nameService = nameService;
 
         this.resolver = new HostnameResolver(settings.nameResolution(), nameService, clock);
         this.peers = new KnownPeers(resolver, registeredNames, new SourceIdentifier(this::readOwnKey, clock));
@@ -135,6 +139,15 @@ public final class JdbcServerGateways implements ServerGateways {
     public WriteProbeConnection forWriteProbe(InstanceKey key, WriteProbeTable table, Duration timeout) {
         return new JdbcWriteProbeConnection(
                 new ConnectionGuard(key, factory, watchdog, timeout, Duration.ZERO), timeout, table);
+    }
+
+    /** Has a factory of its own, because a proxy's address does not tell which cluster's account to use. */
+    @Override
+    public CanaryConnection forCanary(InstanceKey address, InstanceKey member, TableName table, Duration timeout) {
+        ConnectionFactory connections = new ConnectionFactory(
+                settings, unused -> accounts.forServer(member), nameService, new TlsContext(settings.tls()));
+        return new JdbcCanaryConnection(
+                new ConnectionGuard(address, connections, watchdog, timeout, Duration.ZERO), timeout, table);
     }
 
     /** Returns a string that is unique to the server, on any flavor. */

@@ -1,5 +1,7 @@
 package io.quorate.sim.server;
 
+import io.quorate.mysql.CanaryConnection;
+import io.quorate.mysql.TableName;
 import io.quorate.concurrent.Tasks;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.MySqlSettings;
@@ -42,6 +44,11 @@ public final class SimGateways implements ServerGateways {
     @Override
     public SimGateway withTimeout(InstanceKey key, Duration timeout) {
         return new SimGateway(new Connection(this, key, timeout, LIMITS.connect()));
+    }
+
+    @Override
+    public CanaryConnection forCanary(InstanceKey address, InstanceKey member, TableName table, Duration timeout) {
+        return new SimCanaryConnection(new Connection(this, address, timeout, LIMITS.connect()));
     }
 
     /** Closes all of the node's connections and cancels their calls. */

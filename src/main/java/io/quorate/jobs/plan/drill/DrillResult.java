@@ -145,11 +145,16 @@ public record DrillResult(Verdict verdict, String reason, String route, Optional
 
     /** Such as "passed: longest write pause 48 ms, writes 97, errors 3, lost rows 0 (direct)". */
     public String describe() {
+        return verdict.apiName() + ": " + details();
+    }
+
+    /** The reason and the figures. */
+    public String details() {
         String measured = figures.map(known -> known.describe() + " (" + (route.equals(DIRECT) ? "" : "through ") + route + ")")
                 .orElse("");
         if (verdict == Verdict.PASSED) {
-            return "passed: " + measured;
+            return measured;
         }
-        return verdict.apiName() + ": " + reason + (measured.isEmpty() ? "" : "; measured so far: " + measured);
+        return reason + (measured.isEmpty() ? "" : "; measured so far: " + measured);
     }
 }

@@ -1,0 +1,40 @@
+package io.quorate.jobs.drill;
+
+import io.quorate.jobs.plan.ClusterSnapshot;
+import io.quorate.jobs.plan.drill.DrillResult;
+import io.quorate.model.InstanceKey;
+import io.quorate.mysql.CanaryConnection;
+import io.quorate.mysql.ServerGateways;
+import io.quorate.mysql.TableName;
+import io.quorate.settings.DrillKeys;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * How the canary reaches one cluster.
+ *
+ * @param member the server whose account the canary uses
+ * @param proxy the address for the canary's writes; empty to write to the servers directly
+ */
+record CanaryAccess(ServerGateways gateways, InstanceKey member, TableName table, Optional<InstanceKey> proxy) {
+
+    /** Longer than a proxy holds a connection during a takeover. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+    static CanaryAccess of(ServerGateways gateways, ClusterSnapshot cluster, List<InstanceKey> writerAddresses) {
+        return new CanaryAccess(
+                gateways,
+                cluster.primary().key(),
+                TableName.parse(cluster.policy().values().get(DrillKeys.TABLE)).orElseThrow(),
+                writerAddresses.stream().findFirst());
+    }
+
+    CanaryConnection connect(InstanceKey address) {
+        return gateways.forCanary(address, member, table, TIMEOUT);
+    }
+
+    String route() {
+        return proxy.map(InstanceKey::toString).orElse(DrillResult.DIRECT);
+    }
+}
