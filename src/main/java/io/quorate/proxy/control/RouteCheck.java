@@ -129,6 +129,12 @@ final class RouteCheck {
         Optional<InstanceKey> newWriter = rules.primary()
                 .filter(primary -> !found.writers().equals(List.of(primary)))
                 .filter(primary -> !mayBeReplaced(primary) && isWritablePrimary(primary, rules));
+        boolean servesAnotherCluster = !found.writers().isEmpty()
+                && found.writers().stream()
+                        .noneMatch(writer -> rules.cluster().member(writer).isPresent() || rules.isFenced(writer));
+        if (servesAnotherCluster && newWriter.isEmpty()) {
+            return found;
+        }
         ProxyRoute route = rules.route(found, newWriter);
         Proxy.Guard guard = () -> {
             leaseGuard.check();
