@@ -26,8 +26,8 @@ import java.util.Optional;
 /** Gets a restarted replica and its own replicas replicating, waits until they have caught up, and ends their downtime. */
 final class ReturnStep {
 
-    /** A lossless failover distrusts a replica that started up to three seconds before the primary's last probe. */
-    private static final Duration UPTIME_OF_ACKNOWLEDGER = Duration.ofSeconds(5);
+    /** Readiness distrusts an acknowledging replica that started up to six seconds before the primary's last probe. */
+    private static final Duration UPTIME_OF_ACKNOWLEDGER = Duration.ofSeconds(7);
 
     private static final Duration ACKNOWLEDGER_TIMEOUT = Duration.ofMinutes(2);
 
@@ -63,6 +63,8 @@ final class ReturnStep {
         for (Member server : affected) {
             new Replica(server.key()).catchUp();
         }
+        // The primary's last probe must be well after the restart before the server acknowledges commits again.
+        servers.probe(servers.cluster().primary().key());
         outOfService.downtimedServers().forEach(outOfService::endDowntime);
         outOfService.removeTags();
         awaitAcknowledgers();

@@ -105,7 +105,7 @@ final class Servers implements AutoCloseable {
             try {
                 pending = condition.pending();
             } catch (ServerException e) {
-                pending = Optional.of(String.valueOf(e.getMessage()));
+                pending = Optional.of("waiting for the server: " + e.getMessage());
             }
             if (pending.isEmpty()) {
                 return;

@@ -67,7 +67,7 @@ final class RestartOrder {
         SemiSync semiSync = SemiSyncCluster.semiSync(primary);
         if (semiSync.sourceEnabled() && remaining < semiSync.waitForReplicas()) {
             notes.add("if the primary fails while a replica is down, its successor has too few semi-sync replicas, and"
-                    + " commits may wait until that replica is back; one more replica would prevent that");
+                    + " commits may wait until that replica has rejoined; one more replica would prevent that");
         }
     }
 
