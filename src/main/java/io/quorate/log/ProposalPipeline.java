@@ -3,8 +3,11 @@ package io.quorate.log;
 import io.quorate.raft.core.log.Bytes;
 import io.quorate.raft.core.log.RequestId;
 import io.quorate.statemachine.Change;
+import io.quorate.statemachine.Formats;
+import io.quorate.statemachine.HousekeepingChange;
 import io.quorate.statemachine.KeyValueChange;
 import io.quorate.statemachine.Outcome;
+import io.quorate.statemachine.ReplicatedState;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +71,7 @@ public final class ProposalPipeline {
     }
 
     private CompletionStage<Outcome> commit(ValidatedChange validatedChange, Optional<RequestId> requestId) {
+        activateCommonFormat();
         Bytes encoded = validatedChange.encoded();
         boolean mayGrowHistory = !(validatedChange.change() instanceof KeyValueChange);
         return committer.commit(validatedChange, requestId).thenApply(result -> {
@@ -76,5 +80,20 @@ public final class ProposalPipeline {
             }
             return OutcomeCodec.decode(result, encoded);
         });
+    }
+
+    /**
+     * Proposes the newest format that all nodes support. This is repeated before every proposal until the format is
+     * active; duplicates have no effect.
+     */
+    private void activateCommonFormat() {
+        ReplicatedState state = log.state();
+        for (int format = Formats.CURRENT; format > state.format(); format--) {
+            if (log.supports(format)) {
+                var unused = committer.commit(
+                        ValidatedChange.of(new HousekeepingChange.ActivateFormat(format), state), Optional.empty());
+                return;
+            }
+        }
     }
 }

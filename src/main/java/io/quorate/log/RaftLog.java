@@ -17,11 +17,8 @@ import io.quorate.raft.core.membership.MembershipChange;
 import io.quorate.raft.core.membership.NodeId;
 import io.quorate.raft.core.membership.Suffrage;
 import io.quorate.statemachine.Change;
-import io.quorate.statemachine.Formats;
-import io.quorate.statemachine.HousekeepingChange;
 import io.quorate.statemachine.Outcome;
 import io.quorate.statemachine.ReplicatedState;
-import io.quorate.statemachine.StateCodec;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -90,23 +87,7 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
             return CompletableFuture.failedFuture(new LogUnavailable("this change needs log format " + format
                     + "; upgrade or remove these nodes first: " + capabilities().membersWithoutFormat(format)));
         }
-        activateCommonFormat();
         return translateFailures(node.propose(validatedChange.encoded(), request));
-    }
-
-    /**
-     * Proposes the newest format that all members support. This is repeated before every proposal until the format is
-     * active; duplicates have no effect.
-     */
-    private void activateCommonFormat() {
-        int activeFormat = state().format();
-        int commonFormat =
-                activeFormat == Formats.CURRENT ? activeFormat : capabilities().format();
-        if (commonFormat > activeFormat) {
-            var unused = node.propose(
-                    Bytes.wrap(StateCodec.encode(new HousekeepingChange.ActivateFormat(commonFormat))),
-                    Optional.empty());
-        }
     }
 
     @Override

@@ -8,6 +8,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.model.InstanceKey;
 import io.quorate.statemachine.FleetChange;
+import io.quorate.statemachine.Formats;
+import io.quorate.statemachine.HousekeepingChange;
 import io.quorate.statemachine.KeyValueChange;
 import io.quorate.statemachine.MetadataChange;
 import io.quorate.statemachine.Outcome;
@@ -56,10 +58,23 @@ class SingleNodeLogTest {
     }
 
     @Test
+    void theFirstWriteSwitchesToTheCurrentFormat() {
+        withStartedLog(log -> await(log.propose(new FleetChange.Discover(new TreeSet<>(List.of(DB1))))));
+
+        withStartedLog(log -> {
+            assertThat(log.state().format()).isEqualTo(Formats.CURRENT);
+            assertThat(log.state().recoveries().hasRecoverySequence()).isTrue();
+        });
+    }
+
+    @Test
     void aRefusedChangeLeavesTheStateUnchanged() {
         withStartedLog(log -> assertThat(await(log.propose(new MetadataChange.EndMaintenance(7))))
                 .isEqualTo(Outcome.refused("no maintenance with id 7 is active")));
-        withStartedLog(log -> assertThat(log.state()).isEqualTo(ReplicatedState.EMPTY));
+        withStartedLog(log -> assertThat(log.state())
+                .isEqualTo(new HousekeepingChange.ActivateFormat(Formats.CURRENT)
+                        .applyTo(ReplicatedState.EMPTY)
+                        .state()));
     }
 
     @Test
