@@ -19,9 +19,11 @@ final class AuditSummary {
     private static final Map<String, String> PAST_TENSES = Map.ofEntries(
             Map.entry("begin", "began"),
             Map.entry("commit", "committed"),
+            Map.entry("copy", "copied"),
             Map.entry("forget", "forgot"),
             Map.entry("let", "let"),
             Map.entry("make", "made"),
+            Map.entry("rebuild", "rebuilt"),
             Map.entry("reset", "reset"),
             Map.entry("run", "ran"),
             Map.entry("set", "set"),
@@ -36,6 +38,9 @@ final class AuditSummary {
      */
     private static final Pattern V2_OPERATION =
             Pattern.compile("((?!no )[a-z]+ (?:[^:;']* )?\\S+:\\d+.*?)(?:[:;] .*)?", Pattern.DOTALL);
+
+    /** A background repair that fails says what it cannot do. */
+    private static final String CANNOT = "cannot ";
 
     private final AuditedRequest request;
     private final Optional<RecoveryRecord> recovery;
@@ -183,6 +188,9 @@ final class AuditSummary {
 
     /** The message of any other record is already a sentence, but a failure's message does not name the request. */
     private String describeOtherRecord() {
+        if (request.isFailure() && request.message().startsWith(CANNOT)) {
+            return "Failed to " + request.message().substring(CANNOT.length());
+        }
         return request.isFailure()
                 ? "The request " + request.record().type() + " failed: " + request.message()
                 : request.messageWithoutArguments();

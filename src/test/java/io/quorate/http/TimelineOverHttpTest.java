@@ -175,6 +175,15 @@ class TimelineOverHttpTest {
     }
 
     @Test
+    void describesRebuildsAndFailedRepairs() {
+        audit(NOW, "POST v2/operations", "db2", "", "rebuild db2:3306 as a replica of db1:3306");
+        audit(NOW, "durability", "db2", "", "failed: cannot set up semi-sync on db2:3306: denied");
+        assertThat(items("clusters/shop/timeline").findValuesAsText("summary"))
+                .containsExactly(
+                        "Failed to set up semi-sync on db2:3306: denied", "Rebuilt db2:3306 as a replica of db1:3306");
+    }
+
+    @Test
     void namesTheApiTokenOfARequest() {
         audit(
                 NOW,
