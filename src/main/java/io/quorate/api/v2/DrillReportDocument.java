@@ -22,7 +22,9 @@ public record DrillReportDocument(
         @ApiDoc("'direct', or the address of the proxy through which the canary wrote.")
         Optional<String> route,
 
-        @ApiDoc("Why the drill did not pass.") Optional<String> reason) {
+        @ApiDoc("Why the drill did not pass.") Optional<String> reason,
+        @ApiDoc("The ID of the drill's job.") long job,
+        @ApiDoc("The verdict and the numbers as text.") String sentence) {
 
     /** Covers the drills among these jobs that have ended or stopped on a cluster. */
     public static Map<String, DrillReportDocument> latestByClusterId(List<Job> jobs) {
@@ -30,7 +32,7 @@ public record DrillReportDocument(
                 .collect(Collectors.toMap(Map.Entry::getKey, entry -> of(entry.getValue())));
     }
 
-    private static DrillReportDocument of(LastDrill drill) {
+    public static DrillReportDocument of(LastDrill drill) {
         DrillResult result = drill.result();
         return new DrillReportDocument(
                 result.verdict().apiName(),
@@ -40,6 +42,8 @@ public record DrillReportDocument(
                 result.figures().map(Figures::errors),
                 result.figures().flatMap(Figures::lostRows),
                 Optional.of(result.route()).filter(route -> !route.isEmpty()),
-                Optional.of(result.reason()).filter(reason -> !reason.isEmpty()));
+                Optional.of(result.reason()).filter(reason -> !reason.isEmpty()),
+                drill.jobId(),
+                result.describe());
     }
 }
