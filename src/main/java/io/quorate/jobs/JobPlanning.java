@@ -141,7 +141,7 @@ public final class JobPlanning {
 
     /** Only a first step can be checked now: a later takeover depends on the steps before it. */
     private void addTakeoverPreflight(ClusterView view, JobStep first, List<String> notes, List<String> obstacles) {
-        if (!first.type().equals(JobStep.TAKEOVER)) {
+        if (first.effect() != JobStep.Effect.PROMOTES_SERVER) {
             return;
         }
         RecoveryOutcome outcome = services.takeOver(view, TakeoverStep.requestOf(first), /* isDryRun= */ true);

@@ -4,6 +4,7 @@ import io.quorate.config.mapping.ProxySettingsMapper;
 import io.quorate.jobs.JobPlanning;
 import io.quorate.jobs.JobRunner;
 import io.quorate.jobs.JobServices;
+import io.quorate.jobs.drill.DrillScheduler;
 import io.quorate.proxy.ClusterProxies;
 import io.quorate.proxy.ProxyKind;
 import io.quorate.proxy.control.ProxyController;
@@ -189,6 +190,8 @@ public final class ControlPlane {
         findings = nodeFindings;
         if (!dependencies.configuration().current().get(RecoveryKeys.OBSERVE_ONLY)) {
             jobRunner.start();
+            DrillScheduler.start(
+                    dependencies.scheduler(), dependencies.services(), dependencies.readModel(), jobPlanning);
         }
     }
 

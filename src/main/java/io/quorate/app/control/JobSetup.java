@@ -2,6 +2,7 @@ package io.quorate.app.control;
 
 import io.quorate.jobs.JobDefinition;
 import io.quorate.jobs.TakeoverJob;
+import io.quorate.jobs.drill.DrillJob;
 import io.quorate.jobs.plan.EvacuationPlanner;
 import io.quorate.jobs.plan.TakeoverJobPlanner;
 import io.quorate.jobs.rolling.RollingRestart;
@@ -22,6 +23,9 @@ final class JobSetup {
                 new ConfiguredRestartHooks(dependencies.configuration()),
                 controlPlane.proxies()));
         definitions.add(new TakeoverJob(JobKind.EVACUATE, new EvacuationPlanner()));
+        definitions.add(new DrillJob(
+                dependencies.services().gateways(),
+                member -> controlPlane.proxies().writerAddresses(member)));
         return List.copyOf(definitions);
     }
 }
