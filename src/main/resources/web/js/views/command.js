@@ -80,6 +80,8 @@ function footer(dialog, { dialogs }) {
     const isFinal = phase === "review" || (phase === "form" && !command.preview);
     const isPending = ["form", "planning", "review"].includes(phase);
     const canGoBack = phase === "refused" || (phase === "review" && !!command.fields?.length);
+    // "Cancel" beside "Cancel job" would be ambiguous.
+    const closeLabel = isPending && !command.label.startsWith("Cancel") ? "Cancel" : "Close";
     /** @type {(label: string, props?: object) => View} */
     const submit = (label, props) =>
         h("button", { type: "submit", key: phase, class: "small strong", ...props }, label);
@@ -112,7 +114,7 @@ function footer(dialog, { dialogs }) {
     return [
         isFinal && command.isDestructive && confirmation,
         startsFailover && consent,
-        button(isPending && !command.label.startsWith("Cancel") ? "Cancel" : "Close", () => dialogs.close(), { "data-close": true }),
+        button(closeLabel, () => dialogs.close(), { "data-close": true }),
         canGoBack && button("Back", () => dialogs.back()),
         phase === "form" && command.preview && submit("Show plan"),
         isFinal && submit(command.preview ? "Run plan" : command.label, final),
