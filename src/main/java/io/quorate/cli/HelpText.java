@@ -167,6 +167,9 @@ final class HelpText {
                         default -> "which performs an action and is sent only once.";
                     });
         }
+        if (command.name().equals("takeover")) {
+            lines.add("With --at, starts a job instead. The options from --tag to --follow apply only to that job.");
+        }
         if (command.names().size() > 1) {
             lines.add("Also known as "
                     + String.join(

@@ -58,6 +58,9 @@ record JobArguments(Command command, CommandArguments arguments) {
     /** An option must not be ignored: a command that ignored {@code --at} would run at once. */
     static void requireSupportedOptions(Command command, CommandArguments arguments) {
         boolean isPlainTakeover = command.name().equals("takeover") && !arguments.has(Option.AT);
+        if (isPlainTakeover && (arguments.has(Option.TAG) || arguments.has(Option.CLUSTERS))) {
+            throw new UsageError("A takeover of several clusters needs --at TIME or --at now; nothing was done");
+        }
         for (Option option : JOB_OPTIONS) {
             if (!arguments.has(option)) {
                 continue;

@@ -71,6 +71,11 @@ final class JobFollower {
 
     /** Prints what has changed, and returns whether there is nothing more to wait for. */
     private boolean show(Job job) {
+        boolean isOver = job.hasEnded() || job.hasStopped();
+        if (!isOver && !job.state().equals(printedState)) {
+            printedState = job.state();
+            terminal.err().println(text.headline(job));
+        }
         for (Job.Work work : job.work()) {
             for (int i = 0; i < work.steps().size(); i++) {
                 Job.Step step = work.steps().get(i);
@@ -79,11 +84,6 @@ final class JobFollower {
                     terminal.err().println(TerminalText.escapeSingleLine(work.cluster()) + position + text.step(step));
                 }
             }
-        }
-        boolean isOver = job.hasEnded() || job.hasStopped();
-        if (!isOver && !job.state().equals(printedState)) {
-            printedState = job.state();
-            terminal.err().println(text.headline(job));
         }
         return isOver;
     }

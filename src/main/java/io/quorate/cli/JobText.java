@@ -51,7 +51,7 @@ record JobText(Style style, String program) {
         return switch (state) {
             case "succeeded", "done", "passed" -> Optional.of(Tone.GOOD);
             case "stopped", "failed" -> Optional.of(Tone.BAD);
-            case "paused", "expired", "incomplete" -> Optional.of(Tone.WARNING);
+            case "paused", "expired", "incomplete", "skipped" -> Optional.of(Tone.WARNING);
             case "running", "scheduled", "cancelling" -> Optional.of(Tone.INFO);
             default -> Optional.empty();
         };
@@ -120,7 +120,9 @@ record JobText(Style style, String program) {
             lines.add("");
             lines.add(style.paint(escape(work.cluster()), Tone.BOLD) + ": " + inToneOf(work.state(), work.state())
                     + escape(suffix(work.message())));
-            work.steps().forEach(step -> lines.add("  " + step(step)));
+            if (!work.state().equals("skipped")) {
+                work.steps().forEach(step -> lines.add("  " + step(step)));
+            }
             work.drill().ifPresent(report -> lines.add("  " + drill(report)));
         }
         List<String> hints = hints(job);

@@ -52,13 +52,15 @@ export function jobPage(state, actions) {
 /** @param {Json} job */
 function summary(job) {
     const isFinishing = job.isWorking && ["paused", "stopped"].includes(job.state);
-    const hasBadDrill = job.work.some((/** @type {Json} */ { drill }) => drill && drill.verdict !== "passed");
+    const isPartial = job.work.some(
+        (/** @type {Json} */ work) => work.state === "skipped" || (work.drill && work.drill.verdict !== "passed"),
+    );
     const state = h("strong", { class: "job-state" }, job.state);
     return h(
         "div",
         { "data-job-state": job.state },
         callout(
-            job.state === "succeeded" && hasBadDrill ? "warning" : toneOf(job.state),
+            job.state === "succeeded" && isPartial ? "warning" : toneOf(job.state),
             h("p", { class: "tools spread" }, state, stepProgress(job)),
             job.message && h("p", null, sentence(inOwnTime(job.message))),
             isFinishing && h("p", null, "The job is finishing the work that it has begun."),

@@ -18,6 +18,7 @@ const TONES = {
     paused: "warning",
     expired: "warning",
     incomplete: "warning",
+    skipped: "warning",
 };
 
 /** A longer plan or job shows the steps only of the clusters that the user opens or that need attention. */
@@ -103,12 +104,13 @@ export function workView(state, job, { cluster, state: workState, message, steps
         h("div", { class: "tools spread" }, h("h2", null, aliasLink(cluster)), status(toneOf(workState), workState)),
         message && !isRepeated ? callout(workState === "stopped" ? "failing" : "warning", sentence(message)) : null,
         drill && drillReport(drill),
-        h(
-            "details",
-            { open: isOpen },
-            h("summary", null, `${done} of ${count(steps.length, "step", "steps")} done`),
-            h("ol", { class: "job-steps" }, steps.map((/** @type {Json} */ step) => stepView(state, step))),
-        ),
+        workState !== "skipped" &&
+            h(
+                "details",
+                { open: isOpen },
+                h("summary", null, `${done} of ${count(steps.length, "step", "steps")} done`),
+                h("ol", { class: "job-steps" }, steps.map((/** @type {Json} */ step) => stepView(state, step))),
+            ),
     );
 }
 

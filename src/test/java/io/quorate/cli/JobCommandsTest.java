@@ -94,6 +94,7 @@ class JobCommandsTest {
                 "graceful-master-takeover shop --at 2030-03-01T02:00Z",
                 "takeover shop --at=",
                 "takeover shop --window 5m",
+                "takeover --tag env=qa",
                 "drill",
                 "drill shop --to=",
                 "drill shop --skip-blocked=false",

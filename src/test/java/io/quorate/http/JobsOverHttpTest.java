@@ -11,7 +11,6 @@ import io.quorate.model.jobs.WorkState;
 import io.quorate.statemachine.ClusterChange;
 import io.quorate.statemachine.JobChange;
 import io.quorate.statemachine.MetadataChange;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -40,7 +39,6 @@ class JobsOverHttpTest {
         node.log.propose(new MetadataChange.PutTag(key("db2"), "env", "staging"));
         node.log.propose(new MetadataChange.PutTag(key("pay1"), "env", "live"));
         node.log.propose(new MetadataChange.PutTag(key("pay2"), "frozen", ""));
-        node.advanceClock(Duration.between(TestNode.NOW, Instant.parse("2030-01-15T12:00:00Z")));
     }
 
     @AfterEach
@@ -117,11 +115,11 @@ class JobsOverHttpTest {
 
     @ParameterizedTest
     @CsvSource({
-        "2030-03-01 03:00 Europe/Berlin, 2030-03-01T02:00:00Z",
-        "2030-07-01T03:00 Europe/Berlin, 2030-07-01T01:00:00Z",
-        "2030-10-27T02:30+02:00, 2030-10-27T00:30:00Z",
-        "2030-01-15 12:00:01 UTC, 2030-01-15T12:00:01Z",
-        "2030-01-15T07:01-05:00, 2030-01-15T12:01:00Z"
+        "2026-03-02 03:00 Europe/Berlin, 2026-03-02T02:00:00Z",
+        "2026-07-01T03:00 Europe/Berlin, 2026-07-01T01:00:00Z",
+        "2026-10-25T02:30+02:00, 2026-10-25T00:30:00Z",
+        "2026-03-15 12:00:01 UTC, 2026-03-15T12:00:01Z",
+        "2026-03-15T07:01-05:00, 2026-03-15T12:01:00Z"
     })
     void schedulesAJob(String at, String instant) {
         JsonNode job = post("jobs", "{'kind':'takeover','clusters':['shop'],'at':'" + at + "'}")
@@ -133,14 +131,14 @@ class JobsOverHttpTest {
 
     @ParameterizedTest
     @CsvSource({
-        "2030-03-01 03:00, no time zone",
+        "2026-03-02 03:00, no time zone",
         "03:00, not a date",
-        "2030-02-30 03:00 UTC, not a valid date",
-        "2030-03-01 03:00 Berlin, unknown time zone",
-        "2030-01-15T12:00Z, in the past",
-        "2031-03-01T12:00Z, more than a year",
-        "2030-03-31 02:30 Europe/Berlin, does not exist",
-        "2030-10-27 02:30 Europe/Berlin, 2030-10-27T02:30+02:00 or 2030-10-27T02:30+01:00"
+        "2026-02-30 03:00 UTC, not a valid date",
+        "2026-03-02 03:00 Berlin, unknown time zone",
+        "2026-03-01T10:00Z, has passed",
+        "2027-04-01T10:00Z, more than a year",
+        "2026-03-29 02:30 Europe/Berlin, does not exist",
+        "2026-10-25 02:30 Europe/Berlin, 2026-10-25T02:30+02:00 or 2026-10-25T02:30+01:00"
     })
     void refusesAnUnclearTime(String at, String cause) {
         TestNode.Response response = post("jobs", "{'kind':'takeover','clusters':['shop'],'at':'" + at + "'}");
@@ -152,7 +150,7 @@ class JobsOverHttpTest {
 
     @Test
     void acceptsTheJavaClientsTimeInTheHourThatOccursTwice() {
-        ZonedDateTime time = Instant.parse("2030-10-27T01:30:00Z").atZone(ZoneId.of("Europe/Berlin"));
+        ZonedDateTime time = Instant.parse("2026-10-25T01:30:00Z").atZone(ZoneId.of("Europe/Berlin"));
 
         post("jobs", io.quorate.client.JobRequest.drill().on("shop").at(time).toString());
 

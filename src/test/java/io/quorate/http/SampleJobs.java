@@ -1,5 +1,7 @@
 package io.quorate.http;
 
+import io.quorate.jobs.plan.RequestCheck;
+import io.quorate.jobs.plan.TakeoverJobPlanner;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;
@@ -7,6 +9,7 @@ import io.quorate.model.jobs.JobKind;
 import io.quorate.model.jobs.JobPreview;
 import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobStep;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
@@ -23,13 +26,14 @@ public final class SampleJobs {
     }
 
     /** The cluster {@code c1} is shop, and any other is payments. */
-    static JobPreview preview(JobRequest request) {
+    static JobPreview preview(JobRequest request, Instant now) {
         List<JobPreview.Entry> entries = request.clusterIds().stream()
                 .map(id -> id.equals("c1")
                         ? entry(id, "shop", new InstanceKey("db1", 3306))
                         : entry(id, "payments", new InstanceKey("pay1", 3306)))
                 .toList();
-        return new JobPreview(request, "plan-" + String.join("-", request.clusterIds()), List.of(), entries);
+        List<String> problems = RequestCheck.problems(request, new TakeoverJobPlanner(), List.of(), now);
+        return new JobPreview(request, "plan-" + String.join("-", request.clusterIds()), problems, entries);
     }
 
     /** A takeover by the server whose name ends with 2 instead of 1. */

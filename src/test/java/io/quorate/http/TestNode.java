@@ -310,7 +310,7 @@ public final class TestNode implements AutoCloseable {
         /** Plans one takeover on each selected cluster. */
         @Override
         public JobCommands jobs() {
-            return request -> CompletableFuture.completedFuture(SampleJobs.preview(request));
+            return request -> CompletableFuture.completedFuture(SampleJobs.preview(request, NOW));
         }
 
         @Override

@@ -13,6 +13,8 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 @ApiDoc("Planned work on one cluster or many, and its progress. A new leader continues a job.")
 public record JobDocument(
@@ -146,7 +148,7 @@ public record JobDocument(
                 job.kind().apiName(),
                 title(request),
                 job.state(),
-                text(job.message()).or(() -> drillsNotPassed(job)),
+                text(Stream.concat(drillsNotPassed(job).stream(), text(job.message()).stream()).collect(Collectors.joining("; "))),
                 isWorking,
                 job.owner(),
                 text(request.reason()),
@@ -165,7 +167,7 @@ public record JobDocument(
     /** A drill's job can succeed although the drill did not pass, if an operator resumes the job. */
     private static Optional<String> drillsNotPassed(Job job) {
         long count = DrillReportDocument.latestByClusterId(List.of(job)).values().stream()
-                .filter(report -> !report.verdict().equals("passed"))
+                .filter(report -> job.state() == JobState.SUCCEEDED && !report.verdict().equals("passed"))
                 .count();
         return count == 0
                 ? Optional.empty()

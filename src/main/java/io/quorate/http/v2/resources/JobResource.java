@@ -163,12 +163,12 @@ record JobResource(FleetLookup fleet, Jobs jobs) {
                 .toList();
     }
 
-    private Optional<JobSchedule> schedule(JobRequestDocument body) {
+    private static Optional<JobSchedule> schedule(JobRequestDocument body) {
         if (body.at().isEmpty() && body.windowSeconds().isPresent()) {
             throw Rejected.invalidField("windowSeconds", "applies only to a job with a start time");
         }
         Duration window = body.windowSeconds().map(Duration::ofSeconds).orElse(JobSchedule.DEFAULT_WINDOW);
-        return body.at().map(text -> JobSchedule.of(StartTimes.parse(text, fleet.now()), window));
+        return body.at().map(text -> JobSchedule.of(StartTimes.parse(text), window));
     }
 
     /** A job on one cluster is audited with that cluster's primary, so that the cluster's timeline shows it. */

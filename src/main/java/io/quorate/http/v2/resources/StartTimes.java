@@ -3,13 +3,10 @@ package io.quorate.http.v2.resources;
 import io.quorate.api.v2.ProblemCode;
 import io.quorate.service.Rejected;
 import java.time.DateTimeException;
-import java.time.Duration;
-import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,11 +20,9 @@ final class StartTimes {
     private static final String EXAMPLES =
             "'2030-03-01 03:00 Europe/Berlin', '2030-03-01T03:00+01:00' or" + " '2030-03-01T02:00Z'";
 
-    private static final Duration MAX_DELAY = Duration.ofDays(366);
-
     private StartTimes() {}
 
-    static ZonedDateTime parse(String text, Instant now) {
+    static ZonedDateTime parse(String text) {
         Matcher matcher = TIME.matcher(text.strip());
         if (!matcher.matches()) {
             throw invalid(text, "is not a date with a time and a zone; write it as " + EXAMPLES);
@@ -35,17 +30,7 @@ final class StartTimes {
         if (matcher.group(3).isEmpty()) {
             throw invalid(text, "has no time zone; write it as " + EXAMPLES);
         }
-        ZonedDateTime time = inZone(text, localTime(text, matcher), zone(text, matcher.group(3)));
-        if (!time.toInstant().isAfter(now)) {
-            throw invalid(
-                    text,
-                    "is in the past; the time in that zone is now "
-                            + LocalDateTime.ofInstant(now, time.getZone()).truncatedTo(ChronoUnit.SECONDS));
-        }
-        if (time.toInstant().isAfter(now.plus(MAX_DELAY))) {
-            throw invalid(text, "is more than a year ahead; check the year");
-        }
-        return time;
+        return inZone(text, localTime(text, matcher), zone(text, matcher.group(3)));
     }
 
     private static LocalDateTime localTime(String text, Matcher matcher) {
