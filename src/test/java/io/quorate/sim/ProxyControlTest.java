@@ -61,6 +61,33 @@ class ProxyControlTest {
     }
 
     @Test
+    void leavesAProxyAloneThatKnowsTheServersByOtherNames() {
+        Simulation.run(sim -> {
+            SimProxy proxy = start(sim).get(0);
+            ProxyState foreign = new ProxyState(
+                    List.of(new InstanceKey("alias1", 3306)), List.of(new InstanceKey("alias2", 3306)), false);
+            proxy.setListsServers(false);
+            proxy.overwrite(foreign);
+            sim.sleep(TWO_CHECKS);
+            assertThat(proxy.state()).isEqualTo(foreign);
+
+            proxy.setListsServers(true);
+            awaitState(sim, proxy, state(sim, "db1", "db2", "db3"));
+        });
+    }
+
+    @Test
+    void aRestartedProxyGetsReadersButNoWriterWhileThePrimaryIsReadOnly() {
+        Simulation.run(sim -> {
+            SimProxy proxy = start(sim).get(0);
+            sim.server("db1").setReadOnly(true);
+            proxy.overwrite(new ProxyState(List.of(), List.of(), false));
+            sim.sleep(TWO_CHECKS);
+            assertThat(proxy.state()).isEqualTo(new ProxyState(List.of(), keys(sim, "db2", "db3"), false));
+        });
+    }
+
+    @Test
     void readsGoToUsableReplicasOrElseToThePrimary() {
         Simulation.run(sim -> {
             SimProxy proxy = start(sim).get(0);

@@ -33,6 +33,7 @@ public final class SimProxy {
     private List<InstanceKey> readers = List.of();
     private Health health = Health.UP;
     private boolean isHeld;
+    private boolean listsServers = true;
     private int writerConnections;
     private int requestCount;
 
@@ -66,6 +67,11 @@ public final class SimProxy {
 
     public void setHealth(Health newHealth) {
         health = newHealth;
+    }
+
+    /** Whether the proxy's configuration has the servers under the names that Quorate uses. */
+    public void setListsServers(boolean isListed) {
+        listsServers = isListed;
     }
 
     /** Sets the number of connections, which stay open until Quorate closes them. */
@@ -123,7 +129,7 @@ public final class SimProxy {
         @Override
         public boolean canWriteTo(InstanceKey server) throws ProxyException {
             request();
-            return true;
+            return listsServers;
         }
 
         @Override

@@ -129,11 +129,15 @@ final class RouteCheck {
         Optional<InstanceKey> newWriter = rules.primary()
                 .filter(primary -> !found.writers().equals(List.of(primary)))
                 .filter(primary -> !mayBeReplaced(primary) && isWritablePrimary(primary, rules));
-        boolean servesAnotherCluster = !found.writers().isEmpty()
-                && found.writers().stream()
-                        .noneMatch(writer -> rules.cluster().member(writer).isPresent() || rules.isFenced(writer));
-        if (servesAnotherCluster && newWriter.isEmpty()) {
-            return found;
+        if (rules.hasOnlyForeignWriters(found)) {
+            // The proxy may know the servers by other names, or serve another cluster. Disabling them would be an outage.
+            if (newWriter.isEmpty()) {
+                return found;
+            }
+            if (!proxy.canWriteTo(newWriter.get())) {
+                throw new ProxyException("nothing was changed: it sends writes to " + describe(found.writers())
+                        + ", and does not list the primary as " + newWriter.get() + "; name the servers as Quorate does");
+            }
         }
         ProxyRoute route = rules.route(found, newWriter);
         Proxy.Guard guard = () -> {

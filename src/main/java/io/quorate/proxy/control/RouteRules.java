@@ -75,7 +75,7 @@ record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag,
 
     /**
      * While the primary is down or being replaced, no replica replicates, yet no server has newer data. The proxy then
-     * keeps the readers that are reachable, and gains none.
+     * keeps the readers that are reachable.
      */
     private List<InstanceKey> readers(ProxyState current, Optional<InstanceKey> writer) {
         ProxyCheck check = new ProxyCheck(cluster, recoveries.serverStatuses(), /* hasQuorum= */ true, now);
@@ -85,9 +85,9 @@ record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag,
         return cluster.members().stream()
                 .filter(member -> !writer.equals(Optional.of(member.key())))
                 .filter(member -> !isFenced(member.key()) && !isOutOfService(member, now))
-                .filter(member -> (isSettled && wasProbed(member))
-                        ? check.checkReplica(member.key(), maxLag) == Verdict.OK
-                        : current.readers().contains(member.key()) && (member.isLastCheckValid() || !wasProbed(member)))
+                .filter(member -> check.checkReplica(member.key(), maxLag) == Verdict.OK
+                        || (current.readers().contains(member.key())
+                                && (!wasProbed(member) || (!isSettled && member.isLastCheckValid()))))
                 .map(Member::key)
                 .toList();
     }
@@ -98,6 +98,14 @@ record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag,
 
     private static boolean wasProbed(Member server) {
         return server.observation().lastChecked().isPresent();
+    }
+
+    /** Whether the proxy sends writes only to servers that have nothing to do with the cluster. */
+    boolean hasOnlyForeignWriters(ProxyState current) {
+        return !current.writers().isEmpty()
+                && current.writers().stream()
+                        .noneMatch(writer -> cluster.member(writer).isPresent()
+                                || isFenced(writer));
     }
 
     boolean isFenced(InstanceKey server) {
