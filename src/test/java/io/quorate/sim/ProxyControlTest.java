@@ -201,6 +201,23 @@ class ProxyControlTest {
     }
 
     @Test
+    void aDeposedLeaderDoesNotSendTheRouteThatItHadDecidedOn() {
+        Simulation.run(sim -> {
+            SimProxy proxy = start(sim).get(0);
+            String oldLeader = sim.awaitLeader().name();
+            proxy.beforeNextRoute(() -> sim.faults().pauseLeader(Duration.ofSeconds(30)));
+            sim.await(
+                    "another leader",
+                    () -> sim.leader().filter(node -> !node.name().equals(oldLeader)).isPresent());
+
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+            sim.sleep(Duration.ofSeconds(40));
+
+            assertThat(proxy.writerHistory()).isEqualTo(keys(sim, "db1", "db2"));
+        });
+    }
+
+    @Test
     void observeOnlyContactsNoProxy() {
         Simulation.run(sim -> {
             sim.configure(RecoveryKeys.OBSERVE_ONLY, true);

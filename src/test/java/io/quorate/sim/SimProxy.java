@@ -32,6 +32,7 @@ public final class SimProxy {
     private List<InstanceKey> writers = List.of();
     private List<InstanceKey> readers = List.of();
     private Health health = Health.UP;
+    private Runnable beforeNextRoute = () -> {};
     private boolean isHeld;
     private boolean listsServers = true;
     private int writerConnections;
@@ -72,6 +73,11 @@ public final class SimProxy {
     /** Whether the proxy's configuration has the servers under the names that Quorate uses. */
     public void setListsServers(boolean isListed) {
         listsServers = isListed;
+    }
+
+    /** Runs the fault once a node has decided on a route, and before that route is sent. */
+    public void beforeNextRoute(Runnable fault) {
+        beforeNextRoute = fault;
     }
 
     /** Sets the number of connections, which stay open until Quorate closes them. */
@@ -134,6 +140,9 @@ public final class SimProxy {
 
         @Override
         public void route(ProxyRoute route, Guard guard) throws ProxyException {
+            Runnable fault = beforeNextRoute;
+            beforeNextRoute = () -> {};
+            fault.run();
             request();
             List<InstanceKey> newWriters = route.primary().stream().toList();
             if (newWriters.equals(writers) && route.readers().equals(readers)) {
