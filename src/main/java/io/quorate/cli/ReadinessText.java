@@ -52,7 +52,8 @@ final class ReadinessText {
                         lines.add("idle_entry " + entry.path("sentence").asText()));
         for (JsonNode cluster : summaries(response)) {
             describeLastDrill(cluster)
-                    .ifPresent(drill -> lines.add("last_drill " + cluster.path("alias").asText() + " " + drill));
+                    .ifPresent(drill ->
+                            lines.add("last_drill " + cluster.path("alias").asText() + " " + drill));
         }
         return lines;
     }
@@ -60,7 +61,8 @@ final class ReadinessText {
     private static Optional<String> describeLastDrill(JsonNode cluster) {
         return Optional.of(cluster.path("lastDrill"))
                 .filter(JsonNode::isObject)
-                .map(drill -> drill.path("sentence").asText() + "; job " + drill.path("job").asLong() + ", started "
+                .map(drill -> drill.path("sentence").asText() + "; job "
+                        + drill.path("job").asLong() + ", started "
                         + drill.path("startedAt").asText().replaceFirst("\\.[0-9]+", ""));
     }
 

@@ -1,12 +1,12 @@
 package io.quorate.config;
 
-import io.quorate.settings.DrillKeys;
 import io.quorate.model.jobs.DrillSchedule;
 import io.quorate.mysql.TableName;
-import java.util.List;
 import io.quorate.settings.BackendKeys;
+import io.quorate.settings.DrillKeys;
 import io.quorate.settings.Key;
 import io.quorate.settings.TopologyKeys;
+import java.util.List;
 
 /** Checks the backend settings, the write probe table and the MySQL client certificates. */
 final class DatabaseChecks {

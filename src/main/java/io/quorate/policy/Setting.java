@@ -1,11 +1,10 @@
 package io.quorate.policy;
 
-import io.quorate.settings.DrillKeys;
-import io.quorate.model.jobs.DrillSchedule;
-import java.util.function.Predicate;
 import io.quorate.model.UserPattern;
+import io.quorate.model.jobs.DrillSchedule;
 import io.quorate.recovery.plan.gate.RecoveryKindRule;
 import io.quorate.settings.Catalogue;
+import io.quorate.settings.DrillKeys;
 import io.quorate.settings.HookKeys;
 import io.quorate.settings.Key;
 import io.quorate.settings.RecoveryKeys;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

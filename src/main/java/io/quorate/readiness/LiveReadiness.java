@@ -1,12 +1,10 @@
 package io.quorate.readiness;
 
-import io.quorate.api.v2.DrillDocument;
-import io.quorate.jobs.plan.drill.LastDrill;
-import java.util.Map;
-import java.util.HashMap;
+import io.quorate.api.v2.DrillReportDocument;
 import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.api.v2.ReadinessDocument.FleetReadiness;
 import io.quorate.api.v2.RecoveryExplanationDocument;
+import io.quorate.jobs.plan.drill.LastDrill;
 import io.quorate.log.Leadership;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.nodes.NodesReport;
@@ -31,7 +29,9 @@ import io.quorate.supervision.GroupMembers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -102,7 +102,7 @@ public final class LiveReadiness implements ReadinessQueries {
                 LeaderHealth.defect(health), Readiness.of(evaluator(cluster, nodesReport(), clock.instant())));
         return Optional.of(
                 ReadinessDocument.of(readiness, readinessForecast -> plannedSteps(readinessForecast, cluster))
-                        .withLastDrill(cluster.id().map(lastDrills()::get).map(DrillDocument::of))
+                        .withLastDrill(cluster.id().map(lastDrills()::get).map(DrillReportDocument::of))
                         .withNodes(health));
     }
 
@@ -118,7 +118,8 @@ public final class LiveReadiness implements ReadinessQueries {
         Map<String, LastDrill> byName = new HashMap<>();
         fleet.clusters()
                 .forEach(cluster -> cluster.id().map(byId::get).ifPresent(drill -> byName.put(cluster.name(), drill)));
-        return answer.withLastDrills(name -> Optional.ofNullable(byName.get(name)).map(DrillDocument::of));
+        return answer.withLastDrills(
+                name -> Optional.ofNullable(byName.get(name)).map(DrillReportDocument::of));
     }
 
     @Override

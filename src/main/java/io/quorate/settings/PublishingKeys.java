@@ -66,16 +66,13 @@ public final class PublishingKeys {
     public static final Key<String> PROXYSQL_ADMIN_ADDRESS = AREA.text("ProxySQLAdminAddress")
             .from(Origin.PROXYSQL)
             .doc("Host of the admin interface of a [ProxySQL](recovery/proxysql.md) that serves the only monitored"
- + " cluster; empty = none. For several proxies or clusters, use `Proxies`.");
-    public static final Key<Integer> PROXYSQL_ADMIN_PORT = AREA.port("ProxySQLAdminPort", 6032)
-            .from(Origin.PROXYSQL)
-            .doc("ProxySQL admin port.");
-    public static final Key<String> PROXYSQL_ADMIN_USER = AREA.text("ProxySQLAdminUser", "admin")
-            .from(Origin.PROXYSQL)
-            .doc("ProxySQL admin user.");
-    public static final Key<Secret> PROXYSQL_ADMIN_PASSWORD = AREA.secret("ProxySQLAdminPassword")
-            .from(Origin.PROXYSQL)
-            .doc("ProxySQL admin password.");
+                    + " cluster; empty = none. For several proxies or clusters, use `Proxies`.");
+    public static final Key<Integer> PROXYSQL_ADMIN_PORT =
+            AREA.port("ProxySQLAdminPort", 6032).from(Origin.PROXYSQL).doc("ProxySQL admin port.");
+    public static final Key<String> PROXYSQL_ADMIN_USER =
+            AREA.text("ProxySQLAdminUser", "admin").from(Origin.PROXYSQL).doc("ProxySQL admin user.");
+    public static final Key<Secret> PROXYSQL_ADMIN_PASSWORD =
+            AREA.secret("ProxySQLAdminPassword").from(Origin.PROXYSQL).doc("ProxySQL admin password.");
     public static final Key<Boolean> PROXYSQL_ADMIN_USE_TLS = AREA.flag("ProxySQLAdminUseTLS", false)
             .from(Origin.PROXYSQL)
             .doc("Use TLS to ProxySQL. Its certificate is verified against the JDK's trust store.");

@@ -44,7 +44,8 @@ class ProxySqlControlIT {
             fixture.node().reload();
             awaitRoute(proxies, fixture.primary().key(), 2);
             awaitThat("the locked proxy is a finding")
-                    .until(() -> fixture.operator().read("v2/findings").toString().contains("admin-admin_credentials"));
+                    .until(() ->
+                            fixture.operator().read("v2/findings").toString().contains("admin-admin_credentials"));
 
             fixture.primary().kill();
 
@@ -60,13 +61,20 @@ class ProxySqlControlIT {
 
     private static Map<String, ?> definition(ProxySqlStandIn proxy, String password) {
         return Map.of(
-                "type", "proxysql",
-                "clusters", List.of("shop"),
-                "address", proxy.address().toString(),
-                "user", ProxySqlStandIn.USER,
-                "password", password,
-                "writerHostgroup", 10,
-                "readerHostgroup", 20);
+                "type",
+                "proxysql",
+                "clusters",
+                List.of("shop"),
+                "address",
+                proxy.address().toString(),
+                "user",
+                ProxySqlStandIn.USER,
+                "password",
+                password,
+                "writerHostgroup",
+                10,
+                "readerHostgroup",
+                20);
     }
 
     private static void awaitRoute(List<ProxySqlStandIn> proxies, InstanceKey primary, int readerCount) {

@@ -35,7 +35,8 @@ public record TestCertificates(Path folder, String authority) {
      * Creates {@code name.pem} and the PKCS#8 key {@code name-key.pem} for a subject alternative name such as
      * {@code IP:127.0.0.1}.
      */
-    public TestCertificates issueCertificate(String name, String alternativeName) throws IOException, InterruptedException {
+    public TestCertificates issueCertificate(String name, String alternativeName)
+            throws IOException, InterruptedException {
         Path extensions = Files.writeString(folder.resolve(name + ".ext"), "subjectAltName=" + alternativeName + "\n");
         runOpenssl(List.of(
                 "req",

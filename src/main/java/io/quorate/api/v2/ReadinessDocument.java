@@ -69,7 +69,7 @@ public record ReadinessDocument(
             List<ReadinessWarning> warnings,
 
             @ApiDoc("The most recent drill that has ended or stopped; null if no stored job has one.")
-            Optional<DrillDocument> lastDrill) {
+            Optional<DrillReportDocument> lastDrill) {
 
         public static ReadinessSummary of(Readiness readiness) {
             Optional<Check> obstacle = readiness.primaryForecast().flatMap(ReadinessForecast::blockingCheck);
@@ -107,9 +107,23 @@ public record ReadinessDocument(
                     Optional.empty());
         }
 
-        ReadinessSummary withLastDrill(Optional<DrillDocument> drill) {
-            return new ReadinessSummary(cluster, alias, state, description, obstacle, remedy, primary, hasFailed,
-                    successor, risk, maxLoss, alternativeSuccessors, stall, warnings, drill);
+        ReadinessSummary withLastDrill(Optional<DrillReportDocument> drill) {
+            return new ReadinessSummary(
+                    cluster,
+                    alias,
+                    state,
+                    description,
+                    obstacle,
+                    remedy,
+                    primary,
+                    hasFailed,
+                    successor,
+                    risk,
+                    maxLoss,
+                    alternativeSuccessors,
+                    stall,
+                    warnings,
+                    drill);
         }
     }
 
@@ -157,7 +171,7 @@ public record ReadinessDocument(
         }
 
         /** @param drills finds the last drill by a cluster's name */
-        public FleetReadiness withLastDrills(Function<String, Optional<DrillDocument>> drills) {
+        public FleetReadiness withLastDrills(Function<String, Optional<DrillReportDocument>> drills) {
             List<ReadinessSummary> summaries = clusters.stream()
                     .map(summary -> summary.withLastDrill(drills.apply(summary.cluster())))
                     .toList();
@@ -207,7 +221,7 @@ public record ReadinessDocument(
                 Optional.empty());
     }
 
-    public ReadinessDocument withLastDrill(Optional<DrillDocument> drill) {
+    public ReadinessDocument withLastDrill(Optional<DrillReportDocument> drill) {
         return new ReadinessDocument(summary.withLastDrill(drill), primary, intermediates, nodes);
     }
 

@@ -88,7 +88,10 @@ final class Canary {
         } catch (ServerException e) {
             recordError(
                     String.valueOf(e.getMessage()),
-                    isTakeoverExpected && proxy.isEmpty() && !isOnTarget && e.failure().isUnreachable());
+                    isTakeoverExpected
+                            && proxy.isEmpty()
+                            && !isOnTarget
+                            && e.failure().isUnreachable());
         } finally {
             // An open connection would make the proxy's hold last until its deadline.
             if (proxy.isPresent()) {

@@ -47,9 +47,12 @@ public final class DrillScheduler {
         this.planning = planning;
     }
 
-    public static void start(Scheduler scheduler, RecoveryServices services, ReadModel readModel, JobPlanning planning) {
+    public static void start(
+            Scheduler scheduler, RecoveryServices services, ReadModel readModel, JobPlanning planning) {
         scheduler.repeat(
-                CHECK_INTERVAL, "Cannot check the drill schedules", new DrillScheduler(services, readModel, planning)::tick);
+                CHECK_INTERVAL,
+                "Cannot check the drill schedules",
+                new DrillScheduler(services, readModel, planning)::tick);
     }
 
     private void tick() {
@@ -88,7 +91,8 @@ public final class DrillScheduler {
             skipped.add(drill);
             String message = "The scheduled drill of " + cluster.alias() + " was skipped: " + reason;
             LOG.warn(message);
-            services.audit().record("drill-skipped", cluster.topology().primary().map(Member::key), "", message);
+            services.audit()
+                    .record("drill-skipped", cluster.topology().primary().map(Member::key), "", message);
         });
     }
 

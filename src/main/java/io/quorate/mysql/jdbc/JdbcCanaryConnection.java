@@ -46,7 +46,8 @@ final class JdbcCanaryConnection implements CanaryConnection {
                 .get(0);
         if (server.textOrEmpty("format").equals("STATEMENT")) {
             // A replica would evaluate the condition on read_only itself, and skip the row.
-            return Optional.of("binlog_format is STATEMENT, in which the canary's rows do not replicate; use ROW or MIXED");
+            return Optional.of(
+                    "binlog_format is STATEMENT, in which the canary's rows do not replicate; use ROW or MIXED");
         }
         try {
             boolean exists = check(session, selectSql(0));
@@ -141,9 +142,11 @@ final class JdbcCanaryConnection implements CanaryConnection {
 
     @Override
     public Set<Long> sequences(long run) throws ServerException {
-        return guard.call(timeout, (session, deadline) -> session.query(selectSql(run)).stream()
-                .map(row -> row.numberOrZero("seq"))
-                .collect(Collectors.toSet()));
+        return guard.call(
+                timeout,
+                (session, deadline) -> session.query(selectSql(run)).stream()
+                        .map(row -> row.numberOrZero("seq"))
+                        .collect(Collectors.toSet()));
     }
 
     private String createSql() {

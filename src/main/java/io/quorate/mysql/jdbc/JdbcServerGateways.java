@@ -1,15 +1,15 @@
 package io.quorate.mysql.jdbc;
 
-import io.quorate.mysql.CanaryConnection;
-import io.quorate.mysql.TableName;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.ServerIdentity;
 import io.quorate.mysql.Accounts;
+import io.quorate.mysql.CanaryConnection;
 import io.quorate.mysql.MySqlSettings;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.ServerGateways;
+import io.quorate.mysql.TableName;
 import io.quorate.mysql.WriteProbeConnection;
 import io.quorate.mysql.WriteProbeTable;
 import io.quorate.mysql.connection.ConnectionFactory;

@@ -109,7 +109,8 @@ final class AdminConnection implements AutoCloseable {
     }
 
     private NativeSession connect() throws ProxyException {
-        HostInfo host = new HostInfo(null, login.address().host(), login.address().port(), login.user(), "");
+        HostInfo host =
+                new HostInfo(null, login.address().host(), login.address().port(), login.user(), "");
         NativeSession opened = new NativeSession(host, properties());
         try {
             opened.connect(host, login.user(), login.password().reveal(), "", 0, NO_TRANSACTIONS);

@@ -61,7 +61,8 @@ record Hostgroups(int writer, OptionalInt reader, List<ServerRow> rows) {
     }
 
     private Optional<NewRow> newRow(int hostgroup, InstanceKey server) {
-        if (rows.stream().anyMatch(row -> row.hostgroup() == hostgroup && row.server().equals(server))) {
+        if (rows.stream()
+                .anyMatch(row -> row.hostgroup() == hostgroup && row.server().equals(server))) {
             return Optional.empty();
         }
         return rows.stream()

@@ -103,7 +103,8 @@ public final class ProxySqlKind implements ProxyKind {
 
     private static Optional<InstanceKey> address(ProxyDefinition definition) {
         return InstanceKey.parse(definition.address(), DEFAULT_PORT)
-                .filter(key -> key.isValid() && key.port() <= 65535 && !key.host().contains("/"));
+                .filter(key ->
+                        key.isValid() && key.port() <= 65535 && !key.host().contains("/"));
     }
 
     private static boolean usesTls(ProxyDefinition definition) {

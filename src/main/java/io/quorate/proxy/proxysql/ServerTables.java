@@ -37,8 +37,9 @@ final class ServerTables {
         String select = "SELECT '%1$s', hostgroup_id, hostname, port, status, weight, comment FROM %1$s"
                 + " WHERE hostgroup_id IN (" + writer + ", " + reader.orElse(writer) + ")";
         List<String> tables = List.of("main.mysql_servers", "runtime_mysql_servers", "disk.mysql_servers");
-        List<List<String>> rows = admin.query(
-                String.join(" UNION ALL ", tables.stream().map(select::formatted).toList()) + " ORDER BY 2, 3, 4");
+        List<List<String>> rows = admin.query(String.join(
+                        " UNION ALL ", tables.stream().map(select::formatted).toList())
+                + " ORDER BY 2, 3, 4");
         try {
             List<Hostgroups> copies = tables.stream()
                     .map(table -> new Hostgroups(

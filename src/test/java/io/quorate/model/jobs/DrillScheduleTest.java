@@ -26,7 +26,15 @@ class DrillScheduleTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"", "sun 03:00", "sunday 03:00 UTC", "sun, 03:00 UTC", "sun 24:00 UTC", "sun 03:00 Berlin", "0 3 * * 0"})
+            strings = {
+                "",
+                "sun 03:00",
+                "sunday 03:00 UTC",
+                "sun, 03:00 UTC",
+                "sun 24:00 UTC",
+                "sun 03:00 Berlin",
+                "0 3 * * 0"
+            })
     void rejectsOtherText(String text) {
         assertThat(DrillSchedule.isValid(text)).isFalse();
     }

@@ -20,10 +20,14 @@ class ProxySqlKindTest {
     @Test
     void readsTheKeysOfTheFork() {
         List<ProxyDefinition> definitions = kind.fromOwnKeys(values(Map.of(
-                "ProxySQLAdminAddress", "proxy1",
-                "ProxySQLAdminPassword", Secret.of("s3cret"),
-                "ProxySQLWriterHostgroup", 10,
-                "ProxySQLReaderHostgroup", 20)));
+                "ProxySQLAdminAddress",
+                "proxy1",
+                "ProxySQLAdminPassword",
+                Secret.of("s3cret"),
+                "ProxySQLWriterHostgroup",
+                10,
+                "ProxySQLReaderHostgroup",
+                20)));
 
         assertThat(definitions).singleElement().satisfies(definition -> {
             assertThat(definition.address()).isEqualTo("proxy1:6032");

@@ -44,8 +44,14 @@ final class StandInAdmin implements AutoCloseable {
                     + " CHECK (reader_hostgroup <> writer_hostgroup), ";
 
     /** ProxySQL answers these with OK and does nothing, so a rollback undoes nothing. */
-    private static final List<String> IGNORED_PREFIXES =
-            List.of("BEGIN", "START TRANSACTION", "COMMIT", "ROLLBACK", "SET NAMES", "SET CHARACTER_SET_RESULTS", "SET AUTOCOMMIT");
+    private static final List<String> IGNORED_PREFIXES = List.of(
+            "BEGIN",
+            "START TRANSACTION",
+            "COMMIT",
+            "ROLLBACK",
+            "SET NAMES",
+            "SET CHARACTER_SET_RESULTS",
+            "SET AUTOCOMMIT");
 
     private final Connection sqlite = DriverManager.getConnection("jdbc:sqlite::memory:");
     private final List<String> changes = new ArrayList<>();

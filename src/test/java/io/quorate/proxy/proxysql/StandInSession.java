@@ -73,7 +73,8 @@ final class StandInSession implements Runnable {
         terminated(nonce.substring(8)).terminated("mysql_native_password").endPacket();
         byte[] login = receive();
         if (login.length == LOGIN_HEADER_BYTES) {
-            SSLSocket encrypted = (SSLSocket) tls.orElseThrow().getSocketFactory().createSocket(socket, null, true);
+            SSLSocket encrypted =
+                    (SSLSocket) tls.orElseThrow().getSocketFactory().createSocket(socket, null, true);
             encrypted.startHandshake();
             socket = encrypted;
             login = receive();
@@ -180,7 +181,11 @@ final class StandInSession implements Runnable {
 
     private static byte[] littleEndian(int value, int byteCount) {
         return Arrays.copyOf(
-                ByteBuffer.allocate(4).order(ByteOrder.LITTLE_ENDIAN).putInt(value).array(), byteCount);
+                ByteBuffer.allocate(4)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .putInt(value)
+                        .array(),
+                byteCount);
     }
 
     private void endPacket() {

@@ -67,7 +67,10 @@ public record DrillResult(Verdict verdict, String reason, String route, Optional
     /** What a step stores before its takeover. It stays if the node that holds the measurement stops working. */
     public static DrillResult interrupted(String route) {
         return new DrillResult(
-                Verdict.INCOMPLETE, "a change of leader or a cancellation interrupted the canary", route, Optional.empty());
+                Verdict.INCOMPLETE,
+                "a change of leader or a cancellation interrupted the canary",
+                route,
+                Optional.empty());
     }
 
     /**
@@ -100,8 +103,9 @@ public record DrillResult(Verdict verdict, String reason, String route, Optional
                                 "",
                                 Optional.empty())))
                 .toList();
-        DrillResult worst =
-                takeovers.stream().max(Comparator.comparing(DrillResult::verdict)).orElseThrow();
+        DrillResult worst = takeovers.stream()
+                .max(Comparator.comparing(DrillResult::verdict))
+                .orElseThrow();
         return new DrillResult(
                 worst.verdict,
                 worst.reason,
@@ -150,7 +154,8 @@ public record DrillResult(Verdict verdict, String reason, String route, Optional
 
     /** The reason and the figures. */
     public String details() {
-        String measured = figures.map(known -> known.describe() + " (" + (route.equals(DIRECT) ? "" : "through ") + route + ")")
+        String measured = figures.map(
+                        known -> known.describe() + " (" + (route.equals(DIRECT) ? "" : "through ") + route + ")")
                 .orElse("");
         if (verdict == Verdict.PASSED) {
             return measured;
