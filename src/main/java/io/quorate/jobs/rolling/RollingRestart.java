@@ -155,6 +155,9 @@ public final class RollingRestart implements JobDefinition {
             case "replication_stopped" ->
                 finding.server().equals(Optional.of(work.primary())) && awaitsUpgradeOfOldPrimary(work);
             case "failover_not_ready" -> !work.serversOutOfService().isEmpty() || awaitsUpgradeOfOldPrimary(work);
+            // This warning moves with the acknowledging role, which the job hands from server to server.
+            case "durability_at_risk" ->
+                work.acceptedFindings().stream().anyMatch(accepted -> accepted.startsWith(finding.code()));
             default -> false;
         };
     }
