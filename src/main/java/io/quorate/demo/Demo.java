@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.StreamSupport;
 
@@ -44,18 +45,29 @@ public final class Demo {
      * @throws DemoFailed if an expected result does not occur
      */
     public void run(Path folder, int port, KillTargets targets) throws IOException, InterruptedException {
-        try (Sandbox sandbox = Sandbox.open(console::println)) {
-            ServerDistribution distribution = sandbox.firstAvailable(ServerDistribution.withSemiSync());
-            console.println("Starting a primary and " + REPLICA_COUNT + " replicas of " + distribution + " …");
-            try (SandboxTopology servers = DemoServers.start(sandbox, distribution, REPLICA_COUNT)) {
-                InstanceKey seed = servers.replicas().get(0).key();
-                console.println("Starting " + NODE_COUNT + " nodes …");
-                try (DemoNodes nodes = raftNodes) {
-                    nodes.start(DemoConfiguration.write(folder, NODE_COUNT, seed, port));
-                    watch(servers, seed, targets);
-                }
-            }
+        try (Sandbox sandbox = Sandbox.open(console::println);
+                SandboxTopology servers = startServers(sandbox);
+                DemoNodes nodes = raftNodes) {
+            startNodes(nodes, folder, port, servers, Map.of());
+            watch(servers, targets);
         }
+    }
+
+    /** Like {@link #run}, but restarts all servers with a job while a client writes, and then exits. */
+    public void runRollingRestart(Path folder, int port, boolean usesProxy) throws IOException, InterruptedException {
+        try (Sandbox sandbox = Sandbox.open(console::println);
+                SandboxTopology servers = startServers(sandbox);
+                RollingRestartDemo demo = new RollingRestartDemo(console, raftNodes, servers, folder, usesProxy);
+                DemoNodes nodes = raftNodes) {
+            startNodes(nodes, folder, port, servers, demo.settings());
+            demo.run();
+        }
+    }
+
+    private SandboxTopology startServers(Sandbox sandbox) {
+        ServerDistribution distribution = sandbox.firstAvailable(ServerDistribution.withSemiSync());
+        console.println("Starting a primary and " + REPLICA_COUNT + " replicas of " + distribution + " …");
+        return DemoServers.start(sandbox, distribution, REPLICA_COUNT);
     }
 
     /**
@@ -67,7 +79,12 @@ public final class Demo {
         raftNodes.close();
     }
 
-    private void watch(SandboxTopology servers, InstanceKey seed, KillTargets targets) throws InterruptedException {
+    /** Returns once the nodes have discovered the servers and set up semi-sync. */
+    private void startNodes(DemoNodes nodes, Path folder, int port, SandboxTopology servers, Map<String, ?> settings)
+            throws IOException, InterruptedException {
+        InstanceKey seed = servers.replicas().get(0).key();
+        console.println("Starting " + NODE_COUNT + " nodes …");
+        nodes.start(DemoConfiguration.write(folder, NODE_COUNT, seed, port, settings));
         DemoNode leader = raftNodes.awaitLeader();
         for (DemoNode node : raftNodes.nodes()) {
             console.println("  " + node.name() + ": " + node.baseUrl() + " (process " + node.pid() + ")"
@@ -79,13 +96,16 @@ public final class Demo {
         console.println(DemoTree.of(cluster));
         console.println("Quorate has set up lossless semi-sync. Each commit waits for "
                 + DemoServers.awaitLossless(raftNodes, servers.primary()) + ".\n");
+    }
+
+    private void watch(SandboxTopology servers, KillTargets targets) throws InterruptedException {
         if (targets.primary() || targets.leader()) {
             new DemoFailover(console, raftNodes, servers).run(targets);
             return;
         }
         console.println("Kill the primary to see a failover:  kill -9 "
                 + servers.primary().pid());
-        console.println("Optionally kill the Raft leader too:  kill -9 " + leader.pid());
+        console.println("Optionally kill the Raft leader too:  kill -9 " + raftNodes.awaitLeader().pid());
         console.println("A killed server restarts after " + DemoRestarts.DELAY.toSeconds()
                 + " s, and Quorate makes it a replica.");
         console.println("Ctrl-C stops all processes and deletes their data.");

@@ -36,6 +36,14 @@ public final class DemoCommand implements Callable<Integer> {
     private boolean isolateDataCenter;
 
     @Option(
+            names = "--rolling-restart",
+            description = "Restart every server while a client writes, through HAProxy if it is installed, then exit.")
+    private boolean rollingRestart;
+
+    @Option(names = "--no-proxy", description = "With --rolling-restart, show what the client sees without HAProxy.")
+    private boolean noProxy;
+
+    @Option(
             names = "--port",
             defaultValue = "0",
             description = "Port of the web UI. Default: 3000, or any free port if 3000 is in use.")
@@ -44,6 +52,14 @@ public final class DemoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         LogLevel.setUnlessOverridden(Level.WARN);
+        if (rollingRestart && (failover || killLeader || isolateDataCenter)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--rolling-restart cannot be combined with --failover, --kill-leader or --isolate-dc");
+        }
+        if (noProxy && !rollingRestart) {
+            throw new ParameterException(spec.commandLine(), "--no-proxy needs --rolling-restart");
+        }
         if (isolateDataCenter) {
             if (failover || killLeader || port != 0) {
                 throw new ParameterException(
@@ -53,7 +69,11 @@ public final class DemoCommand implements Callable<Integer> {
         }
         Demo demo = new Demo(spec.commandLine().getOut());
         TemporaryFolder folder = TemporaryFolder.create("quorate-demo", demo::stop);
-        demo.run(folder.path(), port, new Demo.KillTargets(failover, killLeader));
+        if (rollingRestart) {
+            demo.runRollingRestart(folder.path(), port, !noProxy);
+        } else {
+            demo.run(folder.path(), port, new Demo.KillTargets(failover, killLeader));
+        }
         return 0;
     }
 }

@@ -34,8 +34,9 @@ final class DemoConfiguration {
      * Writes one file for each node, with the automation of {@code conf/quorate-recommended.conf.json}.
      *
      * @param port the first node's HTTP port; 0 for the default port or, if that is in use, any free port
+     * @param settings further configuration keys
      */
-    static List<NodeSpec> write(Path folder, int nodeCount, InstanceKey seed, int port) throws IOException {
+    static List<NodeSpec> write(Path folder, int nodeCount, InstanceKey seed, int port, Map<String, ?> settings) throws IOException {
         List<Integer> freePorts =
                 Stream.generate(FreePort::allocate).limit(2L * nodeCount).toList();
         List<Integer> httpPorts = new ArrayList<>(freePorts.subList(0, nodeCount));
@@ -52,6 +53,7 @@ final class DemoConfiguration {
             values.put("AutomaticRejoin", "attach");
             // MariaDB does not reveal the password that the old primary needs to become a replica.
             values.put("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'");
+            values.putAll(settings);
             Files.writeString(
                     file, new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(values));
             specs.add(new NodeSpec(SandboxHost.LOOPBACK, httpPorts.get(i), raftPorts.get(i), file));

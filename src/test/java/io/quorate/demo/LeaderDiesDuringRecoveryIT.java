@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Tag;
@@ -51,7 +52,7 @@ class LeaderDiesDuringRecoveryIT {
         try (SandboxTopology servers = DemoServers.start(TestServers.sandbox(distribution), distribution, 3);
                 DemoNodes demoNodes = new DemoNodes(NodeOptions.javaCommand())) {
             List<DemoConfiguration.NodeSpec> nodeSpecs =
-                    DemoConfiguration.write(folder, 3, servers.replicas().get(0).key(), FreePort.allocate());
+                    DemoConfiguration.write(folder, 3, servers.replicas().get(0).key(), FreePort.allocate(), Map.of());
             delayRecoveryIfNeeded(nodeSpecs, step);
             demoNodes.start(nodeSpecs);
             DemoNode leader = demoNodes.awaitLeader();
