@@ -2,14 +2,17 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.readmodel.QuarantinedServer;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -28,7 +31,7 @@ class ReusedGtidsIT {
     void reusedGtidsMarkTheReplicasIncompleteAndTheClusterNotReady(
             ServerDistribution distribution, @TempDir Path folder) throws Exception {
         HookGate gate = new HookGate(folder);
-        try (FailoverFixture fixture = start(distribution, gate)) {
+        try (FailoverFixture fixture = start(distribution, gate, folder)) {
             SandboxServer primary = fixture.primary();
             loseFiveRows(fixture, gate, folder);
             insert(primary, FIRST_NEW_ROW, 20);
@@ -59,7 +62,7 @@ class ReusedGtidsIT {
     void theFailoverContinuesAndReusedGtidsKeepTheOldPrimaryFromRejoining(
             ServerDistribution distribution, @TempDir Path folder) throws Exception {
         HookGate gate = new HookGate(folder);
-        try (FailoverFixture fixture = start(distribution, gate)) {
+        try (FailoverFixture fixture = start(distribution, gate, folder)) {
             SandboxServer oldPrimary = fixture.primary();
             loseFiveRows(fixture, gate, folder);
             insert(oldPrimary, FIRST_NEW_ROW, 2);
@@ -77,12 +80,42 @@ class ReusedGtidsIT {
                     .until(() -> fixture.member(oldPrimary).annotations().tags().containsKey("reused-gtids"));
             oldPrimary.restart();
             assertRejoinIsRefused(fixture, oldPrimary);
+
+            assertRebuildKeepsTheNewRows(fixture, oldPrimary, distribution, folder);
         }
     }
 
-    private static FailoverFixture start(ServerDistribution distribution, HookGate gate) {
+    /** The successor has other transactions under the same GTIDs, so they do not look errant. */
+    private static void assertRebuildKeepsTheNewRows(
+            FailoverFixture fixture, SandboxServer oldPrimary, ServerDistribution distribution, Path folder)
+            throws IOException {
+        JsonNode response =
+                fixture.operator().read("rebuild/" + oldPrimary.key().host() + "/" + oldPrimary.port() + "?erase=true");
+        if (distribution.isMariaDb()) {
+            assertThat(folder.resolve("copied")).as(response.toString()).doesNotExist();
+            assertThat(response.path("Message").asText()).contains("--discard-errant");
+            return;
+        }
+        assertThat(folder.resolve("copied")).as(response.toString()).exists();
+        try (Stream<Path> exports = Files.list(folder.resolve("exports"))) {
+            assertThat(Files.readAllLines(exports.findFirst().orElseThrow()))
+                    .filteredOn("COMMIT;"::equals)
+                    .hasSize(2);
+        }
+    }
+
+    /** The copy hook only records that it was run. */
+    private static FailoverFixture start(ServerDistribution distribution, HookGate gate, Path folder) {
         return FailoverFixture.start(
-                distribution, builder -> builder.replicas(2), Map.of("PreFailoverProcesses", List.of(gate.command())));
+                distribution,
+                builder -> builder.replicas(2),
+                Map.of(
+                        "PreFailoverProcesses",
+                        List.of(gate.command()),
+                        "CopyProcesses",
+                        List.of("touch '" + folder.resolve("copied") + "'; exit 1"),
+                        "ErrantTransactionsDirectory",
+                        folder.resolve("exports").toString()));
     }
 
     /** On return, the primary has restarted and is writable, and the recovery is still blocked in its hook. */
