@@ -32,6 +32,7 @@ final class SimulatedServer {
 
     boolean isIoStarted;
     boolean isSqlStarted;
+    boolean hasTrialChannel;
 
     /** An I/O thread notices an unresponsive source only when it is restarted. */
     boolean hasFailedToConnect;
@@ -86,6 +87,8 @@ transaction_isolation=REPEATABLE-READ
                 new UUID(1, id).toString(),
                 "read_only",
                 source == null ? "0" : "1"));
+        // Not a MySQL variable. The primary and one replica are in the east.
+        variables.put("data_center", cluster.size() <= 2 ? "east" : "west");
         advanceOneSecond();
     }
 
@@ -117,6 +120,11 @@ transaction_isolation=REPEATABLE-READ
         if (isWritable()) {
             executedCountByUuid.merge(variable("server_uuid"), 1L, Long::sum);
         }
+        catchUp();
+    }
+
+    /** Applies what the source has committed. */
+    void catchUp() {
         if (source != null && replicatesFrom(source)) {
             executedCountByUuid.putAll(source.executedCountByUuid);
         }

@@ -1,5 +1,7 @@
 package io.quorate.bench.fleet;
 
+import io.quorate.mysql.ChannelSettings;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Simulates the SQL statements that a login, a probe and a GTID failover use. Any other statement is printed and
+ * Simulates the SQL statements that a login, a probe, a GTID failover and a takeover use. Any other statement is printed and
  * answered with a syntax error.
  */
 final class SimulatedSql {
@@ -28,6 +30,12 @@ Source_public_key_path Get_Source_public_key Network_Namespace
 """.split("\\s+"));
 
     private static final List<String> NAME_AND_VALUE = List.of("Variable_name", "Value");
+
+    /** The status of the channel with which a takeover tests the replication account. */
+    private static final Map<String, String> TRIAL_CHANNEL = Map.of(
+            "Channel_Name", ChannelSettings.TRIAL_CHANNEL,
+            "Last_IO_Errno", "13114",
+            "Last_IO_Error", "Could not find first log file name in binary log index file");
 
     private interface Statement {
         void run(SimulatedServer server);
@@ -81,14 +89,7 @@ Source_public_key_path Get_Source_public_key Network_Namespace
                             .toList());
         }
         return switch (sql) {
-            case "SHOW REPLICA STATUS" ->
-                server -> out.writeResultSet(
-                        REPLICA_STATUS_COLUMNS,
-                        server.source == null
-                                ? List.of()
-                                : List.of(REPLICA_STATUS_COLUMNS.stream()
-                                        .map(server::replicaStatusValue)
-                                        .toList()));
+            case "SHOW REPLICA STATUS" -> server -> out.writeResultSet(REPLICA_STATUS_COLUMNS, channelRows(server));
             case "SHOW MASTER STATUS" ->
                 server -> {
                     server.recordProbe(System.nanoTime());
@@ -121,6 +122,21 @@ Source_public_key_path Get_Source_public_key Network_Namespace
         };
     }
 
+    private static List<List<String>> channelRows(SimulatedServer server) {
+        List<List<String>> rows = new ArrayList<>();
+        if (server.source != null) {
+            rows.add(REPLICA_STATUS_COLUMNS.stream()
+                    .map(server::replicaStatusValue)
+                    .toList());
+        }
+        if (server.hasTrialChannel) {
+            rows.add(REPLICA_STATUS_COLUMNS.stream()
+                    .map(column -> TRIAL_CHANNEL.getOrDefault(column, ""))
+                    .toList());
+        }
+        return rows;
+    }
+
     private Statement parseSelect(String sql) {
         if (sql.matches("SELECT\\s+@@.*")) {
             List<String> names = findAll("@@(?:\\w+\\.)?(\\w+)", sql);
@@ -136,7 +152,14 @@ Source_public_key_path Get_Source_public_key Network_Namespace
         if (sql.startsWith("SELECT user_name")) {
             return row(List.of("user_name", "user_password"), "repl", "repl");
         }
-        if (sql.startsWith("SELECT WAIT_FOR_EXECUTED") || sql.startsWith("SELECT SLEEP")) {
+        if (sql.startsWith("SELECT WAIT_FOR_EXECUTED")) {
+            Statement reply = row(List.of("result"), "0");
+            return server -> {
+                server.catchUp();
+                reply.run(server);
+            };
+        }
+        if (sql.startsWith("SELECT SLEEP")) {
             return row(List.of("result"), "0");
         }
         if (sql.contains("_schema.")) {
@@ -147,6 +170,9 @@ Source_public_key_path Get_Source_public_key Network_Namespace
     }
 
     private static Statement parseChange(String sql) {
+        if (sql.contains(ChannelSettings.TRIAL_CHANNEL)) {
+            return server -> server.hasTrialChannel = !sql.startsWith("RESET");
+        }
         if (sql.startsWith("STOP REPLICA") || sql.startsWith("START REPLICA")) {
             return server -> startOrStopThreads(server, sql);
         }
