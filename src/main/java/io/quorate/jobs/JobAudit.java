@@ -12,9 +12,13 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Writes the progress of jobs to the audit log, and so to each cluster's timeline. Not thread-safe. */
+/** Writes the progress of jobs to the log file and the audit log, and so to each cluster's timeline. Not thread-safe. */
 final class JobAudit {
+
+    private static final Logger LOG = LoggerFactory.getLogger(JobAudit.class);
 
     private final Audit audit;
     private final Instant startedAt;
@@ -37,7 +41,12 @@ final class JobAudit {
                 if (earlier != job && !job.updatedAt().isBefore(startedAt)) {
                     for (int i = 0; i < job.clusters().size(); i++) {
                         JobCluster work = job.clusters().get(i);
-                        recordChanges(job, earlier == null ? asPlanned(work) : earlier.clusters().get(i), work);
+                        recordChanges(
+                                job,
+                                earlier == null
+                                        ? asPlanned(work)
+                                        : earlier.clusters().get(i),
+                                work);
                     }
                 }
             }
@@ -79,6 +88,7 @@ final class JobAudit {
 
     private void record(String type, Job job, JobCluster work, String event) {
         String subject = "Job " + job.id() + " (" + job.kind().apiName() + ") ";
+        LOG.info("{}{}", subject, event);
         audit.record(type, Optional.of(work.expectedPrimary()), job.owner(), subject + event);
     }
 }
