@@ -31,7 +31,12 @@ final class JobFindings {
             if (job.state() == JobState.STOPPED) {
                 findings.add(stopped(facts, job, job.cluster(clusterId).orElseThrow()));
             } else if (isRecent(job.updatedAt(), facts.now())) {
-                findings.add(about(job, facts, FindingCode.JOB_EXPIRED, "has expired: " + job.message(), "Start a new job if you still need the work."));
+                findings.add(about(
+                        job,
+                        facts,
+                        FindingCode.JOB_EXPIRED,
+                        "has expired: " + job.message(),
+                        "Start a new job if you still need the work."));
             }
         }
         return findings;
@@ -42,11 +47,19 @@ final class JobFindings {
     }
 
     private static DraftFinding stopped(ClusterFacts facts, Job job, JobCluster work) {
-        return about(job, facts, FindingCode.JOB_STOPPED, "has stopped: " + work.message(), "Fix the cause and resume the job, or cancel the job.");
+        return about(
+                job,
+                facts,
+                FindingCode.JOB_STOPPED,
+                "has stopped: " + work.message(),
+                "Fix the cause and resume the job, or cancel the job.");
     }
 
     private static DraftFinding about(Job job, ClusterFacts facts, FindingCode code, String event, String advice) {
-        return facts.finding(code, "Job " + job.id() + " (" + job.kind().apiName() + ") " + event, Actions.command(Kind.NONE, advice, "job", job.id()))
+        return facts.finding(
+                        code,
+                        "Job " + job.id() + " (" + job.kind().apiName() + ") " + event,
+                        Actions.command(Kind.NONE, advice, "job", job.id()))
                 .withSubject(Long.toString(job.id()))
                 .withSince(Optional.of(job.updatedAt()));
     }

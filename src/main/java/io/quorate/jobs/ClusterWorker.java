@@ -93,9 +93,7 @@ final class ClusterWorker {
     private StepResult runStep(StepAttempt attempt) {
         try {
             JobStep step = attempt.step();
-            return step.type().equals(JobStep.TAKEOVER)
-                    ? takeoverOf(attempt).run()
-                    : definition.run(attempt);
+            return step.type().equals(JobStep.TAKEOVER) ? takeoverOf(attempt).run() : definition.run(attempt);
         } catch (JobInterrupted e) {
             throw e;
         } catch (RuntimeException e) {

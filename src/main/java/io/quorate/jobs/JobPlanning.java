@@ -155,10 +155,13 @@ public final class JobPlanning {
     /** A digest of everything that the operator agrees to: the clusters, their steps and the accepted warnings. */
     private static String planId(JobRequest request, List<JobPreview.Entry> entries) {
         StringBuilder text = new StringBuilder(request.kind().name()).append(request.parameters());
-        entries.stream().filter(entry -> !entry.isBlocked()).map(JobPreview.Entry::work).forEach(work -> {
-            text.append('\n').append(List.of(work.clusterId(), work.primary(), work.acceptedFindings()));
-            work.steps().forEach(step -> text.append(List.of(step.type(), step.server())));
-        });
+        entries.stream()
+                .filter(entry -> !entry.isBlocked())
+                .map(JobPreview.Entry::work)
+                .forEach(work -> {
+                    text.append('\n').append(List.of(work.clusterId(), work.primary(), work.acceptedFindings()));
+                    work.steps().forEach(step -> text.append(List.of(step.type(), step.server())));
+                });
         return UUID.nameUUIDFromBytes(text.toString().getBytes(StandardCharsets.UTF_8))
                 .toString()
                 .replace("-", "")

@@ -161,8 +161,8 @@ public final class JobRunner {
     }
 
     private void startWorker(Job job, JobCluster work, JobDefinition definition) {
-        StepGuard guard = LeaderLease.acquire(log)
-                .and(() -> isStopped ? Optional.of("this node is stopping") : Optional.empty());
+        StepGuard guard =
+                LeaderLease.acquire(log).and(() -> isStopped ? Optional.of("this node is stopping") : Optional.empty());
         ClusterWorker worker = new ClusterWorker(
                 new ClusterContext.Assignment(services, job.id(), work.clusterId(), guard), definition);
         workers.put(work.clusterId(), job.id());

@@ -75,8 +75,8 @@ final class StepAttempt extends ClusterContext implements StepContext {
                 return Optional.of("the cluster has no known primary");
             }
             InstanceKey primary = cluster.primary().key();
-            boolean isPromotedByStep = step().effect() == JobStep.Effect.PROMOTES_SERVER
-                    && primary.equals(step().server());
+            boolean isPromotedByStep =
+                    step().effect() == JobStep.Effect.PROMOTES_SERVER && primary.equals(step().server());
             if (!primary.equals(work().expectedPrimary()) && !isPromotedByStep) {
                 return Optional.of(primary + " has replaced the primary " + work().expectedPrimary());
             }

@@ -57,7 +57,9 @@ final class TakeoverStep {
         }
         attempt.checkNotInterrupted();
         ClusterView cluster = attempt.view().orElse(null);
-        if (cluster != null && hasPrimary(cluster, target) && attempt.step().progress().attempts() > 1) {
+        if (cluster != null
+                && hasPrimary(cluster, target)
+                && attempt.step().progress().attempts() > 1) {
             // The checks before this attempt passed, so an operator has finished what the takeover left undone.
             return StepResult.done(target + " is the primary");
         }

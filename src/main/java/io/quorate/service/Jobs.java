@@ -53,9 +53,8 @@ public record Jobs(FleetLookup fleet, Changes changes, Ports ports) {
         }
         // A retry must not be planned again, because the job of the first request has changed the clusters.
         String requestId = requester.idempotentRequest("").changeId();
-        Optional<Job> earlier = list().stream()
-                .filter(job -> job.requestId().equals(requestId))
-                .findFirst();
+        Optional<Job> earlier =
+                list().stream().filter(job -> job.requestId().equals(requestId)).findFirst();
         if (earlier.isPresent()) {
             changes.authorizer().require(requester, new JobChange.CreateJob(earlier.get()));
             return CompletableFuture.completedFuture(earlier.get());
@@ -118,7 +117,8 @@ public record Jobs(FleetLookup fleet, Changes changes, Ports ports) {
                 .toList();
     }
 
-    private <C extends JobChange & JobChange.OperatorCommand> CompletionStage<Job> send(Requester requester, C command) {
+    private <C extends JobChange & JobChange.OperatorCommand> CompletionStage<Job> send(
+            Requester requester, C command) {
         long id = get(command.id()).id();
         return changes.propose(requester, command).thenApply(state -> find(state, id));
     }

@@ -56,7 +56,8 @@ public sealed interface JobChange extends Change {
     }
 
     /** @param acceptedFindings by cluster ID, the keys of the warnings that replace those accepted before */
-    record ResumeJob(long id, SortedMap<String, List<String>> acceptedFindings, Instant at) implements JobChange, OperatorCommand {
+    record ResumeJob(long id, SortedMap<String, List<String>> acceptedFindings, Instant at)
+            implements JobChange, OperatorCommand {
         @Override
         public Transition applyTo(ReplicatedState state) {
             return JobTransitions.on(state, id, at, job -> job.resume(acceptedFindings));

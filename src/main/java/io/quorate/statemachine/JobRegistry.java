@@ -45,8 +45,8 @@ public record JobRegistry(long lastId, List<Job> jobs) {
 
     /** The job that has begun work on the cluster and not ended it. There is at most one. */
     public Optional<Job> holderOf(String clusterId) {
-        return open().filter(job ->
-                        job.cluster(clusterId).filter(JobCluster::isHeld).isPresent())
+        return open().filter(
+                        job -> job.cluster(clusterId).filter(JobCluster::isHeld).isPresent())
                 .findFirst();
     }
 
@@ -64,7 +64,8 @@ public record JobRegistry(long lastId, List<Job> jobs) {
             return Optional.of("the job has " + sizeOf(job) + " steps, and the limit is " + MAX_STEPS_PER_JOB
                     + "; select fewer clusters");
         }
-        if (open().count() >= MAX_OPEN_JOBS || open().mapToInt(JobRegistry::sizeOf).sum() + sizeOf(job) > MAX_STEPS) {
+        if (open().count() >= MAX_OPEN_JOBS
+                || open().mapToInt(JobRegistry::sizeOf).sum() + sizeOf(job) > MAX_STEPS) {
             return Optional.of("the jobs that have not ended are limited to " + MAX_OPEN_JOBS + " jobs and " + MAX_STEPS
                     + " steps; cancel a job, or wait for one to end");
         }

@@ -83,7 +83,8 @@ record JobTransitions(ReplicatedState state, Job job, Instant at) {
     Transition expire(String reason) {
         return job.hasBegun()
                 ? wrongState()
-                : store(withEachCluster(work -> work.hasEnded() ? work : cancelled(work)).withState(JobState.EXPIRED, shorten(reason), at));
+                : store(withEachCluster(work -> work.hasEnded() ? work : cancelled(work))
+                        .withState(JobState.EXPIRED, shorten(reason), at));
     }
 
     Transition beginStep(JobChange.BeginJobStep change) {
@@ -220,12 +221,14 @@ record JobTransitions(ReplicatedState state, Job job, Instant at) {
 
     private static List<JobStep> withUnfinishedSteps(JobCluster work, WorkState from, WorkState to) {
         return work.steps().stream()
-                .map(step -> step.state() == from ? step.withProgress(step.progress().withState(to)) : step)
+                .map(step ->
+                        step.state() == from ? step.withProgress(step.progress().withState(to)) : step)
                 .toList();
     }
 
     private Transition wrongState() {
-        return Transition.refused(state, "the state of " + job.label() + " is " + job.state().apiName());
+        return Transition.refused(
+                state, "the state of " + job.label() + " is " + job.state().apiName());
     }
 
     private Transition outdated() {

@@ -76,8 +76,11 @@ class EvacuationTest {
             SimJobs jobs = setUp(sim);
             slowDownTakeovers(sim);
             AtomicLong mostAtOnce = new AtomicLong();
-            sim.clock().every(Duration.ofMillis(100), () -> mostAtOnce.accumulateAndGet(
-                    sim.state().recoveries().running().size(), Math::max));
+            sim.clock()
+                    .every(
+                            Duration.ofMillis(100),
+                            () -> mostAtOnce.accumulateAndGet(
+                                    sim.state().recoveries().running().size(), Math::max));
 
             assertThat(jobs.awaitRest(jobs.start(LEAVE_EAST).id()).state()).isEqualTo(JobState.SUCCEEDED);
             assertThat(primaries(sim)).containsExactlyInAnyOrderElementsOf(all("c"));
@@ -202,7 +205,8 @@ class EvacuationTest {
                 assertThat(job.clusters())
                         .filteredOn(work -> work.state() == WorkState.DONE)
                         .allMatch(work -> jobs.takeovers().stream()
-                                .anyMatch(takeover -> takeover.successor().equals(Optional.of(work.expectedPrimary()))));
+                                .anyMatch(
+                                        takeover -> takeover.successor().equals(Optional.of(work.expectedPrimary()))));
             } else {
                 assertThat(job.state()).as(job.message()).isEqualTo(JobState.SUCCEEDED);
                 assertThat(primaries(sim)).containsExactlyInAnyOrderElementsOf(all("c"));

@@ -95,11 +95,13 @@ public final class SimJobs {
 
     /** A request for the clusters of the given hosts. */
     public JobRequest request(JobKind kind, Map<String, String> parameters, String... hosts) {
-        sim.await("the IDs of the clusters", () -> Stream.of(hosts)
-                .allMatch(host -> sim.leader()
-                        .flatMap(leader -> leader.view().clusterOf(sim.key(host)))
-                        .flatMap(cluster -> cluster.id())
-                        .isPresent()));
+        sim.await(
+                "the IDs of the clusters",
+                () -> Stream.of(hosts)
+                        .allMatch(host -> sim.leader()
+                                .flatMap(leader -> leader.view().clusterOf(sim.key(host)))
+                                .flatMap(cluster -> cluster.id())
+                                .isPresent()));
         return JobRequest.of(
                 kind,
                 Stream.of(hosts)
@@ -170,6 +172,7 @@ public final class SimJobs {
     }
 
     private Requester admin() {
-        return new Operator("dba", Permissions.ADMIN, "request-" + sim.clock().random().nextLong(), false);
+        return new Operator(
+                "dba", Permissions.ADMIN, "request-" + sim.clock().random().nextLong(), false);
     }
 }

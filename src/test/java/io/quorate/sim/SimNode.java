@@ -2,15 +2,6 @@ package io.quorate.sim;
 
 import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
 
-import io.quorate.findings.FindingSettings;
-import io.quorate.findings.LiveFindings;
-import io.quorate.service.Services;
-import io.quorate.service.local.NoServers;
-import io.quorate.service.port.JobCommands;
-import io.quorate.service.port.OperationCommands;
-import io.quorate.service.port.Ports;
-import io.quorate.service.port.ReadinessQueries;
-import io.quorate.service.port.RecoveryCommands;
 import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.app.control.ControlPlane;
@@ -21,6 +12,8 @@ import io.quorate.config.LiveConfiguration;
 import io.quorate.config.mapping.AuditSettingsMapper;
 import io.quorate.config.mapping.PeerSettingsMapper;
 import io.quorate.config.mapping.ProbeSettingsMapper;
+import io.quorate.findings.FindingSettings;
+import io.quorate.findings.LiveFindings;
 import io.quorate.log.Leadership;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
@@ -40,6 +33,13 @@ import io.quorate.readmodel.NodeFacts;
 import io.quorate.readmodel.ProbeSamples;
 import io.quorate.recovery.run.RecoveryActivity;
 import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.service.Services;
+import io.quorate.service.local.NoServers;
+import io.quorate.service.port.JobCommands;
+import io.quorate.service.port.OperationCommands;
+import io.quorate.service.port.Ports;
+import io.quorate.service.port.ReadinessQueries;
+import io.quorate.service.port.RecoveryCommands;
 import io.quorate.settings.PublishingKeys;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.server.SimGateways;
@@ -215,7 +215,10 @@ public final class SimNode {
 
     /** The result of the {@code readiness} command on this node. */
     public ReadinessSummary readiness(ClusterView cluster) {
-        return liveReadiness().readiness(cluster).map(ReadinessDocument::summary).orElseThrow();
+        return liveReadiness()
+                .readiness(cluster)
+                .map(ReadinessDocument::summary)
+                .orElseThrow();
     }
 
     private LiveReadiness liveReadiness() {

@@ -208,7 +208,9 @@ final class StatementChecks implements SimRaft.Listener {
                             || readOnlyBlockedAt.getOrDefault(otherServer, -1L) >= start)
                     .isPresent();
             if (otherServer != statement.server()
-                    && simulation.separateClusterOf(otherServer).equals(simulation.separateClusterOf(statement.server()))
+                    && simulation
+                            .separateClusterOf(otherServer)
+                            .equals(simulation.separateClusterOf(statement.server()))
                     && otherServer.isWritable()
                     && !faults.hadOutage(otherServer, since)
                     && !couldNotBeSetReadOnly

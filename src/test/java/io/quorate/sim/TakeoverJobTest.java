@@ -209,7 +209,8 @@ class TakeoverJobTest {
                     () -> jobs.start(jobs.request(JobKind.TAKEOVER, Map.of("traget", "db2"), "db1")));
             assertRejected(ProblemCode.REFUSED, () -> jobs.start(takeoverBy(sim, "db9")));
             assertRejected(ProblemCode.NOT_PERMITTED, () -> jobs.call(s -> s.start(viewer, request, Optional.empty())));
-            assertRejected(ProblemCode.REFUSED_BY_STATE, () -> jobs.call(s -> s.start(admin, request, Optional.of("0"))));
+            assertRejected(
+                    ProblemCode.REFUSED_BY_STATE, () -> jobs.call(s -> s.start(admin, request, Optional.of("0"))));
             assertRejected(ProblemCode.UNKNOWN_JOB, () -> jobs.cancel(1));
 
             Optional<String> planId = Optional.of(jobs.preview(request).planId());
@@ -237,16 +238,21 @@ class TakeoverJobTest {
     @ParameterizedTest
     @EnumSource(LeaderLoss.class)
     void thePrimaryMovesOnceIfTheLeaderIsLostAtAnyStep(LeaderLoss loss) {
-        int runs = SimJobs.runWithFaultAtEveryStep(TakeoverJobTest::setUp, sim -> loss.inject(sim.faults()), (sim, job) -> {
-            SimJobs jobs = new SimJobs(sim);
-            // A takeover fails if it cannot tell whether its intent was stored, and a failed takeover stops the job.
-            if (job.state() == JobState.STOPPED && (loss == LeaderLoss.UNKNOWN_COMMIT || loss == LeaderLoss.UNKNOWN_DROP)) {
-                jobs.resume(job.id(), false);
-            }
-            assertThat(jobs.awaitRest(job.id()).state()).as(job.message()).isEqualTo(JobState.SUCCEEDED);
-            assertThat(jobs.takeovers()).hasSize(1);
-            assertThat(sim.servers()).filteredOn(SimServer::isWritable).containsExactly(sim.server("db2"));
-        });
+        int runs = SimJobs.runWithFaultAtEveryStep(
+                TakeoverJobTest::setUp, sim -> loss.inject(sim.faults()), (sim, job) -> {
+                    SimJobs jobs = new SimJobs(sim);
+                    // A takeover fails if it cannot tell whether its intent was stored, and a failed takeover stops the
+                    // job.
+                    if (job.state() == JobState.STOPPED
+                            && (loss == LeaderLoss.UNKNOWN_COMMIT || loss == LeaderLoss.UNKNOWN_DROP)) {
+                        jobs.resume(job.id(), false);
+                    }
+                    assertThat(jobs.awaitRest(job.id()).state())
+                            .as(job.message())
+                            .isEqualTo(JobState.SUCCEEDED);
+                    assertThat(jobs.takeovers()).hasSize(1);
+                    assertThat(sim.servers()).filteredOn(SimServer::isWritable).containsExactly(sim.server("db2"));
+                });
 
         assertThat(runs).isGreaterThan(20);
     }
@@ -264,23 +270,28 @@ class TakeoverJobTest {
     }
 
     private static void cancelOnceThereIsALeader(Simulation sim) {
-        sim.clock().after(Duration.ofMillis(10), () -> sim.leader()
-                .ifPresentOrElse(
-                        leader -> leader.log()
-                                .propose(new JobChange.CancelJob(
-                                        1, "dba", sim.clock().instant())),
-                        () -> cancelOnceThereIsALeader(sim)));
+        sim.clock()
+                .after(
+                        Duration.ofMillis(10),
+                        () -> sim.leader()
+                                .ifPresentOrElse(
+                                        leader -> leader.log()
+                                                .propose(new JobChange.CancelJob(
+                                                        1, "dba", sim.clock().instant())),
+                                        () -> cancelOnceThereIsALeader(sim)));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"db1", "db2", "db3"})
     void aServerThatDiesAtAnyStepGivesNoFalseSuccess(String victim) {
-        SimJobs.runWithFaultAtEveryStep(TakeoverJobTest::setUp, sim -> sim.faults().kill(victim), (sim, job) -> {
-            boolean hasTakenOver = new SimJobs(sim)
-                    .takeovers().stream()
-                            .anyMatch(takeover -> takeover.result().orElseThrow().isSuccessful());
-            assertThat(job.state()).isEqualTo(hasTakenOver ? JobState.SUCCEEDED : JobState.STOPPED);
-        });
+        SimJobs.runWithFaultAtEveryStep(
+                TakeoverJobTest::setUp, sim -> sim.faults().kill(victim), (sim, job) -> {
+                    boolean hasTakenOver = new SimJobs(sim)
+                            .takeovers().stream()
+                                    .anyMatch(takeover ->
+                                            takeover.result().orElseThrow().isSuccessful());
+                    assertThat(job.state()).isEqualTo(hasTakenOver ? JobState.SUCCEEDED : JobState.STOPPED);
+                });
     }
 
     @Test

@@ -15,4 +15,10 @@ import java.util.List;
  * @param jobs the stored jobs of all clusters, oldest first
  */
 public record ClusterSnapshot(
-        String id, String alias, Topology topology, Member primary, ClusterPolicy policy, List<Job> jobs, Instant now) {}
+        String id,
+        String alias,
+        Topology topology,
+        Member primary,
+        ClusterPolicy policy,
+        List<Job> jobs,
+        Instant now) {}

@@ -34,8 +34,9 @@ public final class RequestCheck {
         }
         request.parameters().keySet().stream()
                 .filter(name -> !planner.parameters().contains(name))
-                .forEach(name -> problems.add("a job of the kind " + request.kind().apiName() + " has no parameter '"
-                        + name + "'; its parameters are: " + String.join(", ", planner.parameters())));
+                .forEach(name ->
+                        problems.add("a job of the kind " + request.kind().apiName() + " has no parameter '" + name
+                                + "'; its parameters are: " + String.join(", ", planner.parameters())));
         request.schedule().ifPresent(schedule -> addScheduleProblems(schedule, now, problems));
         return problems.isEmpty() ? planner.problems(request, jobs) : problems;
     }

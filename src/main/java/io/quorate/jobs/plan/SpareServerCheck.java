@@ -32,8 +32,8 @@ public final class SpareServerCheck {
     private static Optional<String> lastCandidate(
             ClusterSnapshot cluster, InstanceKey server, Predicate<Member> remains) {
         InstanceKey primary = cluster.primary().key();
-        TakeoverCandidates rules =
-                new TakeoverCandidates(cluster.topology(), primary, cluster.policy().recovery());
+        TakeoverCandidates rules = new TakeoverCandidates(
+                cluster.topology(), primary, cluster.policy().recovery());
         List<Member> candidates = cluster.topology().replicasOf(primary).stream()
                 .filter(replica -> replica.isLastCheckValid()
                         && replica.isReplicating()

@@ -79,7 +79,10 @@ public record Job(
 
     /** Skipped clusters do not count. */
     public int stepCount() {
-        return clusters.stream().filter(cluster -> cluster.state() != WorkState.SKIPPED).mapToInt(cluster -> cluster.steps().size()).sum();
+        return clusters.stream()
+                .filter(cluster -> cluster.state() != WorkState.SKIPPED)
+                .mapToInt(cluster -> cluster.steps().size())
+                .sum();
     }
 
     public int doneStepCount() {

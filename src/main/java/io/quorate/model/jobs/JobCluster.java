@@ -1,7 +1,7 @@
 package io.quorate.model.jobs;
 
-import io.quorate.model.findings.Finding;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.findings.Finding;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;

@@ -17,6 +17,8 @@ public enum JobKind {
     }
 
     public static Optional<JobKind> ofApiName(String name) {
-        return Arrays.stream(values()).filter(kind -> kind.apiName().equals(name)).findFirst();
+        return Arrays.stream(values())
+                .filter(kind -> kind.apiName().equals(name))
+                .findFirst();
     }
 }

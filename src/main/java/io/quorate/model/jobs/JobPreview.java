@@ -69,7 +69,16 @@ public record JobPreview(JobRequest request, String planId, List<String> problem
     /** The job to store. Call only if {@link #canStart()}. */
     public Job toJob(String owner, String requestId, Instant now) {
         JobState state = request.schedule().isPresent() ? JobState.SCHEDULED : JobState.RUNNING;
-        return new Job(0, request, owner, requestId, now, state, "", now, clusters.stream().map(Entry::toStoredWork).toList());
+        return new Job(
+                0,
+                request,
+                owner,
+                requestId,
+                now,
+                state,
+                "",
+                now,
+                clusters.stream().map(Entry::toStoredWork).toList());
     }
 
     /** Why the job cannot start; empty if it can. */

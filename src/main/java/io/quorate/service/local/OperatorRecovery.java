@@ -1,10 +1,10 @@
 package io.quorate.service.local;
 
-import io.quorate.service.port.JobCommands;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.operations.run.RequestRegistry;
 import io.quorate.recovery.run.RecoveryOutcome;
+import io.quorate.service.port.JobCommands;
 import io.quorate.service.port.ReadinessQueries;
 import io.quorate.service.port.RecoveryCommands;
 import io.quorate.service.port.TakeoverCommands;

@@ -16,6 +16,12 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.model.TopologySnapshot;
+import io.quorate.model.jobs.Job;
+import io.quorate.model.jobs.JobCluster;
+import io.quorate.model.jobs.JobKind;
+import io.quorate.model.jobs.JobRequest;
+import io.quorate.model.jobs.JobState;
+import io.quorate.model.jobs.JobStep;
 import io.quorate.operations.plan.gtid.ForgetErrant;
 import io.quorate.raft.actor.RaftNode;
 import io.quorate.readmodel.FakeLog;
@@ -27,6 +33,7 @@ import io.quorate.statemachine.Change;
 import io.quorate.statemachine.ClusterChange;
 import io.quorate.statemachine.FleetChange;
 import io.quorate.statemachine.Formats;
+import io.quorate.statemachine.JobChange;
 import io.quorate.statemachine.KeyValueChange;
 import io.quorate.statemachine.KeyValues;
 import io.quorate.statemachine.MetadataChange;
@@ -280,6 +287,19 @@ class RestoreTest {
         restoredLog.limitFormat(Formats.V5);
         restore(/* replaceExisting= */ false);
         assertThat(restoredLog.state().metadata().permanentRules()).isEqualTo(Map.of(key("db2"), PromotionRule.PREFER));
+    }
+
+    @Test
+    void anUnfinishedJobIsReportedAndNotRestored() {
+        JobCluster work = JobCluster.planned(
+                "c-1", "shop", key("db1"), List.of(JobStep.takeover(key("db1"), key("db2"))), List.of());
+        JobRequest request = JobRequest.of(JobKind.TAKEOVER, List.of("c-1"), Map.of());
+        apply(
+                originalLog,
+                new JobChange.CreateJob(new Job(0, request, "", "", NOW, JobState.RUNNING, "", NOW, List.of(work))));
+
+        assertThat(restore(/* replaceExisting= */ true).warnings()).anyMatch(warning -> warning.contains("job 1 "));
+        assertThat(restoredLog.state().jobs()).isEmpty();
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.quorate.recovery.plan.failover;
 
-import io.quorate.model.Member;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.Topology;
 import io.quorate.recovery.plan.CandidateVerdict;
