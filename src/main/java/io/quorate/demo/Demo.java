@@ -105,7 +105,8 @@ public final class Demo {
         }
         console.println("Kill the primary to see a failover:  kill -9 "
                 + servers.primary().pid());
-        console.println("Optionally kill the Raft leader too:  kill -9 " + raftNodes.awaitLeader().pid());
+        console.println("Optionally kill the Raft leader too:  kill -9 "
+                + raftNodes.awaitLeader().pid());
         console.println("A killed server restarts after " + DemoRestarts.DELAY.toSeconds()
                 + " s, and Quorate makes it a replica.");
         console.println("Ctrl-C stops all processes and deletes their data.");

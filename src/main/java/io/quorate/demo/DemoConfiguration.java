@@ -36,7 +36,8 @@ final class DemoConfiguration {
      * @param port the first node's HTTP port; 0 for the default port or, if that is in use, any free port
      * @param settings further configuration keys
      */
-    static List<NodeSpec> write(Path folder, int nodeCount, InstanceKey seed, int port, Map<String, ?> settings) throws IOException {
+    static List<NodeSpec> write(Path folder, int nodeCount, InstanceKey seed, int port, Map<String, ?> settings)
+            throws IOException {
         List<Integer> freePorts =
                 Stream.generate(FreePort::allocate).limit(2L * nodeCount).toList();
         List<Integer> httpPorts = new ArrayList<>(freePorts.subList(0, nodeCount));

@@ -35,14 +35,15 @@ final class RollingRestartDemo implements AutoCloseable {
     private final ServiceManager serviceManager;
     private volatile InstanceKey primary;
 
-    RollingRestartDemo(Console console, DemoNodes nodes, SandboxTopology servers, Path folder, boolean usesProxy) throws IOException {
+    RollingRestartDemo(Console console, DemoNodes nodes, SandboxTopology servers, Path folder, boolean usesProxy)
+            throws IOException {
         this.console = console;
         this.nodes = nodes;
         this.servers = servers;
         this.primary = servers.primary().key();
         TransactionWriter.prepare(servers.primary());
         this.proxy = SandboxHaProxy.findProgram()
-.filter(program -> usesProxy)
+                .filter(program -> usesProxy)
                 .map(program -> SandboxHaProxy.start(
                         folder.resolve("haproxy"),
                         ALIAS,
@@ -61,13 +62,16 @@ final class RollingRestartDemo implements AutoCloseable {
 
     void run() throws InterruptedException {
         if (proxy.isPresent()) {
-            DemoNodes.await("HAProxy did not reach the primary", () -> Optional.of(proxy.get().writerAddress())
-                    .filter(TransactionWriter::canConnect));
+            DemoNodes.await(
+                    "HAProxy did not reach the primary",
+                    () -> Optional.of(proxy.get().writerAddress()).filter(TransactionWriter::canConnect));
             console.println("A client writes through HAProxy at " + proxy.get().writerAddress()
                     + ". It connects for each transaction, and never retries.");
         } else {
-            console.println((SandboxHaProxy.findProgram().isEmpty() ? "HAProxy is not installed" : "There is no proxy") + ", so nothing holds connections during the takeover. A client writes"
-                    + " directly to the primary, and will probably see errors.");
+            console.println(
+                    (SandboxHaProxy.findProgram().isEmpty() ? "HAProxy is not installed" : "There is no proxy")
+                            + ", so nothing holds connections during the takeover. A client writes"
+                            + " directly to the primary, changes its address once the takeover has ended, and will probably see errors.");
         }
         TransactionWriter writer = new TransactionWriter(
                 1, () -> proxy.map(SandboxHaProxy::writerAddress).orElse(primary));
@@ -75,19 +79,21 @@ final class RollingRestartDemo implements AutoCloseable {
             console.println("Running: quorate-client rolling-restart " + ALIAS + " --warm-up 5s\n");
             follow(startJob(), writer);
             int commits = writer.commits();
-            DemoNodes.await("the client cannot write", () -> Optional.of(writer.commits())
-                    .filter(count -> count > commits));
+            DemoNodes.await(
+                    "the client cannot write",
+                    () -> Optional.of(writer.commits()).filter(count -> count > commits));
         }
         verify(writer);
     }
 
     private long startJob() throws InterruptedException {
-        Map<String, Object> request =
-                Map.of("kind", "rolling-restart", "clusters", List.of(ALIAS), "parameters", Map.of("warmUpSeconds", "5"));
+        Map<String, Object> request = Map.of(
+                "kind", "rolling-restart", "clusters", List.of(ALIAS), "parameters", Map.of("warmUpSeconds", "5"));
         // The second acknowledging replica is stored before it connects.
-        DemoNodes.await("the cluster did not become ready for the job", () -> Optional.of(
-                        nodes.awaitLeader().post("api/v2/jobs?dryRun=true", request))
-                .filter(plan -> plan.path("canStart").asBoolean()));
+        DemoNodes.await(
+                "the cluster did not become ready for the job",
+                () -> Optional.of(nodes.awaitLeader().post("api/v2/jobs?dryRun=true", request))
+                        .filter(plan -> plan.path("canStart").asBoolean()));
         return nodes.awaitLeader().post("api/v2/jobs", request).path("id").asLong();
     }
 
@@ -97,10 +103,13 @@ final class RollingRestartDemo implements AutoCloseable {
         int printedSteps = 0;
         while (true) {
             int index = printedSteps;
-            JsonNode job = DemoNodes.await("the job made no progress", () -> nodes.awaitLeader()
-                    .get("api/v2/jobs/" + id)
-                    .filter(current -> step(current, index).path("state").asText().equals("done")
-                            || !current.path("state").asText().equals("running")));
+            JsonNode job = DemoNodes.await(
+                    "the job made no progress",
+                    () -> nodes.awaitLeader()
+                            .get("api/v2/jobs/" + id)
+                            .filter(current ->
+                                    step(current, index).path("state").asText().equals("done")
+                                            || !current.path("state").asText().equals("running")));
             JsonNode step = step(job, index);
             if (!step.path("state").asText().equals("done")) {
                 if (!job.path("state").asText().equals("succeeded")) {
@@ -144,11 +153,14 @@ final class RollingRestartDemo implements AutoCloseable {
                 throw new DemoFailed(server.key() + " lacks the committed rows " + missing);
             }
         }
-        JsonNode cluster = DemoNodes.await("the new topology was not discovered", () -> nodes.fleet().stream()
-                .flatMap(fleet -> StreamSupport.stream(fleet.path("clusters").spliterator(), false))
-                .filter(found -> DemoTree.hasTopology(
-                        found, primary.toString(), servers.replicas().size()))
-                .findFirst());
+        JsonNode cluster = DemoNodes.await(
+                "the new topology was not discovered",
+                () -> nodes.fleet().stream()
+                        .flatMap(fleet ->
+                                StreamSupport.stream(fleet.path("clusters").spliterator(), false))
+                        .filter(found -> DemoTree.hasTopology(
+                                found, primary.toString(), servers.replicas().size()))
+                        .findFirst());
         console.println("\nThe topology now:\n");
         console.println(DemoTree.of(cluster));
         console.println("Each server restarted once, and has all " + writer.commits() + " committed rows.");
@@ -157,7 +169,8 @@ final class RollingRestartDemo implements AutoCloseable {
 
     private void reportErrors(TransactionWriter writer) {
         List<String> errors = writer.errors();
-        String gap = "The longest time between two commits was " + writer.longestGap().toMillis() + " ms.";
+        String gap = "The longest time between two commits was "
+                + writer.longestGap().toMillis() + " ms.";
         if (errors.isEmpty()) {
             console.println("The client saw no error. " + gap);
         } else if (proxy.isPresent()) {
@@ -167,7 +180,8 @@ final class RollingRestartDemo implements AutoCloseable {
             console.println(gap);
         }
         if (SandboxHaProxy.findProgram().isEmpty()) {
-            console.println("To see a takeover that holds connections, install HAProxy (apt-get install haproxy) and run the demo again.");
+            console.println(
+                    "To see a takeover that holds connections, install HAProxy (apt-get install haproxy) and run the demo again.");
         }
     }
 

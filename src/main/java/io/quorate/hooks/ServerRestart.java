@@ -22,9 +22,13 @@ public record ServerRestart(String uid, InstanceKey target, String version) impl
     @Override
     public SortedMap<String, String> environment() {
         return new TreeMap<>(Map.of(
-                "QUORATE_RESTART_ID", uid,
-                "QUORATE_TARGET_HOST", target.host(),
-                "QUORATE_TARGET_PORT", String.valueOf(target.port()),
-                "QUORATE_TARGET_VERSION", version));
+                "QUORATE_RESTART_ID",
+                uid,
+                "QUORATE_TARGET_HOST",
+                target.host(),
+                "QUORATE_TARGET_PORT",
+                String.valueOf(target.port()),
+                "QUORATE_TARGET_VERSION",
+                version));
     }
 }

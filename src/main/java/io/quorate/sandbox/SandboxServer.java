@@ -66,7 +66,11 @@ public final class SandboxServer implements AutoCloseable {
         }
         ServerOptions options = new ServerOptions(installation, folder);
         ServerProcess serverProcess = ServerProcess.start(
-                host, installation, folder, options.forReplication(directPort, port(), spec.options()), spec.isSupervised());
+                host,
+                installation,
+                folder,
+                options.forReplication(directPort, port(), spec.options()),
+                spec.isSupervised());
         process = Optional.of(serverProcess);
         return serverProcess;
     }

@@ -44,7 +44,9 @@ final class ServerProcess {
         if (isSupervised) {
             // MySQL accepts RESTART only if this variable names its parent.
             builder.environment()
-                    .put("MYSQLD_PARENT_PID", String.valueOf(ProcessHandle.current().pid()));
+                    .put(
+                            "MYSQLD_PARENT_PID",
+                            String.valueOf(ProcessHandle.current().pid()));
         }
         try {
             return new ServerProcess(Launcher.start(builder), log);

@@ -12,7 +12,8 @@ import java.util.List;
  *     public port
  * @param isSupervised whether the server accepts {@code RESTART}; a {@link ServiceManager} must then start it again
  */
-public record ServerSpec(ServerDistribution distribution, List<String> options, boolean isBehindLink, boolean isSupervised) {
+public record ServerSpec(
+        ServerDistribution distribution, List<String> options, boolean isBehindLink, boolean isSupervised) {
 
     public ServerSpec {
         options = List.copyOf(options);

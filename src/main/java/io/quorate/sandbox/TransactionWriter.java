@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 public final class TransactionWriter implements AutoCloseable {
 
     private static final Duration PAUSE = Duration.ofMillis(50);
-    private static final String OPTIONS = "/shop?user=app&sslMode=DISABLED&connectTimeout=30000&socketTimeout=30000"
-            + "&useLocalSessionState=true";
+    private static final String OPTIONS =
+            "/shop?user=app&sslMode=DISABLED&connectTimeout=30000&socketTimeout=30000" + "&useLocalSessionState=true";
 
     private final Supplier<InstanceKey> address;
     private final List<Thread> threads;

@@ -145,6 +145,27 @@ class InterruptedDemoIT {
         return SandboxFolders.standard().cache().resolve("..").normalize();
     }
 
+    /** The demo fails if a server restarts twice, a row is lost, or a client of HAProxy sees an error. */
+    @Test
+    @Tag("long")
+    void cleansUpAfterARollingRestart() throws IOException, InterruptedException {
+        start("-Dquorate.cache=" + sharedCache(), "--rolling-restart");
+
+        assertThat(demo().waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(demo().exitValue()).as(Files.readString(output)).isZero();
+        assertThat(workFolder.resolve("tmp")).isEmptyDirectory();
+    }
+
+    @Test
+    @Tag("long")
+    void cleansUpWhenInterruptedDuringARollingRestart() throws IOException, InterruptedException {
+        start("-Dquorate.cache=" + sharedCache(), "--rolling-restart");
+
+        interruptWhen(() -> hasPrinted("has caught up"));
+
+        assertNoProcessesOrFilesRemain();
+    }
+
     @Test
     void cleansUpAfterANormalExit() throws IOException, InterruptedException {
         start("-Dquorate.cache=" + sharedCache(), "--failover", "--kill-leader");

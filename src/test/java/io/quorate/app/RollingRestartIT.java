@@ -134,7 +134,8 @@ class RollingRestartIT {
                 servers.servers().stream().map(SandboxServer::key).toList())) {
             settings.put("Proxies", Map.of("haproxy", proxy.definition()));
             try (LocalNode node = LocalNode.withSeeds(List.of(servers.primary().key()), settings)) {
-                awaitThat("the cluster is ready").until(() -> isReady(node, servers, settings.containsKey("Durability")));
+                awaitThat("the cluster is ready")
+                        .until(() -> isReady(node, servers, settings.containsKey("Durability")));
                 awaitThat("HAProxy reaches the primary")
                         .until(() -> TransactionWriter.canConnect(proxy.writerAddress()));
                 TransactionWriter writer = new TransactionWriter(CLIENTS, proxy::writerAddress);
@@ -144,7 +145,8 @@ class RollingRestartIT {
                     int commits = writer.commits();
                     awaitThat("the clients still write").until(() -> writer.commits() > commits + CLIENTS);
                 }
-                System.out.println(writer.commits() + " commits; longest gap " + writer.longestGap().toMillis() + " ms");
+                System.out.println(writer.commits() + " commits; longest gap "
+                        + writer.longestGap().toMillis() + " ms");
                 assertThat(writer.errors()).isEmpty();
                 assertThat(manager.restarts()).containsExactlyInAnyOrderElementsOf(servers.servers());
                 return requireAllRowsEverywhere(servers, writer);
@@ -164,7 +166,8 @@ class RollingRestartIT {
                 .flatMap(cluster -> cluster.topology().primary())
                 .filter(primary -> !isLossless
                         || Acknowledgers.of(primary)
-                                .filter(record -> record.isGuaranteed() && record.servers().size() == 2)
+                                .filter(record -> record.isGuaranteed()
+                                        && record.servers().size() == 2)
                                 .isPresent())
                 .isPresent();
     }

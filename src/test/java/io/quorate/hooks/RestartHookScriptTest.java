@@ -40,7 +40,10 @@ class RestartHookScriptTest {
         HookSettings settings =
                 HookSettings.of(Map.of(HookPoint.RESTART, List.of(command)), "bash", Duration.ofMinutes(1), Set.of());
         return HookRunner.of(settings)
-                .run(HookPoint.RESTART, new ServerRestart(id, new InstanceKey("db.invalid", 3306), version), event -> {})
+                .run(
+                        HookPoint.RESTART,
+                        new ServerRestart(id, new InstanceKey("db.invalid", 3306), version),
+                        event -> {})
                 .outcomes()
                 .get(0)
                 .isSuccess();
@@ -63,7 +66,9 @@ class RestartHookScriptTest {
 
         assertThat(calls())
                 .containsExactly(
-                        "apt-get update update", "apt-get install mysql-community-server=8.4*", "systemctl restart mysql");
+                        "apt-get update update",
+                        "apt-get install mysql-community-server=8.4*",
+                        "systemctl restart mysql");
     }
 
     @Test

@@ -75,7 +75,8 @@ class ServerLifecycleIT {
 
             assertThatThrownBy(() -> gateway.lifecycle().restartIfStartedAt(before))
                     .isInstanceOfSatisfying(
-                            ServerException.class, e -> assertThat(e.errorNumber()).isEqualTo(3707));
+                            ServerException.class,
+                            e -> assertThat(e.errorNumber()).isEqualTo(3707));
 
             assertThat(gateway.lifecycle().startTime()).isEqualTo(before);
         }

@@ -6,6 +6,7 @@ import io.quorate.hooks.HookDefinition;
 import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.ServerRestart;
 import io.quorate.model.Acknowledgers;
+import io.quorate.model.InstanceKey;
 import io.quorate.model.PendingRestart;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.jobs.Job;
@@ -21,6 +22,7 @@ import io.quorate.sim.SimJobs.LeaderLoss;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimLifecycle;
 import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -59,7 +61,9 @@ class RollingRestartTest {
             ServerRestart restart = (ServerRestart) values;
             SimLifecycle.restart(
                     sim.network().server(restart.target()),
-                    Optional.of(restart.version()).filter(text -> !text.isEmpty()).map(series -> series + ".2"));
+                    Optional.of(restart.version())
+                            .filter(text -> !text.isEmpty())
+                            .map(series -> series + ".2"));
             return true;
         });
     }
@@ -341,6 +345,71 @@ class RollingRestartTest {
                                 .isTrue();
                     });
         }
+    }
+
+    @Test
+    void aServerLeavesTheProxyBeforeItsRestartAndReturnsAfterwards() {
+        Simulation.run(sim -> {
+            addCluster(sim);
+            SimProxy proxy = sim.proxies().add("lb", "*");
+            SimJobs jobs = new SimJobs(sim);
+            jobs.start(start(sim, Map.of()));
+
+            for (String host : List.of("db2", "db3", "db1")) {
+                List<List<InstanceKey>> readersAtRestart = new ArrayList<>();
+                sim.faults()
+                        .beforeStatement(
+                                statement -> statement.kind() == Statement.Kind.RESTART,
+                                () -> readersAtRestart.add(proxy.state().readers()));
+                sim.await("the restart", () -> !readersAtRestart.isEmpty());
+                assertThat(readersAtRestart.get(0)).isNotEmpty().doesNotContain(sim.key(host));
+            }
+
+            assertEachRestartedOnce(sim, jobs.awaitRest(1), "db2");
+            sim.await("both readers", () -> proxy.state().readers().equals(List.of(sim.key("db1"), sim.key("db3"))));
+        });
+    }
+
+    @Test
+    void aDeadProxyIsAnObstacleAndPreventsTheNextRestart() {
+        Simulation.run(sim -> {
+            addCluster(sim);
+            SimProxy proxy = sim.proxies().add("lb", "*");
+            SimJobs jobs = new SimJobs(sim);
+            JobRequest request = start(sim, Map.of());
+            proxy.setHealth(SimProxy.Health.DEAD);
+            assertThat(jobs.preview(request).canStart()).isFalse();
+            proxy.setHealth(SimProxy.Health.UP);
+            sim.sleep(Duration.ofSeconds(3));
+            jobs.start(request);
+
+            sim.await("the restart", () -> !sim.server("db2").isRunning());
+            proxy.setHealth(SimProxy.Health.DEAD);
+
+            assertState(jobs.awaitRest(1), JobState.STOPPED);
+            assertThat(sim.server("db3").restartBehavior().restarts()).isZero();
+        });
+    }
+
+    @Test
+    void aJobThatIsCancelledDuringItsHookKeepsTheServerInDowntime() {
+        run(
+                sim -> {
+                    addCluster(sim);
+                    addHook(sim);
+                },
+                Map.of(),
+                (sim, jobs) -> {
+                    sim.await(
+                            "the hook",
+                            () -> sim.hooks().runs().stream().anyMatch(hook -> hook.point() == HookPoint.RESTART));
+
+                    jobs.cancel(1);
+
+                    assertState(jobs.awaitRest(1), JobState.CANCELLED);
+                    assertThat(sim.state().metadata().downtimes()).containsOnlyKeys(sim.key("db2"));
+                    assertThat(jobs.get(1).clusters().get(0).message()).contains("end-downtime");
+                });
     }
 
     @Test

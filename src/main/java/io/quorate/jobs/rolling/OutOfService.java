@@ -60,7 +60,8 @@ final class OutOfService {
 
     boolean hasOtherDowntime(InstanceKey server) {
         return Optional.ofNullable(metadata().downtimes().get(server))
-                .filter(downtime -> downtime.isActiveAt(context.services().tasks().instant()) && !isOwn(downtime))
+                .filter(downtime ->
+                        downtime.isActiveAt(context.services().tasks().instant()) && !isOwn(downtime))
                 .isPresent();
     }
 

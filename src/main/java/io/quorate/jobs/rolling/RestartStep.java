@@ -105,23 +105,24 @@ final class RestartStep {
             return true;
         }
         boolean[] isNeeded = {false};
-        servers.await(options.timeout().plus(UPTIME_AFTER_UNWATCHED_HOOK), "start the server, and resume the job", () -> {
-            long startTime = servers.to(key).lifecycle().startTime();
-            Optional<Instance> server = probeKeepingReadOnly();
-            if (server.isEmpty()) {
-                return Optional.of(key + " has not come back");
-            }
-            isNeeded[0] = !hasRestarted(startTime) || !hasTargetVersion(server.get());
-            if (!mayHookBeRunning(progress())) {
-                return Optional.empty();
-            }
-            boolean mayStillAct = isNeeded[0]
-                    ? now().isBefore(requestedAt().plus(options.timeout()))
-                    : server.get().uptime().compareTo(UPTIME_AFTER_UNWATCHED_HOOK) < 0;
-            return mayStillAct
-                    ? Optional.of("the hook of an earlier attempt may still be running on " + key)
-                    : Optional.empty();
-        });
+        servers.await(
+                options.timeout().plus(UPTIME_AFTER_UNWATCHED_HOOK), "start the server, and resume the job", () -> {
+                    long startTime = servers.to(key).lifecycle().startTime();
+                    Optional<Instance> server = probeKeepingReadOnly();
+                    if (server.isEmpty()) {
+                        return Optional.of(key + " has not come back");
+                    }
+                    isNeeded[0] = !hasRestarted(startTime) || !hasTargetVersion(server.get());
+                    if (!mayHookBeRunning(progress())) {
+                        return Optional.empty();
+                    }
+                    boolean mayStillAct = isNeeded[0]
+                            ? now().isBefore(requestedAt().plus(options.timeout()))
+                            : server.get().uptime().compareTo(UPTIME_AFTER_UNWATCHED_HOOK) < 0;
+                    return mayStillAct
+                            ? Optional.of("the hook of an earlier attempt may still be running on " + key)
+                            : Optional.empty();
+                });
         if (!isNeeded[0] && mayHookBeRunning(progress())) {
             context.record(key + " has restarted", Map.of(HOOK, ENDED));
         }
@@ -165,7 +166,8 @@ final class RestartStep {
             context.record(
                     key + " is drained",
                     Map.of(
-                            WAS_SEMI_SYNC_REPLICA, String.valueOf(server.semiSync().replicaEnabled()),
+                            WAS_SEMI_SYNC_REPLICA,
+                                    String.valueOf(server.semiSync().replicaEnabled()),
                             HAD_ERRANT_TRANSACTIONS, String.valueOf(hasErrant)));
         }
         // The ID stays the same while the hook's outcome is unknown, so that the hook can recognize a repeated call.
@@ -176,10 +178,14 @@ final class RestartStep {
         context.record(
                 (usesHook ? "running RestartProcesses for " : "sending RESTART to ") + key,
                 Map.of(
-                        START_TIME_BEFORE, String.valueOf(startTime),
-                        RESTART_ID, id,
-                        REQUESTED_AT, now().toString(),
-                        HOOK, usesHook ? STARTED : "none"));
+                        START_TIME_BEFORE,
+                        String.valueOf(startTime),
+                        RESTART_ID,
+                        id,
+                        REQUESTED_AT,
+                        now().toString(),
+                        HOOK,
+                        usesHook ? STARTED : "none"));
         if (usesHook) {
             startHook(hookSet, id);
         }
@@ -193,18 +199,21 @@ final class RestartStep {
             throw new StepFailed(failure.get());
         }
         context.checkNotInterrupted();
-        ServerRestart restart =
-                new ServerRestart(id, key, options.version().map(TargetVersion::toString).orElse(""));
+        ServerRestart restart = new ServerRestart(
+                id, key, options.version().map(TargetVersion::toString).orElse(""));
         hasRequestedRestart = true;
-        runningHook = Optional.of(context.services().tasks().fork(() -> context.services()
-                .hooks()
-                .forHookSet(hookSet)
-                .run(HookPoint.RESTART, restart, event -> LOG.info("{}", event.describe()))
-                .outcomes()
-                .stream()
-                .filter(outcome -> !outcome.isSuccess())
-                .findFirst()
-                .map(HookOutcome::describe)));
+        runningHook = Optional.of(context.services()
+                .tasks()
+                .fork(() -> context
+                        .services()
+                        .hooks()
+                        .forHookSet(hookSet)
+                        .run(HookPoint.RESTART, restart, event -> LOG.info("{}", event.describe()))
+                        .outcomes()
+                        .stream()
+                        .filter(outcome -> !outcome.isSuccess())
+                        .findFirst()
+                        .map(HookOutcome::describe)));
     }
 
     private Optional<String> pendingRestart() throws StepFailed, ServerException {

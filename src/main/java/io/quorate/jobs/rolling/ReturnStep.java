@@ -45,7 +45,8 @@ final class ReturnStep {
         this.outOfService = new OutOfService(context);
         this.key = context.step().server();
         this.restart = context.work().steps().stream()
-                .filter(step -> step.type().equals(RollingSteps.RESTART) && step.server().equals(key))
+                .filter(step -> step.type().equals(RollingSteps.RESTART)
+                        && step.server().equals(key))
                 .findFirst()
                 .orElseThrow()
                 .progress();
@@ -85,7 +86,9 @@ final class ReturnStep {
             servers.probe(key);
             servers.probe(cluster.primary().key());
             boolean isRestored = !PendingRestart.isSetOn(servers.member(key))
-                    && SemiSyncCluster.of(cluster.topology(), cluster.policy().recovery().durability())
+                    && SemiSyncCluster.of(
+                                    cluster.topology(),
+                                    cluster.policy().recovery().durability())
                             .filter(ReturnStep::hasAllAcknowledgers)
                             .isPresent();
             return isRestored ? Optional.empty() : Optional.of("the cluster lacks its spare acknowledging replica");
@@ -93,8 +96,9 @@ final class ReturnStep {
     }
 
     private static boolean hasAllAcknowledgers(SemiSyncCluster cluster) {
-        List<Member> connected =
-                cluster.directReplicas().stream().filter(SemiSyncCluster::isConnected).toList();
+        List<Member> connected = cluster.directReplicas().stream()
+                .filter(SemiSyncCluster::isConnected)
+                .toList();
         return cluster.directReplicas().stream().noneMatch(PendingRestart::isSetOn)
                 && cluster.readyCount() >= cluster.choice().choose(connected).size();
     }
@@ -140,12 +144,14 @@ final class ReturnStep {
             Duration reasonableLag = OperationPolicy.thresholds(
                             servers.cluster().policy().values())
                     .reasonableLag();
-            if (source.filter(earlier -> CatchUp.isComplete(server, earlier, reasonableLag)).isEmpty()) {
+            if (source.filter(earlier -> CatchUp.isComplete(server, earlier, reasonableLag))
+                    .isEmpty()) {
                 return Optional.of(replica + " has not caught up (I/O thread " + channel.ioThread() + ", lag "
                         + server.lag() + ")");
             }
-            boolean isTooYoung = servers.cluster().policy().recovery().durability().isLossless()
-                    && server.uptime().compareTo(UPTIME_OF_ACKNOWLEDGER) < 0;
+            boolean isTooYoung =
+                    servers.cluster().policy().recovery().durability().isLossless()
+                            && server.uptime().compareTo(UPTIME_OF_ACKNOWLEDGER) < 0;
             return isTooYoung || !isPublished() ? Optional.of(replica + " has caught up") : Optional.empty();
         }
 
@@ -171,7 +177,8 @@ final class ReturnStep {
             }
             // An I/O thread that has lost its source would try again only after a minute.
             if (channel.ioThread() != ThreadState.STOPPED
-                    && (restoresSemiSync || (!replica.equals(key) && !channel.ioThread().isRunning()))) {
+                    && (restoresSemiSync
+                            || (!replica.equals(key) && !channel.ioThread().isRunning()))) {
                 // A running SQL thread makes MariaDB keep its relay logs.
                 servers.toChange(replica).stopReplication(channel.name(), ReplicationThreads.IO);
                 servers.toChange(replica).startReplication(channel.name(), ReplicationThreads.BOTH);
@@ -195,7 +202,10 @@ final class ReturnStep {
         private void requireNoNewErrantTransactions() throws StepFailed {
             if (replica.equals(key)
                     && restart.result(RestartStep.HAD_ERRANT_TRANSACTIONS).equals(Optional.of("false"))
-                    && servers.member(key).instance().filter(server -> server.gtid().hasErrant()).isPresent()) {
+                    && servers.member(key)
+                            .instance()
+                            .filter(server -> server.gtid().hasErrant())
+                            .isPresent()) {
                 throw new StepFailed(key + " has errant transactions since its restart, perhaps because it started"
                         + " writable; resolve them, and resume the job");
             }

@@ -64,7 +64,8 @@ final class Servers implements AutoCloseable {
         return cluster()
                 .topology()
                 .member(server)
-                .orElseThrow(() -> new StepFailed(server + " has left the cluster; attach it again, or cancel the job"));
+                .orElseThrow(
+                        () -> new StepFailed(server + " has left the cluster; attach it again, or cancel the job"));
     }
 
     void requireHealthyPrimary() throws StepFailed {

@@ -47,8 +47,8 @@ final class RestartOrder {
         if (topology.members().stream()
                 .anyMatch(server -> server.isCoPrimary()
                         || server.instance().flatMap(Instance::group).isPresent())) {
-            return ClusterPlan.blocked("the job does not support co-primaries or Group Replication;"
-                    + " restart these servers by hand");
+            return ClusterPlan.blocked(
+                    "the job does not support co-primaries or Group Replication;" + " restart these servers by hand");
         }
         checkServer(primary);
         Optional<InstanceKey> target = needsRestart(primary) ? chooseTarget() : Optional.empty();
@@ -83,8 +83,8 @@ final class RestartOrder {
                 new TakeoverCandidates(topology, primary.key(), cluster.policy().recovery());
         Optional<InstanceKey> target = options.target().or(candidates::bestCandidate);
         if (target.isEmpty()) {
-            obstacles.add("no replica can take over from " + primary.key()
-                    + "; run readiness to see why, or name a target");
+            obstacles.add(
+                    "no replica can take over from " + primary.key() + "; run readiness to see why, or name a target");
             return target;
         }
         InstanceKey key = target.get();
@@ -102,11 +102,17 @@ final class RestartOrder {
         if (replica.get().hasOwnDowntimeAt(cluster.now())) {
             obstacles.add(key + " is in downtime; end the downtime, or name another target");
         }
-        if (replica.get().instance().filter(server -> !server.configuredDelay().isZero()).isPresent()) {
+        if (replica.get()
+                .instance()
+                .filter(server -> !server.configuredDelay().isZero())
+                .isPresent()) {
             obstacles.add(key + " is a delayed replica; name another target");
         }
         if (primary.instance().filter(server -> server.channels().isEmpty()).isPresent()
-                && replica.get().instance().filter(Instance::replicationCredentialsAvailable).isEmpty()) {
+                && replica.get()
+                        .instance()
+                        .filter(Instance::replicationCredentialsAvailable)
+                        .isEmpty()) {
             obstacles.add("the replication account for " + primary.key() + " cannot be read from " + key
                     + "; set ReplicationCredentialsQuery");
         }
@@ -160,7 +166,9 @@ final class RestartOrder {
         if (member.annotations().isInMaintenanceAt(cluster.now())) {
             obstacles.add(key + " is in maintenance; run end-maintenance, or wait for the operation to finish");
         }
-        if (server.isBinlogServer() || member.observation().multiSource().isPresent() || ClusterScope.isMultiSource(server)) {
+        if (server.isBinlogServer()
+                || member.observation().multiSource().isPresent()
+                || ClusterScope.isMultiSource(server)) {
             obstacles.add(key + (server.isBinlogServer() ? " is a binlog server" : " has several sources")
                     + "; restart it by hand, and begin a downtime to skip it");
         }

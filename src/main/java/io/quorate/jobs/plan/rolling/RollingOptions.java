@@ -64,7 +64,9 @@ public record RollingOptions(
         return check(
                 request,
                 name,
-                text -> text.matches("[0-9]{1,9}") && Long.parseLong(text) >= min && Long.parseLong(text) <= MAX_SECONDS,
+                text -> text.matches("[0-9]{1,9}")
+                        && Long.parseLong(text) >= min
+                        && Long.parseLong(text) <= MAX_SECONDS,
                 "a number of seconds from " + min + " to " + MAX_SECONDS);
     }
 

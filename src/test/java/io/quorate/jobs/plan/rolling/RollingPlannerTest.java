@@ -28,7 +28,13 @@ class RollingPlannerTest {
     private static ClusterPlan plan(String servers, Map<String, String> parameters) {
         Topology topology = Topologies.parse(servers);
         ClusterSnapshot cluster = new ClusterSnapshot(
-                "id", "shop", topology, topology.primary().orElseThrow(), ClusterPolicy.DEFAULT, List.of(), Topologies.NOW);
+                "id",
+                "shop",
+                topology,
+                topology.primary().orElseThrow(),
+                ClusterPolicy.DEFAULT,
+                List.of(),
+                Topologies.NOW);
         return new RollingPlanner().plan(request(parameters), cluster);
     }
 
@@ -36,7 +42,8 @@ class RollingPlannerTest {
     private static List<String> changes(ClusterPlan plan) {
         assertThat(plan.obstacles()).isEmpty();
         return plan.steps().stream()
-                .filter(step -> !List.of(RollingSteps.RETURN, RollingSteps.WARM_UP).contains(step.type()))
+                .filter(step ->
+                        !List.of(RollingSteps.RETURN, RollingSteps.WARM_UP).contains(step.type()))
                 .map(step -> step.type() + " " + step.server().host())
                 .toList();
     }
@@ -84,7 +91,10 @@ class RollingPlannerTest {
         String servers = THREE_SERVERS + "+ db4 downtime stopped";
 
         assertThat(changes(plan(servers, Map.of()))).doesNotContain("restart db4");
-        assertThat(plan(servers, UPGRADE).obstacles()).singleElement().asString().contains("db4");
+        assertThat(plan(servers, UPGRADE).obstacles())
+                .singleElement()
+                .asString()
+                .contains("db4");
     }
 
     @ParameterizedTest
