@@ -98,9 +98,11 @@ final class JobCommands {
     CommandResult resume() {
         Job job = QuorateClient.await(
                 arguments.has(Option.ACCEPT_WARNINGS) ? jobs.resumeAcceptingWarnings(id()) : jobs.resume(id()));
-        return arguments.has(Option.DETACH) || job.state().equals("scheduled")
-                ? CommandResult.success(resultLines(job))
-                : follow(follower().skippingProgressOf(job), job, Job::hasSucceeded);
+        if (arguments.has(Option.DETACH) || job.state().equals("scheduled")) {
+            return CommandResult.success(resultLines(job));
+        }
+        terminal.err().println("Job " + job.id() + " is resumed. It continues if you stop this client.");
+        return follow(follower().skippingProgressOf(job), job, Job::hasSucceeded);
     }
 
     /** Waits for the cleanup, because its result may say what the operator has to do. */

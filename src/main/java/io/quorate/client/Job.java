@@ -42,7 +42,7 @@ public record Job(
         }
     }
 
-    /** @param state {@code pending}, {@code running}, {@code done}, {@code stopped}, {@code cancelled} or {@code skipped} */
+    /** @param state one of pending, running, waiting (for a resume), done, stopped, cancelled and skipped */
     public record Work(
             String cluster, String state, Optional<String> message, List<Step> steps, Optional<DrillReport> drill) {
 

@@ -96,7 +96,7 @@ export function openJobs(cluster, actions) {
 /** @type {(state: State, job: Json, work: Json) => View} */
 export function workView(state, job, { cluster, state: workState, message, steps, drill }) {
     const done = steps.filter((/** @type {Json} */ step) => step.state === "done").length;
-    const isOpen = job.work.length <= OPEN_CLUSTERS || ["running", "stopped"].includes(workState);
+    const isOpen = job.work.length <= OPEN_CLUSTERS || ["running", "waiting", "stopped"].includes(workState);
     const isRepeated = job.message?.includes(message);
     return h(
         "section",

@@ -72,23 +72,47 @@ public record JobDocument(
         }
     }
 
+    /** Unlike {@link WorkState}, tells running work from work that a paused or stopped job holds. */
+    public enum JobWorkState {
+        PENDING,
+        RUNNING,
+        WAITING,
+        DONE,
+        STOPPED,
+        CANCELLED,
+        SKIPPED;
+
+        static JobWorkState of(Job job, JobCluster work) {
+            return switch (work.state()) {
+                case PENDING -> PENDING;
+                case RUNNING -> job.state() == JobState.CANCELLING || job.mayRun(work) ? RUNNING : WAITING;
+                case DONE -> DONE;
+                case STOPPED -> STOPPED;
+                case CANCELLED -> CANCELLED;
+                case SKIPPED -> SKIPPED;
+            };
+        }
+    }
+
     @ApiDoc("A job's work on one cluster.")
     public record JobWork(
             String cluster,
             @ApiDoc("The primary when the job was planned.") String primary,
-            WorkState state,
 
-            @ApiDoc("Why the work stopped, or what the cleanup could not do.")
+            @ApiDoc("Waiting work has begun, and continues when the job is resumed.")
+            JobWorkState state,
+
+            @ApiDoc("Why the work stopped or was skipped, or what the cleanup could not do.")
             Optional<String> message,
 
             List<JobWorkStep> steps,
             @ApiDoc("Null until a drill has a result.") Optional<DrillReportDocument> drill) {
 
-        static JobWork of(JobCluster work, Map<String, DrillReportDocument> drills) {
+        static JobWork of(Job job, JobCluster work, Map<String, DrillReportDocument> drills) {
             return new JobWork(
                     work.alias(),
                     work.primary().toString(),
-                    work.state(),
+                    JobWorkState.of(job, work),
                     text(work.message()),
                     work.steps().stream().map(JobWorkStep::of).toList(),
                     Optional.ofNullable(drills.get(work.clusterId())));
@@ -130,7 +154,7 @@ public record JobDocument(
         return of(
                 job,
                 Optional.of(job.clusters().stream()
-                        .map(work -> JobWork.of(work, drills))
+                        .map(work -> JobWork.of(job, work, drills))
                         .toList()));
     }
 
@@ -148,7 +172,8 @@ public record JobDocument(
                 job.kind().apiName(),
                 title(request),
                 job.state(),
-                text(Stream.concat(drillsNotPassed(job).stream(), text(job.message()).stream()).collect(Collectors.joining("; "))),
+                text(Stream.concat(drillsNotPassed(job).stream(), text(job.message()).stream())
+                        .collect(Collectors.joining("; "))),
                 isWorking,
                 job.owner(),
                 text(request.reason()),
@@ -167,7 +192,8 @@ public record JobDocument(
     /** A drill's job can succeed although the drill did not pass, if an operator resumes the job. */
     private static Optional<String> drillsNotPassed(Job job) {
         long count = DrillReportDocument.latestByClusterId(List.of(job)).values().stream()
-                .filter(report -> job.state() == JobState.SUCCEEDED && !report.verdict().equals("passed"))
+                .filter(report ->
+                        job.state() == JobState.SUCCEEDED && !report.verdict().equals("passed"))
                 .count();
         return count == 0
                 ? Optional.empty()

@@ -121,10 +121,12 @@ class JobsPageIT {
         user.save();
         user.sees("[data-job-state=running]");
         assertThat(storedJob().request().parameters()).isEqualTo(Map.of("version", "8.4"));
+        runStep(0, WorkState.DONE, "db2:3306 runs 8.4.2");
         control("pause-job", "paused");
+        user.sees(".job-cluster[data-state=skipped]", "pay2:3306 does not replicate");
+        user.sees(".job-cluster[data-state=waiting]");
         control("resume-job", "running");
 
-        runStep(0, WorkState.DONE, "db2:3306 runs 8.4.2");
         runStep(1, WorkState.STOPPED, "<b>db2:3306</b> is unreachable");
         user.sees("[data-job-state=stopped]", "<b>db2:3306</b> is unreachable");
         user.sees(".job-steps [data-state=done]", "runs 8.4.2");
