@@ -103,7 +103,9 @@ class DrillIT {
             awaitCluster(node);
             passDrill(node, servers);
 
-            assertThat(client(node, "policy", "shop", "set", "drillSchedule=mon,thu 03:00").exitCode()).isNotZero();
+            assertThat(client(node, "policy", "shop", "set", "drillSchedule=mon,thu 03:00")
+                            .exitCode())
+                    .isNotZero();
             client(node, "policy", "shop", "set", "drillSchedule=mon,thu 03:00 Europe/Berlin");
             assertThat(node.operator().read("v2/clusters/shop/policy").findValuesAsText("value"))
                     .contains("mon,thu 03:00 Europe/Berlin");
