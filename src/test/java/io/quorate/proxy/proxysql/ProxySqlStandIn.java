@@ -18,7 +18,7 @@ public final class ProxySqlStandIn implements AutoCloseable {
     public static final String PASSWORD = "p'w\\ &=é-7c1f";
 
     private final StandInAdmin admin = new StandInAdmin();
-    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Socket> clients = new CopyOnWriteArrayList<>();
 
     public ProxySqlStandIn(Optional<SSLContext> tls) throws IOException, SQLException {

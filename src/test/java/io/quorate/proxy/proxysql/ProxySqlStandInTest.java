@@ -126,7 +126,7 @@ class ProxySqlStandInTest {
 
     @Test
     void givesUpOnAProxyThatNeverAnswers() throws Exception {
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 AdminConnection connection = new AdminConnection(
                         login(new InstanceKey("127.0.0.1", silent.getLocalPort()), false, Optional.empty()),
                         Duration.ofMillis(100))) {
