@@ -21,7 +21,8 @@ final class JobSetup {
         definitions.add(new RollingRestart(
                 dependencies.services().gateways(),
                 new ConfiguredRestartHooks(dependencies.configuration()),
-                controlPlane.proxies()));
+                controlPlane.proxies(),
+                controlPlane.takeovers()));
         definitions.add(new TakeoverJob(JobKind.EVACUATE, new EvacuationPlanner()));
         definitions.add(new DrillJob(
                 dependencies.services().gateways(),

@@ -22,8 +22,12 @@ import io.quorate.model.jobs.WorkState;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.ServerGateways;
 import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.plan.ReplicationCompatibility;
 import io.quorate.proxy.ClusterProxies;
 import io.quorate.recovery.plan.takeover.TakeoverRequest;
+import io.quorate.recovery.run.RecoveryOutcome;
+import io.quorate.recovery.run.takeover.TakeoverCommand;
+import io.quorate.recovery.run.takeover.TakeoverService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,8 +39,11 @@ public final class RollingRestart implements JobDefinition {
     private final ServerGateways gateways;
     private final RestartHooks hooks;
     private final ClusterProxies proxies;
+    private final TakeoverService takeovers;
 
-    public RollingRestart(ServerGateways gateways, RestartHooks hooks, ClusterProxies proxies) {
+    public RollingRestart(
+            ServerGateways gateways, RestartHooks hooks, ClusterProxies proxies, TakeoverService takeovers) {
+        this.takeovers = takeovers;
         this.gateways = gateways;
         this.hooks = hooks;
         this.proxies = proxies;
@@ -54,6 +61,35 @@ public final class RollingRestart implements JobDefinition {
 
     @Override
     public List<String> preflight(JobRequest request, ClusterSnapshot cluster, List<JobStep> steps) {
+        List<String> obstacles = new ArrayList<>(restartObstacles(request, cluster, steps));
+        steps.stream()
+                .filter(step -> step.effect() == JobStep.Effect.PROMOTES_SERVER)
+                .findFirst()
+                .ifPresent(step -> obstacles.addAll(takeoverObstacles(cluster, step.server())));
+        return obstacles;
+    }
+
+    /** A dry run of the takeover, so that the job does not restart all replicas and then find it impossible. */
+    private List<String> takeoverObstacles(ClusterSnapshot cluster, InstanceKey target) {
+        boolean isTargetNewer = cluster.topology()
+                .member(target)
+                .flatMap(Member::instance)
+                .flatMap(newPrimary -> cluster.primary()
+                        .instance()
+                        .filter(oldPrimary -> ReplicationCompatibility.isOlder(oldPrimary, newPrimary)))
+                .isPresent();
+        TakeoverRequest request = new TakeoverRequest(
+                Optional.of(target), /* mayChooseTarget= */ false, /* startsOldPrimary= */ !isTargetNewer);
+        RecoveryOutcome outcome = takeovers.takeOver(new TakeoverCommand.Graceful(
+                cluster.topology(), cluster.alias(), "", request, /* isDryRun= */ true, Optional.empty()));
+        return outcome instanceof RecoveryOutcome.Refused refused
+                ? refused.refusals().stream()
+                        .map(refusal -> "the takeover would be refused: " + refusal.message())
+                        .toList()
+                : List.of();
+    }
+
+    private List<String> restartObstacles(JobRequest request, ClusterSnapshot cluster, List<JobStep> steps) {
         if (hooks.areConfigured(cluster.policy().hookSet())) {
             return List.of();
         }
