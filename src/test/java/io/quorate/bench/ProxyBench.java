@@ -7,6 +7,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.proxies.ProxyStatus;
 import io.quorate.sandbox.Sandbox;
+import io.quorate.sandbox.SandboxException;
 import io.quorate.sandbox.SandboxHaProxy;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
@@ -224,13 +225,23 @@ public final class ProxyBench {
         }
     }
 
+    /** Fencing may cut off an attempt to rejoin, which can leave a channel that fails to start until it is reset. */
+    private static boolean tryReset(SandboxServer server) {
+        try {
+            server.replication().reset();
+            return true;
+        } catch (SandboxException e) {
+            return false;
+        }
+    }
+
     private void rejoin(SandboxServer failedPrimary) throws TimeoutException {
         Waiting.until(
                 "the failover has ended",
                 () -> node.readModel().state().recoveries().recoveries().stream()
                         .noneMatch(RecoveryRecord::isRunning));
         failedPrimary.start();
-        Waiting.until("the old primary replicates", () -> FailingCluster.tryRejoin(failedPrimary, primary));
+        Waiting.until("the old primary replicates", () -> tryReset(failedPrimary) && FailingCluster.tryRejoin(failedPrimary, primary));
         node.operator().command("ack-all-recoveries?comment=bench");
         node.operator().command("discover/" + failedPrimary.key().host() + "/" + failedPrimary.port());
         Waiting.until(
