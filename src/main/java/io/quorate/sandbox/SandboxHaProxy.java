@@ -113,7 +113,7 @@ public final class SandboxHaProxy implements AutoCloseable {
 
     /** Sends one line to the runtime API, and returns the reply. */
     public String command(String line) throws IOException {
-        try (Socket socket = new Socket(InetAddress.getByName(HOST), adminPort)) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), adminPort)) {
             socket.setSoTimeout((int) TIMEOUT.toMillis());
             socket.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

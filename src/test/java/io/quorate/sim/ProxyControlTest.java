@@ -208,7 +208,9 @@ class ProxyControlTest {
             proxy.beforeNextRoute(() -> sim.faults().pauseLeader(Duration.ofSeconds(30)));
             sim.await(
                     "another leader",
-                    () -> sim.leader().filter(node -> !node.name().equals(oldLeader)).isPresent());
+                    () -> sim.leader()
+                            .filter(node -> !node.name().equals(oldLeader))
+                            .isPresent());
 
             sim.await(sim.takeOver("db1", Optional.of("db2")));
             sim.sleep(Duration.ofSeconds(40));

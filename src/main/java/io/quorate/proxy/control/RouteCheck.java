@@ -130,13 +130,15 @@ final class RouteCheck {
                 .filter(primary -> !found.writers().equals(List.of(primary)))
                 .filter(primary -> !mayBeReplaced(primary) && isWritablePrimary(primary, rules));
         if (rules.hasOnlyForeignWriters(found)) {
-            // The proxy may know the servers by other names, or serve another cluster. Disabling them would be an outage.
+            // The proxy may know the servers by other names, or serve another cluster. Disabling them would be an
+            // outage.
             if (newWriter.isEmpty()) {
                 return found;
             }
             if (!proxy.canWriteTo(newWriter.get())) {
                 throw new ProxyException("nothing was changed: it sends writes to " + describe(found.writers())
-                        + ", and does not list the primary as " + newWriter.get() + "; name the servers as Quorate does");
+                        + ", and does not list the primary as " + newWriter.get()
+                        + "; name the servers as Quorate does");
             }
         }
         ProxyRoute route = rules.route(found, newWriter);

@@ -104,8 +104,7 @@ record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag,
     boolean hasOnlyForeignWriters(ProxyState current) {
         return !current.writers().isEmpty()
                 && current.writers().stream()
-                        .noneMatch(writer -> cluster.member(writer).isPresent()
-                                || isFenced(writer));
+                        .noneMatch(writer -> cluster.member(writer).isPresent() || isFenced(writer));
     }
 
     boolean isFenced(InstanceKey server) {

@@ -254,7 +254,7 @@ class HaProxyRuntimeApiIT {
     }
 
     private static Socket connect(InstanceKey address) throws IOException {
-        Socket socket = new Socket(InetAddress.getByName(address.host()), address.port());
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), address.port());
         socket.setSoTimeout((int) TIMEOUT.toMillis());
         return socket;
     }
