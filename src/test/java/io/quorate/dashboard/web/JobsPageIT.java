@@ -169,6 +169,36 @@ class JobsPageIT {
     }
 
     @Test
+    void evacuatesAHostAndMovesThePrimariesBack() {
+        browser.navigateTo(node.address() + "#/jobs");
+        user.click("[data-command=evacuate]");
+        user.fill("scope", "Host");
+        user.fill("place", "db1");
+        user.submit();
+        user.awaitPhase("review");
+        user.save();
+        user.sees("[data-job-state=running]");
+        assertThat(storedJob().request().parameters()).isEqualTo(Map.of("host", "db1"));
+        runStep(0, WorkState.DONE, "");
+        runStep(1, WorkState.DONE, "");
+
+        user.click("[data-command=evacuate-back]");
+        user.submit();
+        user.awaitPhase("review");
+        user.save();
+
+        user.sees("h1", "Job 2");
+        assertThat(node.log
+                        .state()
+                        .jobRegistry()
+                        .find(2)
+                        .orElseThrow()
+                        .request()
+                        .parameters())
+                .isEqualTo(Map.of("back", "1"));
+    }
+
+    @Test
     void showsNoControlsToAReadOnlyUser() {
         node.apply(new JobChange.CreateJob(SampleJobs.takeover("c1", "shop", key("db1"))));
         node.makeReadOnly();
