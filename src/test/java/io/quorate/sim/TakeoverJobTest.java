@@ -283,7 +283,7 @@ class TakeoverJobTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"db1", "db2", "db3"})
-    void aServerThatDiesAtAnyStepGivesNoFalseSuccess(String victim) {
+    void aServerThatDiesAtAnyStepIsFailedOverAndGivesNoFalseSuccess(String victim) {
         SimJobs.runWithFaultAtEveryStep(
                 TakeoverJobTest::setUp, sim -> sim.faults().kill(victim), (sim, job) -> {
                     boolean hasTakenOver = new SimJobs(sim)
@@ -291,6 +291,9 @@ class TakeoverJobTest {
                                     .anyMatch(takeover ->
                                             takeover.result().orElseThrow().isSuccessful());
                     assertThat(job.state()).isEqualTo(hasTakenOver ? JobState.SUCCEEDED : JobState.STOPPED);
+            // If the target dies while it is made writable, a takeover leaves the old primary read-only.
+            boolean mayLeaveNoPrimary = victim.equals("db2") && !hasTakenOver;
+            assertThat(sim.servers()).filteredOn(server -> server.isUp() && server.isWritable()).as(job.message()).hasSizeBetween(mayLeaveNoPrimary ? 0 : 1, 1);
                 });
     }
 
