@@ -4,6 +4,7 @@ import io.quorate.jobs.plan.ClusterPlan;
 import io.quorate.jobs.plan.ClusterSnapshot;
 import io.quorate.jobs.plan.RequestCheck;
 import io.quorate.jobs.plan.StepCheck;
+import io.quorate.model.Member;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.jobs.JobCluster;
@@ -52,6 +53,12 @@ public final class JobPlanning {
                 services.registry().jobs(),
                 services.recovery().tasks().instant()));
         List<ClusterView> clusters = select(request, problems);
+        if (problems.isEmpty()) {
+            List<Member> servers = clusters.stream()
+                    .flatMap(cluster -> cluster.topology().members().stream())
+                    .toList();
+            problems.addAll(definition.planner().problemsAmong(request, servers));
+        }
         if (!problems.isEmpty()) {
             return invalid(request, problems);
         }

@@ -130,7 +130,10 @@ final class TakeoverStep {
         while (!isNewTopologyVisible() && !deadline.isExpired()) {
             attempt.tasks.sleep(VIEW_POLL_INTERVAL);
         }
-        return StepResult.done(target + " took over from " + from);
+        return StepResult.done(history()
+                .recovery(uid)
+                .map(recovery -> "recorded as recovery " + recovery.id())
+                .orElse(""));
     }
 
     private boolean isNewTopologyVisible() {

@@ -227,8 +227,9 @@ record JobTransitions(ReplicatedState state, Job job, Instant at) {
     }
 
     private Transition wrongState() {
+        String name = job.state().apiName();
         return Transition.refused(
-                state, "the state of " + job.label() + " is " + job.state().apiName());
+                state, job.label() + (job.state().hasEnded() ? " has already ended (" + name + ")" : " is " + name));
     }
 
     private Transition outdated() {

@@ -129,6 +129,21 @@ class EvacuationTest {
     }
 
     @Test
+    void anUnknownPlaceIsNeverTakenForAnEmptyOne() {
+        Simulation.run(sim -> {
+            SimJobs jobs = setUp(sim);
+            for (Map<String, String> place : List.of(Map.of("host", "a9"), Map.of("dataCenter", "East"))) {
+                assertThatThrownBy(() -> jobs.preview(JobRequest.of(JobKind.EVACUATE, List.of(), place)))
+                        .isInstanceOf(Rejected.class);
+            }
+
+            List.of("a1", "b1", "c1").forEach(host -> sim.server(host).setLocation(ServerLocation.UNKNOWN));
+            sim.sleep(Duration.ofSeconds(10));
+            assertThat(jobs.preview(LEAVE_EAST).blockedClusters()).hasSize(1);
+        });
+    }
+
+    @Test
     void aPauseLetsRunningTakeoversFinishAndACancelledJobCanBeReversed() {
         Simulation.run(sim -> {
             SimJobs jobs = setUp(sim);

@@ -291,9 +291,12 @@ class TakeoverJobTest {
                                     .anyMatch(takeover ->
                                             takeover.result().orElseThrow().isSuccessful());
                     assertThat(job.state()).isEqualTo(hasTakenOver ? JobState.SUCCEEDED : JobState.STOPPED);
-            // If the target dies while it is made writable, a takeover leaves the old primary read-only.
-            boolean mayLeaveNoPrimary = victim.equals("db2") && !hasTakenOver;
-            assertThat(sim.servers()).filteredOn(server -> server.isUp() && server.isWritable()).as(job.message()).hasSizeBetween(mayLeaveNoPrimary ? 0 : 1, 1);
+                    // If the target dies while it is made writable, a takeover leaves the old primary read-only.
+                    boolean mayLeaveNoPrimary = victim.equals("db2") && !hasTakenOver;
+                    assertThat(sim.servers())
+                            .filteredOn(server -> server.isUp() && server.isWritable())
+                            .as(job.message())
+                            .hasSizeBetween(mayLeaveNoPrimary ? 0 : 1, 1);
                 });
     }
 

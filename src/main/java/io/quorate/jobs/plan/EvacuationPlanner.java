@@ -45,18 +45,40 @@ public final class EvacuationPlanner implements JobPlanner {
                 : List.of(earlier.get().label() + " has not ended; wait for that job, or cancel it");
     }
 
+    /** A mistyped name must not look like a place that is already empty. */
+    @Override
+    public List<String> problemsAmong(JobRequest request, List<Member> servers) {
+        Optional<String> host = request.parameter(HOST);
+        if (host.isPresent() && servers.stream().noneMatch(isOnHost(host.get()))) {
+            return List.of("no server of the selected clusters is on the host '" + host.get()
+                    + "'; use the host name that the topology shows, without the port");
+        }
+        List<String> known = servers.stream()
+                .map(EvacuationPlanner::dataCenterOf)
+                .filter(name -> !name.isEmpty())
+                .distinct()
+                .sorted()
+                .toList();
+        return request.parameter(DATA_CENTER)
+                .filter(name -> !known.contains(name))
+                .map(name -> List.of("no server of the selected clusters is in the data center '" + name + "'; "
+                        + (known.isEmpty()
+                                ? "set DataCenterPattern or DetectDataCenterQuery"
+                                : "the data centers are: " + String.join(", ", known))))
+                .orElse(List.of());
+    }
+
     @Override
     public ClusterPlan plan(JobRequest request, ClusterSnapshot cluster) {
         Optional<String> host = request.parameter(HOST);
         if (host.isPresent()) {
-            Predicate<Member> isOnHost = server -> server.key().host().equalsIgnoreCase(host.get());
+            Predicate<Member> isOnHost = isOnHost(host.get());
             return moveOff(cluster, "the host " + host.get(), isOnHost, isOnHost.negate());
         }
         Optional<String> dataCenter = request.parameter(DATA_CENTER);
         if (dataCenter.isPresent()) {
             Predicate<Member> isInside = server -> dataCenterOf(server).equals(dataCenter.get());
-            if (dataCenterOf(cluster.primary()).isEmpty()
-                    && cluster.topology().members().stream().anyMatch(isInside)) {
+            if (dataCenterOf(cluster.primary()).isEmpty()) {
                 return ClusterPlan.blocked("the data center of the primary "
                         + cluster.primary().key() + " is unknown; check DataCenterPattern or DetectDataCenterQuery");
             }
@@ -104,6 +126,10 @@ public final class EvacuationPlanner implements JobPlanner {
                 .filter(job -> job.kind() == JobKind.EVACUATE
                         && request.parameter(BACK).equals(Optional.of(Long.toString(job.id()))))
                 .findFirst();
+    }
+
+    private static Predicate<Member> isOnHost(String host) {
+        return server -> server.key().host().equalsIgnoreCase(host);
     }
 
     private static String dataCenterOf(Member server) {

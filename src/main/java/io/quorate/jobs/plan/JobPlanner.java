@@ -1,5 +1,6 @@
 package io.quorate.jobs.plan;
 
+import io.quorate.model.Member;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobRequest;
 import java.util.List;
@@ -17,6 +18,11 @@ public interface JobPlanner {
      * @param jobs the stored jobs
      */
     List<String> problems(JobRequest request, List<Job> jobs);
+
+    /** What is wrong with the parameters, given all servers of the selected clusters. */
+    default List<String> problemsAmong(JobRequest request, List<Member> servers) {
+        return List.of();
+    }
 
     ClusterPlan plan(JobRequest request, ClusterSnapshot cluster);
 }
