@@ -69,8 +69,8 @@ public final class StepCheck {
         if (ABOUT_JOBS.contains(finding.code())) {
             return false;
         }
-        boolean isOutOfService =
-                finding.server().filter(work.serversOutOfService()::contains).isPresent();
+        Set<InstanceKey> outOfService = work.serversOutOfService();
+        boolean isOutOfService = finding.server().filter(outOfService::contains).isPresent();
         if (finding.severity() == FindingSeverity.CRITICAL) {
             return !(isOutOfService && CAUSED_BY_A_STOPPED_SERVER.contains(finding.code()));
         }
