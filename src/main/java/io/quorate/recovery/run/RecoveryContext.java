@@ -21,6 +21,7 @@ import io.quorate.policy.ClusterPolicy;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.Outcome;
+import io.quorate.statemachine.RecoveryChange.CompleteHooks;
 import io.quorate.statemachine.RecoveryChange.PublishSuccessor;
 import java.time.Duration;
 import java.time.Instant;
@@ -264,6 +265,10 @@ public final class RecoveryContext implements AutoCloseable {
             CompletionStage<Outcome> outcome = change instanceof PublishSuccessor publication
                     ? SuccessorPublication.propose(publication, services.log(), this::record)
                     : services.log().propose(change);
+            if (change instanceof CompleteHooks) {
+                // Only the next leader would notice the loss, and it would run the hooks again. A repeat is harmless.
+                outcome = outcome.exceptionallyCompose(lost -> services.log().propose(change));
+            }
             proposals.add(outcome.toCompletableFuture());
         }
     }
