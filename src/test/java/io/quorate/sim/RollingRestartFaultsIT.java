@@ -18,9 +18,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RollingRestartFaultsIT {
 
     @ParameterizedTest
-    @CsvSource({"CRASH,false", "CRASH,true", "TRANSFER,true", "PAUSE,true", "UNKNOWN_COMMIT,true", "UNKNOWN_DROP,false"
+    @CsvSource({"CRASH,false", "CRASH,true", "TRANSFER,true", "PAUSE,true"
     })
     void eachServerRestartsOnceIfTheLeaderIsLostAtAnyStep(LeaderLoss loss, boolean isUpgrade) {
+        RollingRestartTest.loseTheLeaderAtEveryStep(loss, isUpgrade, RollingRestartTest::addLosslessCluster);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UNKNOWN_COMMIT,true", "UNKNOWN_DROP,false"})
+    void theOutcomeOfAnyCommitMayBeUnknown(LeaderLoss loss, boolean isUpgrade) {
         RollingRestartTest.loseTheLeaderAtEveryStep(loss, isUpgrade, RollingRestartTest::addLosslessCluster);
     }
 

@@ -14,6 +14,7 @@ import io.quorate.model.jobs.JobKind;
 import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobState;
 import io.quorate.model.jobs.JobStep;
+import io.quorate.model.jobs.WorkState;
 import io.quorate.operations.plan.ReplicationCompatibility;
 import io.quorate.settings.DurabilityKeys;
 import io.quorate.settings.HookKeys;
@@ -148,6 +149,18 @@ class RollingRestartTest {
         loseTheLeaderAtEveryStep(LeaderLoss.CRASH, /* isUpgrade= */ true, RollingRestartTest::addCluster);
     }
 
+    /** A takeover fails if the outcome of one of its own commits is unknown, and the job then waits for an operator. */
+    private static Job resumeAfterFailedTakeover(Simulation sim, Job job, LeaderLoss loss) {
+        boolean hasFailedTakeover = job.clusters().get(0).steps().stream()
+                .anyMatch(step -> step.effect() == JobStep.Effect.PROMOTES_SERVER && step.state() == WorkState.STOPPED);
+        if (!hasFailedTakeover || (loss != LeaderLoss.UNKNOWN_COMMIT && loss != LeaderLoss.UNKNOWN_DROP)) {
+            return job;
+        }
+        SimJobs jobs = new SimJobs(sim);
+        jobs.resume(job.id(), /* acceptsWarnings= */ true);
+        return jobs.awaitRest(job.id());
+    }
+
     static void loseTheLeaderAtEveryStep(LeaderLoss loss, boolean isUpgrade, Consumer<Simulation> addCluster) {
         List<String> violations = new ArrayList<>();
         int runs = SimJobs.runWithFaultAtEveryStep(
@@ -162,7 +175,7 @@ class RollingRestartTest {
                 },
                 sim -> loss.inject(sim.faults()),
                 (sim, job) -> {
-                    assertEachRestartedOnce(sim, job, "db2");
+                    assertEachRestartedOnce(sim, resumeAfterFailedTakeover(sim, job, loss), "db2");
                     assertThat(violations).isEmpty();
                     assertThat(sim.servers())
                             .allMatch(server -> server.instance().version().minor() == (isUpgrade ? 4 : 0));
