@@ -129,7 +129,8 @@ public final class HookSettings {
                 .flatMap(List::stream)
                 .filter(hook -> hook.point().canVeto()
                         && hook.point() != HookPoint.PRE_GRACEFUL_TAKEOVER
-                        && hook.point() != HookPoint.COPY)
+                        && hook.point() != HookPoint.COPY
+                        && hook.point() != HookPoint.RESTART)
                 .anyMatch(hook -> hook.action() instanceof Hook.Program
                         && hook.onFailure() == OnFailure.VETO
                         && !hook.isAsynchronous());
