@@ -18,8 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RollingRestartFaultsIT {
 
     @ParameterizedTest
-    @CsvSource({"CRASH,false", "CRASH,true", "TRANSFER,true", "PAUSE,true"
-    })
+    @CsvSource({"CRASH,false", "CRASH,true", "TRANSFER,true", "PAUSE,true"})
     void eachServerRestartsOnceIfTheLeaderIsLostAtAnyStep(LeaderLoss loss, boolean isUpgrade) {
         RollingRestartTest.loseTheLeaderAtEveryStep(loss, isUpgrade, RollingRestartTest::addLosslessCluster);
     }
