@@ -169,6 +169,7 @@ public final class ProxyBench {
     private void failOver() throws SQLException, TimeoutException {
         double[] direct = new double[runs];
         double[] proxied = new double[runs];
+        double[] lastAttempt = new double[runs];
         Random random = new Random(1);
         primary.execute(
                 "CREATE DATABASE app",
@@ -184,18 +185,20 @@ public final class ProxyBench {
                 Waiting.pause(Duration.ofMillis(1000 + random.nextInt(200)));
                 long startNanos = System.nanoTime();
                 failedPrimary.kill();
-                CompletableFuture<Long> proxiedWrite = CompletableFuture.supplyAsync(
+                CompletableFuture<Attempt> proxiedWrite = CompletableFuture.supplyAsync(
                         () -> awaitWrite(haproxy.writerAddress()), task -> new Thread(task).start());
                 FirstWriter.Success success = directWriter.await(Waiting.TIMEOUT);
                 primary = success.newPrimary();
                 double directMillis = (success.writtenAt() - startNanos) / 1e6;
-                double proxiedMillis = (proxiedWrite.join() - startNanos) / 1e6;
+                Attempt attempt = proxiedWrite.join();
+                double proxiedMillis = (attempt.endedAt() - startNanos) / 1e6;
                 Report.line(
                         "%-8s direct %5.0f ms, through HAProxy %5.0f ms",
                         i < 0 ? "warm-up" : "run " + (i + 1), directMillis, proxiedMillis);
                 if (i >= 0) {
                     direct[i] = directMillis;
                     proxied[i] = proxiedMillis;
+                    lastAttempt[i] = (attempt.endedAt() - attempt.startedAt()) / 1e6;
                 }
             }
             rejoin(failedPrimary);
@@ -207,15 +210,19 @@ public final class ProxyBench {
                 new Series(proxied).summary("%.0f"),
                 new Series(proxied).median() / new Series(direct).median(),
                 Machine.loadAverage());
+        Report.line("of which the client's login and insert: %s ms", new Series(lastAttempt).summary("%.0f"));
     }
 
-    private static long awaitWrite(InstanceKey address) {
+    private record Attempt(long startedAt, long endedAt) {}
+
+    private static Attempt awaitWrite(InstanceKey address) {
         long deadline = System.nanoTime() + Waiting.TIMEOUT.toNanos();
         while (true) {
+            long startedAt = System.nanoTime();
             try (Connection connection = ProxiedLoad.connect(address);
                     Statement statement = connection.createStatement()) {
                 statement.execute("INSERT INTO " + ProxiedLoad.TABLE + " (n) VALUES (0)");
-                return System.nanoTime();
+                return new Attempt(startedAt, System.nanoTime());
             } catch (SQLException e) {
                 if (System.nanoTime() > deadline) {
                     throw new IllegalStateException("no write through the proxy succeeded", e);

@@ -92,9 +92,9 @@ final class Repointing {
 
     ProcedureResult run() {
         context.record(successor + " is promoted");
+        switchProxies();
         // Runs in the background, so that a hung server cannot delay the recovery. The fence is retried if it fails.
         context.services().activity().fences().fence(context, plan.fencing());
-        switchProxies();
         recordPlannedLosses();
         plan.semiSyncRoles().ifPresentOrElse(this::reportDurability, this::deferSemiSync);
         context.propose(changes.forFailover(successor, context.services()));
