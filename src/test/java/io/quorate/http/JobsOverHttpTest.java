@@ -197,7 +197,7 @@ class JobsOverHttpTest {
         JsonNode job = get("jobs/1");
         assertThat(job.path("state").asText()).isEqualTo("stopped");
         assertThat(job.path("message").asText()).contains("db2 lags");
-        assertThat(job.at("/work/0/steps/0/state").asText()).isEqualTo("stopped");
+        assertThat(job.path("work").at("/0/steps/0/state").asText()).isEqualTo("stopped");
         assertThat(post("jobs/1/pause", "").status()).isEqualTo(409);
         assertThat(post("jobs/1/cancel", "").json().path("state").asText()).isEqualTo("cancelling");
         assertThat(post("jobs/2/cancel", "").status()).isEqualTo(404);
