@@ -52,6 +52,12 @@ public final class Remedies {
             case 1524 -> message.contains("_password") ? CHANGE_PLUGIN : "";
             case 1665 -> "Set binlog_format to ROW or MIXED";
             case 1820, 1862 -> "Renew the password with ALTER USER ... IDENTIFIED BY ... PASSWORD EXPIRE NEVER";
+            case 1872 ->
+                message.contains("repository")
+                        ? "A crash or an interrupted change of source has damaged the channel. If the source still has"
+                                + " the transactions in the relay logs, run RESET REPLICA (MySQL 5.7: RESET SLAVE), which"
+                                + " deletes those logs. Then set any delay or binlog coordinates again, and retry"
+                        : "";
             // 4151 means "account locked" only on MariaDB, so the message is checked too.
             case 3118, 3955, 4151 -> message.contains("locked") ? "Run ALTER USER ... ACCOUNT UNLOCK" : "";
             case 3159 -> "Enable TLS for this connection, as require_secure_transport demands";

@@ -101,6 +101,8 @@ final class FailingCluster implements AutoCloseable {
     static boolean tryRejoin(SandboxServer server, SandboxServer source) {
         try {
             server.execute("SET GLOBAL read_only = ON");
+            // Fencing may have killed an earlier attempt just as it began to change the source.
+            server.replication().reset();
             server.replication().replicateFrom(source, ChannelSpec.standard());
             SandboxTopology.awaitCaughtUp(server, source, Waiting.TIMEOUT);
             return true;

@@ -7,7 +7,6 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.proxies.ProxyStatus;
 import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.SandboxException;
 import io.quorate.sandbox.SandboxHaProxy;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
@@ -232,16 +231,6 @@ public final class ProxyBench {
         }
     }
 
-    /** Fencing may cut off an attempt to rejoin, which can leave a channel that fails to start until it is reset. */
-    private static boolean tryReset(SandboxServer server) {
-        try {
-            server.replication().reset();
-            return true;
-        } catch (SandboxException e) {
-            return false;
-        }
-    }
-
     private void rejoin(SandboxServer failedPrimary) throws TimeoutException {
         Waiting.until(
                 "the failover has ended",
@@ -250,7 +239,7 @@ public final class ProxyBench {
         failedPrimary.start();
         Waiting.until(
                 "the old primary replicates",
-                () -> tryReset(failedPrimary) && FailingCluster.tryRejoin(failedPrimary, primary));
+                () -> FailingCluster.tryRejoin(failedPrimary, primary));
         node.operator().command("ack-all-recoveries?comment=bench");
         node.operator().command("discover/" + failedPrimary.key().host() + "/" + failedPrimary.port());
         Waiting.until(
