@@ -1,7 +1,7 @@
 package io.quorate.mysql.connection;
 
+import com.mysql.cj.NativeSession;
 import com.mysql.cj.jdbc.JdbcConnection;
-import com.mysql.cj.protocol.ServerSession;
 import io.quorate.connector.SessionSetup;
 import io.quorate.mysql.binlog.BinlogDump;
 import io.quorate.mysql.binlog.RawEvent;
@@ -9,19 +9,12 @@ import io.quorate.mysql.sql.Deadline;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.Session;
 import io.quorate.mysql.sql.SqlErrors;
+import java.io.IOException;
 import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One open connection. Used by one thread at a time, except for {@link #abort()}.
@@ -37,10 +30,10 @@ public final class ServerConnection implements Session {
     private static final Duration MAX_ROUND_TRIP = Duration.ofMillis(500);
 
     private final Connection connection;
-    private final Statement statement;
+
     private final SocketTransport transport;
     private final AbandonedStatements abandonedStatements;
-    private final ServerSession serverSession;
+    private final NativeSession driverSession;
     private final long connectionId;
     private final boolean usesAdminInterface;
     private final boolean isObserveOnly;
@@ -63,17 +56,22 @@ public final class ServerConnection implements Session {
         this.abandonedStatements = abandonedStatements;
         this.connection = connection;
         this.transport = transport;
-        this.statement = connection.createStatement();
+
         JdbcConnection driver = connection.unwrap(JdbcConnection.class);
-        this.serverSession = driver.getSession().getServerSession();
+        this.driverSession = (NativeSession) driver.getSession();
         this.connectionId = driver.getSession().getThreadId();
         String fullSetup = String.join(SEPARATOR, SessionSetup.statementsForMonitoredServer(connection, isObserveOnly));
-        this.sessionSetup = setUp(fullSetup) ? fullSetup : SessionSetup.MINIMAL_SETUP_SQL;
+        this.sessionSetup = setUp(fullSetup) ? fullSetup.intern() : SessionSetup.MINIMAL_SETUP_SQL;
         if (!sessionSetup.equals(fullSetup)) {
             setUp(sessionSetup);
             if (isObserveOnly) {
                 setUp(ReadOnlySql.SESSION_SETUP);
             }
+        }
+        try {
+            DriverMemory.shrink(driver);
+        } catch (IOException e) {
+            throw new SQLException(e);
         }
     }
 
@@ -85,10 +83,7 @@ public final class ServerConnection implements Session {
     private boolean setUp(String sql) throws SQLException {
         long startedAt = System.nanoTime();
         try {
-            statement.execute(sql);
-            while (statement.getMoreResults() || statement.getUpdateCount() != -1) {
-                // Read every result, because the error of a later statement is thrown only when its result is read.
-            }
+            TextProtocol.run(driverSession, sql);
             return true;
         } catch (SQLException e) {
             if (!SqlErrors.leavesConnectionUsable(e) || SqlErrors.isTemporary(e)) {
@@ -102,7 +97,7 @@ public final class ServerConnection implements Session {
 
     /** Rolls back a transaction that a configured query left open. Sends nothing if no transaction is open. */
     void endTransaction() throws SQLException {
-        if (serverSession.inTransactionOnServer()) {
+        if (driverSession.getServerSession().inTransactionOnServer()) {
             setUp("ROLLBACK AND NO CHAIN" + SEPARATOR + sessionSetup);
         }
     }
@@ -186,7 +181,8 @@ public final class ServerConnection implements Session {
         }
         long startedAt = System.nanoTime();
         try {
-            List<List<Row>> results = execute(String.join(SEPARATOR, statements));
+            setSocketTimeout(readTimeout.plus(roundTrip));
+            List<List<Row>> results = TextProtocol.run(driverSession, String.join(SEPARATOR, statements));
             recordRoundTrip(startedAt);
             return results;
         } catch (SQLException | RuntimeException e) {
@@ -195,43 +191,6 @@ public final class ServerConnection implements Session {
             }
             throw e;
         }
-    }
-
-    private List<List<Row>> execute(String sql) throws SQLException {
-        setSocketTimeout(readTimeout.plus(roundTrip));
-        List<List<Row>> results = new ArrayList<>();
-        boolean isResultSet = statement.execute(sql);
-        while (isResultSet || statement.getUpdateCount() != -1) {
-            results.add(isResultSet ? readRows() : List.of());
-            isResultSet = statement.getMoreResults();
-        }
-        return results;
-    }
-
-    private List<Row> readRows() throws SQLException {
-        try (ResultSet rows = statement.getResultSet()) {
-            ResultSetMetaData metadata = rows.getMetaData();
-            int columnCount = metadata.getColumnCount();
-            Map<String, Integer> columns = new HashMap<>(columnCount * 2);
-            for (int i = 0; i < columnCount; i++) {
-                columns.putIfAbsent(label(metadata, i + 1), i);
-            }
-            List<Row> result = new ArrayList<>();
-            while (rows.next()) {
-                @Nullable String[] values = new String[columnCount];
-                for (int i = 0; i < columnCount; i++) {
-                    values[i] = rows.getString(i + 1);
-                }
-                result.add(new Row(columns, values));
-            }
-            return result;
-        }
-    }
-
-    /** MariaDB gives no label to a column that selects an empty string. */
-    private static String label(ResultSetMetaData metadata, int column) throws SQLException {
-        String label = metadata.getColumnLabel(column);
-        return label == null ? "" : label.toLowerCase(Locale.ROOT);
     }
 
     @Override

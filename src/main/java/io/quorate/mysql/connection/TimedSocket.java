@@ -1,6 +1,5 @@
 package io.quorate.mysql.connection;
 
-import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -18,11 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A socket that knows how long its reader has been waiting for the peer, and can wait for input without a thread. */
 final class TimedSocket extends ChannelSocket {
-    /**
-     * Replaces the driver's read buffer, which takes 16 KiB for each server. Reads that are longer than this buffer
-     * bypass it.
-     */
-    private static final int BUFFER_BYTES = 2048;
 
     private final Object watchLock = new Object();
     private volatile long waitingSince;
@@ -122,14 +116,12 @@ final class TimedSocket extends ChannelSocket {
     @Override
     public InputStream getInputStream() throws IOException {
         if (input == null) {
-            input = new BufferedInputStream(
-                    new FilterInputStream(channel.socket().getInputStream()) {
-                        @Override
-                        public int read(byte[] buffer, int offset, int length) throws IOException {
-                            return runTimed(() -> in.read(buffer, offset, length));
-                        }
-                    },
-                    BUFFER_BYTES);
+            input = new PooledInput(new FilterInputStream(channel.socket().getInputStream()) {
+                @Override
+                public int read(byte[] buffer, int offset, int length) throws IOException {
+                    return runTimed(() -> in.read(buffer, offset, length));
+                }
+            });
         }
         return input;
     }

@@ -1,0 +1,92 @@
+package io.quorate.mysql.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mysql.cj.NativeSession;
+import com.mysql.cj.jdbc.JdbcConnection;
+import io.quorate.mysql.MySqlFixture;
+import io.quorate.mysql.sql.Row;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.ServerDistribution;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Compares the results of a shrunk connection with those that JDBC gives on an ordinary one. */
+class TextProtocolIT {
+
+    private static final List<String> QUERIES = List.of(
+            "SELECT * FROM d.t",
+            "SELECT * FROM d.t WHERE 0",
+            "SELECT '' AS first_is_empty, 18446744073709551615 AS Big, 'größe' AS `größe`",
+            "SELECT REPEAT('x', 300) AS a, REPEAT('y', 70000) AS b, '" + "z".repeat(40_000) + "' AS c",
+            "SHOW GLOBAL VARIABLES LIKE 'r%'",
+            "SHOW GRANTS");
+
+    @ParameterizedTest
+    @EnumSource
+    void agreesWithJdbc(ServerDistribution distribution) throws Exception {
+        try (MySqlFixture fixture = new MySqlFixture()) {
+            fixture.assumeAvailable(distribution);
+            try (SandboxTopology topology =
+                            fixture.sandbox().topology(distribution).replicas(0).start();
+                    Connection reference = connect(topology.primary());
+                    Statement statement = reference.createStatement();
+                    JdbcConnection shrunk = connect(topology.primary()).unwrap(JdbcConnection.class)) {
+                DriverMemory.shrink(shrunk);
+                NativeSession session = (NativeSession) shrunk.getSession();
+                assertThat(TextProtocol.run(session, """
+                        CREATE DATABASE d;
+                        CREATE TABLE d.t (l TEXT CHARSET latin1, u TEXT CHARSET utf8mb4, v VARBINARY(9), b BIT(1), w BIT(16),
+                                          f BOOL, n DECIMAL(5, 2), z INT ZEROFILL, t DATETIME, e ENUM('a', 'b'));
+                        INSERT INTO d.t VALUES ('é€', '東京😀', 'é', 1, 258, 1, -1.5, 7, '2020-01-02 03:04:05', 'b');
+                        INSERT INTO d.t VALUES ()""")).hasSize(4).allMatch(List::isEmpty);
+
+                assertErrorCode(session, "SELEKT", 1064);
+                assertErrorCode(session, "SELECT 1; SELECT * FROM d.missing; SELECT 2", 1146);
+                assertErrorCode(session, "SELECT (SELECT 1 FROM d.t AS i WHERE o.f IS NULL) FROM d.t AS o", 1242);
+
+                List<List<Row>> results = TextProtocol.run(session, String.join(";", QUERIES));
+                assertThat(results).hasSameSizeAs(QUERIES);
+                for (int i = 0; i < QUERIES.size(); i++) {
+                    assertSameRows(results.get(i), statement.executeQuery(QUERIES.get(i)));
+                }
+
+                TextProtocol.run(session, "BEGIN; SELECT * FROM d.t");
+                assertThat(session.getServerSession().inTransactionOnServer()).isTrue();
+            }
+        }
+    }
+
+    private static void assertErrorCode(NativeSession session, String sql, int code) {
+        assertThatThrownBy(() -> TextProtocol.run(session, sql))
+                .isInstanceOfSatisfying(
+                        SQLException.class, e -> assertThat(e.getErrorCode()).isEqualTo(code));
+    }
+
+    private static void assertSameRows(List<Row> rows, ResultSet expected) throws SQLException {
+        for (Row row : rows) {
+            assertThat(expected.next()).isTrue();
+            for (int i = 1; i <= expected.getMetaData().getColumnCount(); i++) {
+                String name = expected.getMetaData().getColumnLabel(i).toLowerCase(Locale.ROOT);
+                assertThat(row.text(name)).as(name).isEqualTo(Optional.ofNullable(expected.getString(i)));
+            }
+        }
+        assertThat(expected.next()).isFalse();
+    }
+
+    private static Connection connect(SandboxServer server) throws SQLException {
+        return DriverManager.getConnection(
+                "jdbc:mysql://" + server.key() + "/?user=root&sslMode=DISABLED"
+                        + "&allowPublicKeyRetrieval=true&allowMultiQueries=true&characterEncoding=UTF-8&useLocalSessionState=true");
+    }
+}
