@@ -51,12 +51,14 @@ public record BinlogCoordinates(String file, long position, Kind kind) implement
 
     /** Whether these coordinates are later than the given ones and have the same kind and base name. */
     public boolean isAfter(BinlogCoordinates other) {
-        return kind == other.kind && baseName().equals(other.baseName()) && compareTo(other) > 0;
+        return kind == other.kind
+                && (file.equals(other.file) || baseName().equals(other.baseName()))
+                && compareTo(other) > 0;
     }
 
     @Override
     public int compareTo(BinlogCoordinates other) {
-        return ORDER.compare(this, other);
+        return file.equals(other.file) ? Long.compare(position, other.position) : ORDER.compare(this, other);
     }
 
     /** {@code file:position}. */

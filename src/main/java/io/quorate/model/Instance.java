@@ -57,7 +57,9 @@ public record Instance(
 
     public Instance {
         channels = List.copyOf(channels);
-        replicas = Collections.unmodifiableSortedSet(new TreeSet<>(replicas));
+        replicas = replicas.isEmpty()
+                ? Collections.emptySortedSet()
+                : Collections.unmodifiableSortedSet(new TreeSet<>(replicas));
     }
 
     /**
@@ -65,7 +67,9 @@ public record Instance(
      * not a replica.
      */
     public Optional<ReplicationChannel> channel() {
-        for (ReplicationChannel channel : channels) {
+        // An index avoids an iterator; every analysis calls this dozens of times for each server.
+        for (int i = 0; i < channels.size(); i++) {
+            ReplicationChannel channel = channels.get(i);
             String host = channel.source().host();
             if (!host.isEmpty() && !host.equals("_") && channel.source().port() != 0) {
                 return Optional.of(channel);
@@ -96,7 +100,8 @@ public record Instance(
         if (isGroupSecondary()) {
             return group.flatMap(GroupMembership::primary);
         }
-        return channel().map(ReplicationChannel::source).filter(InstanceKey::isValid);
+        ReplicationChannel channel = channel().orElse(null);
+        return channel != null && channel.source().isValid() ? Optional.of(channel.source()) : Optional.empty();
     }
 
     /**

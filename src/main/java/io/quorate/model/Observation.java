@@ -244,6 +244,6 @@ public record Observation(
 
     /** {@link Instance#upstream()} of the last successful probe. */
     public Optional<InstanceKey> upstream() {
-        return instance.flatMap(Instance::upstream);
+        return instance.isPresent() ? instance.get().upstream() : Optional.empty();
     }
 }

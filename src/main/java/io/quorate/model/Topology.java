@@ -23,14 +23,23 @@ import java.util.function.Function;
  */
 public final class Topology {
 
+    private static final Comparator<Member> ROOT_ORDER = Comparator.comparing(Topology::isNotWritable)
+            .thenComparing(member -> !member.isLastCheckValid())
+            .thenComparingInt(Member::depth)
+            .thenComparing(Member::key);
+
     private final String name;
     private final SortedMap<InstanceKey, Member> members;
     private final Map<InstanceKey, List<Member>> replicas;
+    private final List<Member> sortedMembers;
+    private final List<Member> roots;
 
     private Topology(String name, SortedMap<InstanceKey, Member> members) {
         this.name = name;
-        this.members = Collections.unmodifiableSortedMap(members);
-        this.replicas = groupBySource(members.values());
+        this.members = members;
+        this.sortedMembers = List.copyOf(members.values());
+        this.replicas = groupBySource(sortedMembers);
+        this.roots = findRoots(sortedMembers);
     }
 
     /**
@@ -73,7 +82,10 @@ public final class Topology {
 
     private static boolean isRootOfRing(InstanceKey key, String name, Map<InstanceKey, Observation> observationsByKey) {
         Observation observation = observationsByKey.get(key);
-        return observation != null && key.toString().equals(name) && isInRing(key, observationsByKey);
+        return observation != null
+                && name.startsWith(key.host())
+                && key.toString().equals(name)
+                && isInRing(key, observationsByKey);
     }
 
     private static boolean isInRing(InstanceKey key, Map<InstanceKey, Observation> observationsByKey) {
@@ -119,7 +131,7 @@ public final class Topology {
 
     /** All servers, sorted by key. */
     public Collection<Member> members() {
-        return members.values();
+        return sortedMembers;
     }
 
     /** The active downtime of the whole cluster. It is stored in the annotations of every member. */
@@ -139,7 +151,10 @@ public final class Topology {
     }
 
     public Optional<Member> sourceOf(InstanceKey key) {
-        return member(key).flatMap(m -> m.observation().upstream()).flatMap(this::member);
+        Member member = members.get(key);
+        Optional<InstanceKey> upstream =
+                member == null ? Optional.empty() : member.observation().upstream();
+        return upstream.isPresent() ? member(upstream.get()) : Optional.empty();
     }
 
     /**
@@ -147,13 +162,18 @@ public final class Topology {
      * ordered by depth and key.
      */
     public List<Member> roots() {
-        return members.values().stream()
-                .filter(m -> m.depth() == 0 || m.isCoPrimary())
-                .sorted(Comparator.comparing(Topology::isNotWritable)
-                        .thenComparing(member -> !member.isLastCheckValid())
-                        .thenComparingInt(Member::depth)
-                        .thenComparing(Member::key))
-                .toList();
+        return roots;
+    }
+
+    private static List<Member> findRoots(List<Member> members) {
+        List<Member> roots = new ArrayList<>(1);
+        for (Member member : members) {
+            if (member.depth() == 0 || member.isCoPrimary()) {
+                roots.add(member);
+            }
+        }
+        roots.sort(ROOT_ORDER);
+        return List.copyOf(roots);
     }
 
     private static boolean isNotWritable(Member member) {
@@ -165,7 +185,7 @@ public final class Topology {
      * its members.
      */
     public Optional<Member> primary() {
-        return roots().stream().findFirst();
+        return roots.isEmpty() ? Optional.empty() : Optional.of(roots.get(0));
     }
 
     public boolean isAncestor(InstanceKey ancestor, InstanceKey descendant) {

@@ -87,7 +87,8 @@ public record ClusterRegistry(SortedMap<String, Entry> byName) {
      * of that server. This fallback covers a change of primary that is not recorded yet.
      */
     public Optional<Entry> findByNameOrMember(String name) {
-        return findByName(name).or(() -> InstanceKey.parse(name).flatMap(this::findByMember));
+        Entry entry = byName.get(name);
+        return entry != null ? Optional.of(entry) : InstanceKey.parse(name).flatMap(this::findByMember);
     }
 
     /**

@@ -50,7 +50,8 @@ final class IndexedMap<K extends Comparable<? super K>, V> extends AbstractMap<K
 
     /** The values that refer to the server, in key order. */
     Stream<V> byServer(InstanceKey server) {
-        return index.getOrDefault(server, TreePSet.empty()).stream().map(entries::get);
+        TreePSet<K> keys = index.get(server);
+        return keys == null ? Stream.empty() : keys.stream().map(entries::get);
     }
 
     IndexedMap<K, V> plus(K key, V value) {

@@ -71,6 +71,15 @@ public record ServerMetadata(
 
     /** The metadata of one server, as annotations for a topology. */
     Annotations annotationsOf(InstanceKey key, Optional<ClusterDowntime> clusterDowntime) {
+        if (clusterDowntime.isEmpty()
+                && !tags.containsKey(key)
+                && !downtimes.containsKey(key)
+                && !maintenances.containsKey(key)
+                && !candidates.containsKey(key)
+                && !permanentRules.containsKey(key)
+                && !hostnameOverrides.containsKey(key)) {
+            return Annotations.NONE;
+        }
         return new Annotations(
                 Optional.ofNullable(downtimes.get(key)),
                 clusterDowntime,

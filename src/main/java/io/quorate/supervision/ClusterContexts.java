@@ -8,8 +8,11 @@ import io.quorate.model.Topology;
 import io.quorate.statemachine.ClusterRegistry;
 import io.quorate.statemachine.ReplicatedState;
 import io.quorate.statemachine.ServerStatuses;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -21,13 +24,17 @@ final class ClusterContexts {
     /** @param findMember finds a server in any topology */
     static ClusterContext of(
             Topology topology, ReplicatedState state, Function<InstanceKey, Optional<Member>> findMember) {
-        List<Member> membersInOtherTopologies = Stream.concat(
-                        recordedMembersOutside(topology, state.clusters()),
-                        serversLinkedByFence(topology, state.recoveries().serverStatuses()))
-                .distinct()
-                .filter(key -> topology.member(key).isEmpty())
-                .flatMap(key -> findMember.apply(key).stream())
-                .toList();
+        Set<InstanceKey> linkedServers = recordedMembersOutside(topology, state.clusters());
+        ServerStatuses statuses = state.recoveries().serverStatuses();
+        if (!statuses.byKey().isEmpty()) {
+            serversLinkedByFence(topology, statuses).forEach(linkedServers::add);
+        }
+        List<Member> membersInOtherTopologies = new ArrayList<>();
+        for (InstanceKey key : linkedServers) {
+            if (topology.member(key).isEmpty()) {
+                findMember.apply(key).ifPresent(membersInOtherTopologies::add);
+            }
+        }
         return new ClusterContext(
                 membersInOtherTopologies,
                 key -> Optional.ofNullable(state.fleet().lastKnown().get(key)).map(LastKnownServer::identity));
@@ -37,13 +44,19 @@ final class ClusterContexts {
      * The recorded members of the cluster that are not in this topology. Leaves out servers that have become the
      * primary of a cluster with another ID.
      */
-    private static Stream<InstanceKey> recordedMembersOutside(Topology topology, ClusterRegistry clusters) {
-        return clusters.findByNameOrMember(topology.name()).stream()
-                .flatMap(cluster -> cluster.members().stream()
-                        .filter(key -> topology.member(key).isEmpty())
-                        .filter(key -> clusters.findByName(key.toString())
+    private static Set<InstanceKey> recordedMembersOutside(Topology topology, ClusterRegistry clusters) {
+        Set<InstanceKey> outside = new LinkedHashSet<>();
+        clusters.findByNameOrMember(topology.name()).ifPresent(cluster -> {
+            for (InstanceKey key : cluster.members()) {
+                if (topology.member(key).isEmpty()
+                        && clusters.findByName(key.toString())
                                 .map(ownCluster -> ownCluster.id().equals(cluster.id()))
-                                .orElse(true)));
+                                .orElse(true)) {
+                    outside.add(key);
+                }
+            }
+        });
+        return outside;
     }
 
     /**

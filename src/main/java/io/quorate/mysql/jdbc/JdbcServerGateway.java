@@ -157,7 +157,8 @@ final class JdbcServerGateway implements ServerGateway {
                 return script.hasResponded();
             }
         });
-        if (script.accountHasRoles()
+        if (!instance.impairments().missingPrivileges().isEmpty()
+                && script.accountHasRoles()
                 && instance.impairments().missingPrivileges().stream()
                         .anyMatch(privilege -> Privileges.isRequired(privilege, /* makesWritable= */ true))) {
             // Reconnect for the next probe. Default roles are activated at login, so only a new connection sees a

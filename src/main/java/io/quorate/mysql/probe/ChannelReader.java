@@ -13,6 +13,7 @@ import io.quorate.mysql.ChannelSettings;
 import io.quorate.mysql.resolve.PeerNames;
 import io.quorate.mysql.sql.Row;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +36,8 @@ final class ChannelReader {
             "replicate_do_domain_ids",
             "replicate_ignore_domain_ids");
 
+    private static final Comparator<ReplicationChannel> BY_NAME = Comparator.comparing(ReplicationChannel::name);
+
     private final PeerNames names;
     private final GtidCache gtidCache;
     private final WorkerErrors workerErrors;
@@ -48,12 +51,14 @@ final class ChannelReader {
 
     /** All channels, the default one first, the others by name. */
     List<ReplicationChannel> read(List<Row> rows) {
-        return rows.stream()
-                .filter(row ->
-                        !row.textOrEmpty("channel_name", "connection_name").equals(ChannelSettings.TRIAL_CHANNEL))
-                .map(this::read)
-                .sorted(Comparator.comparing(ReplicationChannel::name))
-                .toList();
+        List<ReplicationChannel> channels = new ArrayList<>(rows.size());
+        for (Row row : rows) {
+            if (!row.textOrEmpty("channel_name", "connection_name").equals(ChannelSettings.TRIAL_CHANNEL)) {
+                channels.add(read(row));
+            }
+        }
+        channels.sort(BY_NAME);
+        return List.copyOf(channels);
     }
 
     ReplicationChannel read(Row row) {
@@ -137,13 +142,14 @@ final class ChannelReader {
     }
 
     private static boolean isFiltered(Row row) {
-        String sourceId = row.textOrEmpty("source_server_id", "master_server_id");
-        boolean ignoresSource = !sourceId.isEmpty()
-                && List.of(row.textOrEmpty("replicate_ignore_server_ids").split(", *", -1))
-                        .contains(sourceId);
-        return ignoresSource
-                || FILTER_COLUMNS.stream()
-                        .anyMatch(filter -> !row.textOrEmpty(filter).isEmpty());
+        for (String filter : FILTER_COLUMNS) {
+            if (!row.textOrEmpty(filter).isEmpty()) {
+                return true;
+            }
+        }
+        String ignoredIds = row.textOrEmpty("replicate_ignore_server_ids");
+        return !ignoredIds.isEmpty()
+                && List.of(ignoredIds.split(", *")).contains(row.textOrEmpty("source_server_id", "master_server_id"));
     }
 
     private static ChannelSecurity security(Row row) {

@@ -7,6 +7,7 @@ import io.quorate.model.ScheduledEvents.Name;
 import io.quorate.model.ScheduledEvents.Scheduler;
 import io.quorate.model.ScheduledEvents.Status;
 import io.quorate.mysql.sql.Row;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,6 +18,17 @@ public final class EventReader {
     static final String QUERY = "SELECT event_schema, event_name, status, originator FROM information_schema.events";
 
     private EventReader() {}
+
+    /** Everything that {@link #read} depends on. */
+    static List<Object> inputs(ProbeRows probe) {
+        return List.of(
+                probe.rows(ProbeQuery.GRANTS),
+                probe.hasResult(ProbeQuery.EVENTS),
+                probe.rows(ProbeQuery.EVENTS),
+                probe.version(),
+                probe.variables().textOrEmpty("event_scheduler"),
+                probe.variables().numberOrZero("server_id"));
+    }
 
     static ScheduledEvents read(ProbeRows probe) {
         Set<String> privileges = globalPrivileges(probe);

@@ -9,9 +9,9 @@ import io.quorate.model.Privileges;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationLag;
+import io.quorate.model.ScheduledEvents;
 import io.quorate.model.ServerImpairments;
 import io.quorate.model.ServerLocation;
-import io.quorate.model.ServerVersion;
 import io.quorate.model.UserPattern;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
@@ -20,6 +20,7 @@ import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.UserQuery;
 import io.quorate.mysql.resolve.PeerNames;
 import io.quorate.mysql.sql.Row;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +29,6 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Builds an {@link Instance} from the results of one probe. Used by one thread at a time. */
 public final class InstanceReader {
@@ -37,9 +37,8 @@ public final class InstanceReader {
     private final PeerNames names;
     private final GtidCache gtidCache = new GtidCache();
     private final SettingsReader settingsReader = new SettingsReader();
-    private List<String> lastGrants = List.of();
-    private @Nullable ServerVersion lastVersion;
-    private List<String> lastMissingPrivileges = List.of();
+    private final Memo<List<String>> missingPrivileges = new Memo<>();
+    private final Memo<ScheduledEvents> events = new Memo<>();
 
     /** @param names resolves the host names that the server reports for other servers */
     public InstanceReader(MySqlSettings.Probing settings, PeerNames names) {
@@ -83,15 +82,12 @@ public final class InstanceReader {
                         .orElse(false),
                 credentialsAvailable(probe),
                 impairments(probe, channels),
-                EventReader.read(probe),
+                events.get(EventReader.inputs(probe), () -> EventReader.read(probe)),
                 settingsReader.read(variables, probe.rows(ProbeQuery.PERSISTED)));
     }
 
     private ServerImpairments impairments(ProbeRows probe, List<ReplicationChannel> channels) {
-        String applierWaitState = probe.rows(ProbeQuery.WAITING_APPLIERS).stream()
-                .findFirst()
-                .map(row -> row.textOrEmpty("state"))
-                .orElse("");
+        String applierWaitState = probe.firstRow(ProbeQuery.WAITING_APPLIERS).textOrEmpty("state");
         return new ServerImpairments(
                 probe.refusesClients(),
                 applierWaitState,
@@ -107,11 +103,13 @@ public final class InstanceReader {
      * because a replica learns that ID when it connects and does not store it.
      */
     private static List<String> channelsNeverConnected(ProbeRows probe) {
-        return probe.rows(ProbeQuery.CHANNELS).stream()
-                .filter(row ->
-                        row.textOrEmpty("source_server_id", "master_server_id").equals("0"))
-                .map(row -> row.textOrEmpty("channel_name", "connection_name"))
-                .toList();
+        List<String> names = new ArrayList<>();
+        for (Row row : probe.rows(ProbeQuery.CHANNELS)) {
+            if (row.textOrEmpty("source_server_id", "master_server_id").equals("0")) {
+                names.add(row.textOrEmpty("channel_name", "connection_name"));
+            }
+        }
+        return names;
     }
 
     /**
@@ -188,8 +186,7 @@ public final class InstanceReader {
 
     private static BinaryLog binaryLog(ProbeRows probe) {
         Row variables = probe.variables();
-        Row binlogStatus =
-                probe.rows(ProbeQuery.BINLOG_POSITION).stream().findFirst().orElseGet(Row::of);
+        Row binlogStatus = probe.firstRow(ProbeQuery.BINLOG_POSITION);
         if (probe.version().isBinlogServer()) {
             return new BinaryLog(true, true, "INHERIT", "", BinlogCoordinates.NONE);
         }
@@ -239,8 +236,8 @@ public final class InstanceReader {
 
     private static ReplicationLag lag(ProbeRows probe, List<ReplicationChannel> channels) {
         Optional<ReplicationLag> lagFromQuery = probe.result(UserQuery.LAG).flatMap(InstanceReader::parseLag);
-        return lagFromQuery.orElseGet(
-                () -> channels.stream().findFirst().map(ReplicationChannel::lag).orElse(ReplicationLag.UNKNOWN));
+        return lagFromQuery.orElse(
+                channels.isEmpty() ? ReplicationLag.UNKNOWN : channels.get(0).lag());
     }
 
     private static Optional<ReplicationLag> parseLag(String text) {
@@ -288,6 +285,10 @@ public final class InstanceReader {
     }
 
     private static String binlogFilter(Row status) {
+        if (status.textOrEmpty("binlog_do_db").isEmpty()
+                && status.textOrEmpty("binlog_ignore_db").isEmpty()) {
+            return "";
+        }
         return Stream.of("binlog_do_db", "binlog_ignore_db")
                 .filter(column -> !status.textOrEmpty(column).isEmpty())
                 .map(column -> column + "=" + status.textOrEmpty(column))
@@ -299,15 +300,11 @@ public final class InstanceReader {
      * they change.
      */
     private List<String> missingPrivileges(ProbeRows probe) {
-        List<String> grants = probe.rows(ProbeQuery.GRANTS).stream()
-                .flatMap(row -> Row.firstOf(List.of(row)).stream())
-                .toList();
-        if (!grants.equals(lastGrants) || !probe.version().equals(lastVersion)) {
-            lastMissingPrivileges =
-                    grants.isEmpty() ? List.of() : Privileges.missingPrivileges(grants, probe.version());
-            lastGrants = grants;
-            lastVersion = probe.version();
-        }
-        return lastMissingPrivileges;
+        List<Row> rows = probe.rows(ProbeQuery.GRANTS);
+        return missingPrivileges.get(List.of(rows, probe.version()), () -> {
+            List<String> grants =
+                    rows.stream().flatMap(row -> row.first().stream()).toList();
+            return grants.isEmpty() ? List.of() : List.copyOf(Privileges.missingPrivileges(grants, probe.version()));
+        });
     }
 }

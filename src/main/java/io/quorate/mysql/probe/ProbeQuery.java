@@ -2,11 +2,7 @@ package io.quorate.mysql.probe;
 
 /** The queries of a probe, in the order in which they are sent. Each is one statement with one result set. */
 enum ProbeQuery {
-    /**
-     * The registered replicas. This query is sent first so that the batch begins with {@code SHOW}. If a batch begins
-     * with {@code SELECT}, Connector/J scans all of it for an {@code INTO} clause, which costs more than reading the
-     * results.
-     */
+    /** The registered replicas. */
     REPLICAS(Category.OPTIONAL, "the list of replicas"),
     /** The global variables that a probe needs, as one row. */
     VARIABLES(Category.REQUIRED, "the global variables"),

@@ -28,7 +28,13 @@ public record ProbeRows(
         Map<String, String> errors) {
 
     Row variables() {
-        return rows(ProbeQuery.VARIABLES).stream().findFirst().orElseGet(Row::of);
+        return firstRow(ProbeQuery.VARIABLES);
+    }
+
+    /** A row without columns if the result is missing or empty. */
+    Row firstRow(ProbeQuery query) {
+        List<Row> rows = rows(query);
+        return rows.isEmpty() ? Row.of() : rows.get(0);
     }
 
     List<Row> rows(ProbeQuery query) {

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +49,12 @@ public final class ProbeScript {
      */
     private static final Duration PERSISTED_VARIABLES_INTERVAL = Duration.ofSeconds(15);
 
+    /** Most servers of a fleet have the same profile, and therefore the same statements. */
+    private record SharedProfile(ServerProfile profile, Map<ProbeQuery, List<String>> statements) {}
+
+    private static final Map<ServerProfile, SharedProfile> SHARED_PROFILES = new ConcurrentHashMap<>();
+    private static final int MAX_SHARED_PROFILES = 100;
+
     private final InstanceKey key;
     private MySqlSettings.Probing settings;
     private UserQueries userQueries;
@@ -65,7 +72,7 @@ public final class ProbeScript {
     private boolean hasBacklog;
     private boolean hasStoppedCoordinator;
     private boolean isReplica;
-    private volatile boolean accountHasRoles;
+    private volatile List<Row> grants = List.of();
     private boolean refusesClients;
     private OptionalLong refusedConnectionCount = OptionalLong.empty();
 
@@ -139,8 +146,13 @@ public final class ProbeScript {
     }
 
     private void setProfile(ServerProfile loadedProfile) {
-        profile = loadedProfile;
-        statementVariants = loadedProfile.statements(Dialect.of(loadedProfile.version()));
+        if (SHARED_PROFILES.size() >= MAX_SHARED_PROFILES) {
+            SHARED_PROFILES.clear();
+        }
+        SharedProfile shared = SHARED_PROFILES.computeIfAbsent(
+                loadedProfile, first -> new SharedProfile(first, first.statements(Dialect.of(first.version()))));
+        profile = shared.profile();
+        statementVariants = shared.statements();
     }
 
     /** Whether the server responded during the last run, even if the run then failed. */
@@ -150,7 +162,9 @@ public final class ProbeScript {
 
     /** Whether the last probe saw a role granted to the account. */
     public boolean accountHasRoles() {
-        return accountHasRoles;
+        return grants.stream()
+                .flatMap(row -> row.first().stream())
+                .anyMatch(grant -> grant.startsWith("GRANT ") && !grant.contains(" ON "));
     }
 
     public ProbeRows run(Session session) throws SQLException {
@@ -181,7 +195,9 @@ public final class ProbeScript {
         // work, and can show the semi-sync wait.
         boolean isBinlogBlocked = queries.removeIf(
                 query -> query == ProbeQuery.BINLOG_POSITION && blockedStatements.contains(statement(query)));
-        requireUnblocked(queries.stream().map(this::statement).toList(), blockedStatements);
+        if (!blockedStatements.isEmpty()) {
+            requireUnblocked(statements(queries), blockedStatements);
+        }
         Map<ProbeQuery, List<Row>> results = execute(session, queries);
         hasResponded = true;
         if (isBinlogBlocked
@@ -198,10 +214,8 @@ public final class ProbeScript {
             infrequentQueriesReadAt = System.nanoTime();
         }
         cacheInfrequentResults(currentProfile, results);
-        infrequentResults.forEach(results::putIfAbsent);
-        accountHasRoles = results.getOrDefault(ProbeQuery.GRANTS, List.of()).stream()
-                .flatMap(row -> row.first().stream())
-                .anyMatch(grant -> grant.startsWith("GRANT ") && !grant.contains(" ON "));
+        results.putAll(infrequentResults);
+        grants = results.getOrDefault(ProbeQuery.GRANTS, List.of());
         isReplica = !results.getOrDefault(ProbeQuery.CHANNELS, List.of()).isEmpty();
         hasBacklog =
                 results.getOrDefault(ProbeQuery.CHANNELS, List.of()).stream().anyMatch(ProbeScript::hasBacklog);
@@ -312,9 +326,7 @@ public final class ProbeScript {
         List<ProbeQuery> unbatchedQueries = new ArrayList<>();
         queries.forEach(query -> (failedQueries.contains(query) ? unbatchedQueries : batch).add(query));
         try {
-            List<List<Row>> batchResults = batch.isEmpty()
-                    ? List.of()
-                    : session.queryAll(batch.stream().map(this::statement).toList());
+            List<List<Row>> batchResults = batch.isEmpty() ? List.of() : session.queryAll(statements(batch));
             for (int i = 0; i < batch.size(); i++) {
                 results.put(batch.get(i), batchResults.get(i));
             }
@@ -367,6 +379,12 @@ public final class ProbeScript {
         }
     }
 
+    private List<String> statements(List<ProbeQuery> queries) {
+        List<String> statements = new ArrayList<>(queries.size());
+        queries.forEach(query -> statements.add(statement(query)));
+        return statements;
+    }
+
     private String statement(ProbeQuery query) {
         return statementVariants.getOrDefault(query, List.of()).get(chosenVariants.getOrDefault(query, 0));
     }
@@ -378,7 +396,8 @@ public final class ProbeScript {
 
     private void cacheInfrequentResults(ServerProfile currentProfile, Map<ProbeQuery, List<Row>> results) {
         results.forEach((query, rows) -> {
-            if (query.isInfrequent()) {
+            // Unchanged rows keep their old objects, which the garbage collector no longer has to copy.
+            if (query.isInfrequent() && !rows.equals(infrequentResults.get(query))) {
                 infrequentResults.put(query, query == ProbeQuery.VARIABLE_NAMES ? List.of() : rows);
             }
         });

@@ -41,9 +41,7 @@ final class SettingsReader {
 
     private static final String COLUMN = "settings";
 
-    private String lastText = "";
-    private List<Row> lastPersistedRows = List.of();
-    private ServerSettings lastSettings = ServerSettings.NONE;
+    private final Memo<ServerSettings> settings = new Memo<>();
 
     /** The select-list item for a server with these variables; empty if it has none of {@link #NAMES}. */
     static Optional<String> selectItem(Collection<String> availableVariables) {
@@ -64,12 +62,9 @@ final class SettingsReader {
 
     ServerSettings read(Row variables, List<Row> persistedRows) {
         String text = variables.textOrEmpty(COLUMN);
-        if (!text.equals(lastText) || !persistedRows.equals(lastPersistedRows)) {
-            lastSettings = new ServerSettings(parseValues(text), parsePersisted(persistedRows));
-            lastText = text.intern();
-            lastPersistedRows = persistedRows;
-        }
-        return lastSettings;
+        return settings.get(
+                List.of(text, persistedRows),
+                () -> new ServerSettings(parseValues(text), parsePersisted(persistedRows)));
     }
 
     private static Map<String, String> parseValues(String text) {

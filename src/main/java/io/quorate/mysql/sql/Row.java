@@ -1,6 +1,7 @@
 package io.quorate.mysql.sql;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -92,6 +93,16 @@ public final class Row {
     /** The first column of the first row; empty when there is no row, and for NULL. */
     public static Optional<String> firstOf(List<Row> rows) {
         return rows.isEmpty() ? Optional.empty() : rows.get(0).first();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Row row && Arrays.equals(values, row.values) && columns.equals(row.columns);
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(values);
     }
 
     public static OptionalLong parse(String text) {

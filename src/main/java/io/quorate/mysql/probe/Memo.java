@@ -1,0 +1,22 @@
+package io.quorate.mysql.probe;
+
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps a part of a probe's result for as long as its inputs are unchanged. Used by one thread at a time. */
+final class Memo<T> {
+
+    private List<Object> lastInputs = List.of();
+    private @Nullable T lastValue;
+
+    T get(List<Object> inputs, Supplier<T> compute) {
+        T value = lastValue;
+        if (value == null || !inputs.equals(lastInputs)) {
+            value = compute.get();
+            lastValue = value;
+            lastInputs = inputs;
+        }
+        return value;
+    }
+}
