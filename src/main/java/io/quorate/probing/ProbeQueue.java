@@ -29,6 +29,9 @@ public final class ProbeQueue {
     private static final Duration LATE_THRESHOLD = Duration.ofSeconds(1);
     private static final int TICKS_UNTIL_OVERLOADED = 60;
 
+    /** One garbage collection can delay two consecutive measurements, and is no sign of a CPU shortage. */
+    private static final int TICKS_UNTIL_THROTTLED = 3;
+
     private final Supplier<ProbeSettings> settings;
     private final Executor routineExecutor;
     private final Executor urgentExecutor;
@@ -37,6 +40,7 @@ public final class ProbeQueue {
     private boolean isThrottling;
     private int maxCallsPerTick = 2 * MIN_CALLS_PER_TICK;
     private int lateTicks;
+    private int laggingTicks;
     private long lastTickNanos;
     private volatile boolean isOverloaded;
 
@@ -150,9 +154,10 @@ public final class ProbeQueue {
                     && !lane.waitingCalls.isEmpty()
                     && now - lane.waitingCalls.iterator().next().queuedAt > LATE_THRESHOLD.toNanos();
         }
-        if (lag.compareTo(TOLERATED_LAG) > 0) {
+        laggingTicks = lag.compareTo(TOLERATED_LAG) > 0 ? Math.min(TICKS_UNTIL_THROTTLED, laggingTicks + 1) : 0;
+        if (laggingTicks == TICKS_UNTIL_THROTTLED) {
             maxCallsPerTick = Math.max(MIN_CALLS_PER_TICK, maxCallsPerTick * 3 / 4);
-        } else if (isTickLimitReached) {
+        } else if (isTickLimitReached && laggingTicks == 0) {
             maxCallsPerTick = Math.min(MAX_CALLS_PER_TICK, maxCallsPerTick + 2 + maxCallsPerTick / 16);
         }
         lateTicks = isLate ? Math.min(TICKS_UNTIL_OVERLOADED, lateTicks + 1) : Math.max(0, lateTicks - 1);

@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.mysql.ServerGateway;
 import java.time.Duration;
@@ -413,8 +414,22 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     }
 
     private Behavior<Command> scheduleProbe() {
-        timers.startSingleTimer(ProbeDue.INSTANCE, peerResults.delayUntilNextProbe(state));
+        Duration delay = peerResults.delayUntilNextProbe(state);
+        timers.startSingleTimer(ProbeDue.INSTANCE, delay.equals(settings().pollPeriod()) ? untilSlot(delay) : delay);
         return schedulePing();
+    }
+
+    private Duration untilSlot(Duration period) {
+        if (state.isFailing()) {
+            return period;
+        }
+        InstanceKey key = state.observation().key();
+        return CallSlots.delay(
+                key,
+                state.observation().upstream().orElse(key),
+                period,
+                sources.count(),
+                services.clock().instant());
     }
 
     private boolean shouldPingFrequently() {
@@ -431,7 +446,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
             Duration period = isRateLimited
                     ? settings.pingPeriod(state.isFailing() ? sources.failingCount() : sources.count())
                     : settings.minPingPeriod();
-            timers.startSingleTimer(PingDue.INSTANCE, period);
+            timers.startSingleTimer(PingDue.INSTANCE, isRateLimited ? untilSlot(period) : period);
             if (!period.equals(settings.minPingPeriod())) {
                 calls.onDisconnect(() -> self.tell(Disconnected.INSTANCE));
             }

@@ -10,6 +10,7 @@ import io.quorate.analysis.ForcedReconnect;
 import io.quorate.analysis.WaitingReplicas;
 import io.quorate.concurrent.Mailbox;
 import io.quorate.model.Annotations;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +61,8 @@ final class Supervisor implements SupervisedCluster {
     private static final Duration OBSTACLE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final String REVIEW_TIMER = "review";
+    private static final String BATCH_TIMER = "batch";
+    private static final Duration MAX_BATCH_DELAY = Duration.ofMillis(100);
 
     private final String name;
     private final SupervisionServices services;
@@ -69,6 +73,10 @@ final class Supervisor implements SupervisedCluster {
     private final ClusterVotes votes;
     private final Map<InstanceKey, Observation> observations = new TreeMap<>();
     private final Set<Urgency> queuedReviews = EnumSet.noneOf(Urgency.class);
+
+    /** The replicas whose latest observation is not in {@link #topology} yet. */
+    private final Set<InstanceKey> batchedReplicas = new HashSet<>();
+
     private AnalysisMemory memory;
     private AnalysisChangelog changelog = AnalysisChangelog.EMPTY;
     private Topology topology;
@@ -76,6 +84,7 @@ final class Supervisor implements SupervisedCluster {
     /** The analysis settings used in the last review; null if that review found a problem. */
     private @Nullable AnalysisSettings lastHealthySettings;
 
+    private Instant lastReviewAt = Instant.MIN;
     private Instant commandsPendingUntil = Instant.MIN;
 
     private Supervisor(String name, SupervisionServices services, Mailbox mailbox, Runnable onRecoveryInterrupted) {
@@ -113,13 +122,51 @@ final class Supervisor implements SupervisedCluster {
     @Override
     public void observe(Observation observation, Optional<Consumer<Observation>> onPublished) {
         mailbox.execute(() -> {
+            if (batchedReplicas.contains(observation.key())) {
+                rebuildTopology();
+            }
             observations.put(observation.key(), observation);
+            if (onPublished.isEmpty() && canWaitForSiblings(observation)) {
+                addToBatch(observation.key());
+                return;
+            }
             rebuildTopology();
             if (onPublished.isPresent()) {
                 review();
                 onPublished.get().accept(observation);
             }
         });
+    }
+
+    /**
+     * Whether this is a healthy replica of a healthy cluster, whose siblings' results are about to arrive. In a large
+     * fleet, the replicas of a source are probed together, and one review then covers all of them.
+     */
+    private boolean canWaitForSiblings(Observation observation) {
+        Optional<InstanceKey> source = observation.upstream();
+        return lastHealthySettings != null
+                && source.isPresent()
+                && batchedReplicas.size() + 1
+                        < topology.replicasOf(source.get()).size()
+                && services.recovery().log().state().fleet().known().size() >= Supervisors.LARGE_FLEET_SIZE
+                && queuedReviews.isEmpty()
+                && scheduler.isIdle()
+                && observation.isLastCheckValid()
+                && observation.instance().filter(Instance::isReplicating).isPresent()
+                && topology.sourceOf(observation.key()).map(Member::key).equals(source);
+    }
+
+    private void addToBatch(InstanceKey replica) {
+        if (batchedReplicas.isEmpty()) {
+            mailbox.schedule(BATCH_TIMER, MAX_BATCH_DELAY, this::flushBatch);
+        }
+        batchedReplicas.add(replica);
+    }
+
+    private void flushBatch() {
+        if (!batchedReplicas.isEmpty()) {
+            rebuildTopology();
+        }
     }
 
     @Override
@@ -153,7 +200,10 @@ final class Supervisor implements SupervisedCluster {
 
     @Override
     public void resume(RecoveryRecord interruptedRecovery) {
-        mailbox.execute(() -> scheduler.resume(interruptedRecovery, topology));
+        mailbox.execute(() -> {
+            flushBatch();
+            scheduler.resume(interruptedRecovery, topology);
+        });
     }
 
     @Override
@@ -196,9 +246,25 @@ final class Supervisor implements SupervisedCluster {
             return false;
         }
         Duration pollPeriod = settings.pollPeriod();
-        return topology.members().stream()
-                .allMatch(member -> isHealthyWithoutDowntimeOrMaintenance(member)
-                        && member.observation().isCheckedWithin(pollPeriod, now));
+        boolean isReviewRecent = now.isBefore(lastReviewAt.plus(pollPeriod));
+        for (Member member : topology.members()) {
+            // A probe that is merely late changes no diagnosis. Reviewing every such cluster each second would keep an
+            // overloaded node from catching up.
+            Observation observation = member.observation();
+            boolean isCurrent =
+                    (isReviewRecent && !isProbeRunning(observation)) || observation.isCheckedWithin(pollPeriod, now);
+            if (!isCurrent || !isHealthyWithoutDowntimeOrMaintenance(member)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean isProbeRunning(Observation observation) {
+        return observation
+                .lastAttempted()
+                .orElse(Instant.MIN)
+                .isAfter(observation.lastChecked().orElse(Instant.MIN));
     }
 
     private static boolean isHealthyWithoutDowntimeOrMaintenance(Member member) {
@@ -217,6 +283,7 @@ final class Supervisor implements SupervisedCluster {
     // ---- reviews
 
     private void rebuildTopology() {
+        batchedReplicas.clear();
         ReplicatedState state = services.recovery().log().state();
         topology = Topology.of(
                 name,
@@ -281,9 +348,11 @@ final class Supervisor implements SupervisedCluster {
     }
 
     private void review() {
+        flushBatch();
         Instant now = now();
         AnalysisSettings settings = services.policy(name).analysis();
         List<Diagnosis> diagnoses = Analyzer.analyze(topology, settings, memory, now);
+        lastReviewAt = now;
         lastHealthySettings = diagnoses.stream().allMatch(d -> d.code() == DiagnosisCode.NO_PROBLEM) ? settings : null;
         votes.update(topology, diagnoses);
         changelog = changelog.updatedWith(topology, diagnoses, now);
@@ -311,6 +380,7 @@ final class Supervisor implements SupervisedCluster {
     // ---- recoveries
 
     private void tryRecover(RecoverCommand command, Instant deadline) {
+        flushBatch();
         Optional<Member> failedMember = topology.member(command.failedServer());
         if (failedMember.isEmpty()) {
             command.refuseUnknownServer();

@@ -72,6 +72,8 @@ class LargeFleetProberTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aClosedConnectionIsCheckedByAPing(boolean isDead) {
+        // Begin in the server's slot, so that the next regular ping is a whole period away.
+        now = now.plus(CallSlots.delay(server.key(), server.key(), settings.pingPeriod(2500), 2500, now));
         startProber(Duration.ZERO).tell(new Prober.SetHasReplicas(true));
         runCalls();
         advance(500);

@@ -86,6 +86,17 @@ class ProbeQueueTest {
     }
 
     @Test
+    void garbageCollectionPausesDoNotThrottleProbes() {
+        runTicks(1, Duration.ZERO);
+        submit(Priority.ROUTINE, 50_000);
+        for (int i = 0; i < 10; i++) {
+            runTicks(2, Duration.ofMillis(80));
+            runTicks(3, Duration.ZERO);
+        }
+        assertThat(runTicks(1, Duration.ZERO)).isGreaterThan(100);
+    }
+
+    @Test
     void onlySustainedLagCountsAsOverload() {
         runTicks(2, Duration.ofSeconds(30));
         assertThat(queue.isOverloaded()).isFalse();
