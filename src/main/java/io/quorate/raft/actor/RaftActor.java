@@ -1,6 +1,8 @@
 package io.quorate.raft.actor;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -12,6 +14,7 @@ import io.quorate.raft.actor.storage.SnapshotWriter;
 import io.quorate.raft.actor.transport.Payload;
 import io.quorate.raft.actor.transport.WireMessage;
 import io.quorate.raft.core.Input;
+import io.quorate.raft.core.Role;
 import io.quorate.raft.core.log.Bytes;
 import io.quorate.raft.core.log.RequestId;
 import io.quorate.raft.core.membership.MembershipChange;
@@ -64,6 +67,8 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
 
     record ChildStopped(String name) implements Command {}
 
+    record LeaderPortClosed(NodeId leader) implements Command {}
+
     enum Tick implements Command {
         INSTANCE
     }
@@ -77,6 +82,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
     private final PendingRequests requests;
     private final Forwarding forwarding;
     private final PeriodicTasks periodicTasks;
+    private final LeaderPortCheck leaderPortCheck;
     private final List<Propose> proposals = new ArrayList<>();
     private final List<Input.Proposal> forwardedProposals = new ArrayList<>();
     private final List<CompletableFuture<Void>> barriers = new ArrayList<>();
@@ -90,6 +96,11 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
         this.forwarding = new Forwarding(driver);
         this.periodicTasks = new PeriodicTasks(
                 driver, forwarding, new AkkaClusterFormation(context.getSystem(), driver.settings()), deadlines);
+        ActorRef<Command> self = context.getSelf();
+        this.leaderPortCheck = new LeaderPortCheck(
+                driver.settings().raft().heartbeat(),
+                context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig("quorate.ping-io")),
+                leader -> self.tell(new LeaderPortClosed(leader)));
         driver.step(new Input.Rejoining());
     }
 
@@ -117,6 +128,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
                 .onMessage(FromSnapshotWriter.class, message -> onSnapshotWriterAnswer(message.answer()))
                 .onMessage(
                         FromSnapshotLoader.class, fromSnapshotLoader -> onSnapshotLoaded(fromSnapshotLoader.answer()))
+                .onMessage(LeaderPortClosed.class, this::onLeaderPortClosed)
                 .onMessage(AvoidAsLeader.class, this::onAvoidAsLeader)
                 .onMessage(ChildStopped.class, stopped -> fail("The " + stopped.name() + " has stopped"))
                 .onSignal(PostStop.class, stop -> onStop())
@@ -184,6 +196,11 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
     }
 
     // ---- other nodes ----
+
+    private Behavior<Command> onLeaderPortClosed(LeaderPortClosed closed) {
+        driver.step(new Input.Unreachable(closed.leader()));
+        return continueUnlessFailed();
+    }
 
     private Behavior<Command> onInbound(Inbound inbound) {
         WireMessage message = inbound.message();
@@ -263,6 +280,9 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
         driver.retryChanges();
         driver.sendSnapshotChunks();
         periodicTasks.onTick();
+        if (driver.state().role() == Role.FOLLOWER) {
+            driver.state().leader().ifPresent(leader -> leaderPortCheck.onTick(leader, driver.router(), now));
+        }
         return continueUnlessFailed();
     }
 

@@ -39,6 +39,31 @@ final class Elections {
     }
 
     /**
+     * Drops the random part of the timeout when the leader seems dead. The voters then campaign in the order of the
+     * configuration, a heartbeat apart. The election timeout itself stays, because the hint may be wrong and the
+     * leader's lease depends on that timeout. The leader's next message restores the random part.
+     */
+    static void onUnreachable(Step step, NodeId node) {
+        MutableState state = step.state;
+        if (state.role != Role.FOLLOWER
+                || !state.leader.equals(Optional.of(node))
+                || state.lastLeaderContactAt.isEmpty()
+                || !step.isVoter()) {
+            return;
+        }
+        long rank = state.configuration().orElseThrow().voters().stream()
+                .filter(voter -> !voter.id().equals(node))
+                .takeWhile(voter -> !step.isSelf(voter))
+                .count();
+        // Another voter may have received the last heartbeat slightly later, and would refuse its vote.
+        long margin = step.raftTimeouts.heartbeat() / 10;
+        state.electionDeadline = state.lastLeaderContactAt.getAsLong()
+                + step.raftTimeouts.election()
+                + margin
+                + rank * step.raftTimeouts.heartbeat();
+    }
+
+    /**
      * Starts an election at once and without a pre-vote, at the leader's request (thesis §3.10). The request is
      * ignored if this node has seen a heartbeat round later than {@code round}: the leader has then cancelled the
      * transfer and may rely on its lease again. The request is also ignored just after a restart, because this node

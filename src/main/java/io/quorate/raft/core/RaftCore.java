@@ -115,6 +115,7 @@ public final class RaftCore {
             onBootstrap(step, bootstrap.configuration());
         } else if (input instanceof Input.Unreachable unreachable) {
             Replication.onUnreachable(step, unreachable.node());
+            Elections.onUnreachable(step, unreachable.node());
         } else if (input instanceof Input.Abstain abstain) {
             Transfers.onAbstain(step, abstain.durationNanos());
         } else {
