@@ -13,11 +13,13 @@ import io.quorate.app.command.RaftCommand;
 import io.quorate.app.command.RestoreCommand;
 import io.quorate.app.command.ServerCommand;
 import io.quorate.app.command.WarmUpCommand;
+import io.quorate.app.process.AkkaManifestLoader;
 import io.quorate.app.process.ConsoleOutput;
 import io.quorate.app.process.ErrorText;
 import io.quorate.app.process.Version;
 import io.quorate.cli.LegacyCommandLine;
 import io.quorate.dns.DnsCache;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,7 +32,16 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         description = "Monitors MySQL replication topologies and fails them over.",
-        subcommands = {
+        footer = {
+            "",
+            "To run a demo: quorate demo --failover",
+            "To monitor your own servers: quorate server --config conf/quorate-sqlite.conf.json"
+        })
+public final class Main implements Runnable {
+
+    private static final Set<String> NODE_COMMANDS = Set.of("server", "http", "kv", "hraftd");
+
+    private static final List<Class<?>> SUBCOMMANDS = List.of(
             ServerCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
@@ -42,16 +53,7 @@ import picocli.CommandLine.Command;
             ImportCommand.class,
             HooksCommand.class,
             WarmUpCommand.class,
-            CommandLine.HelpCommand.class
-        },
-        footer = {
-            "",
-            "To run a demo: quorate demo --failover",
-            "To monitor your own servers: quorate server --config conf/quorate-sqlite.conf.json"
-        })
-public final class Main implements Runnable {
-
-    private static final Set<String> NODE_COMMANDS = Set.of("server", "http", "kv", "hraftd");
+            CommandLine.HelpCommand.class);
 
     @CommandLine.Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before run()
@@ -62,8 +64,11 @@ public final class Main implements Runnable {
     /** Exits with 0 on success, 1 after a reported failure, and 2 for an invalid command line. */
     public static void main(String[] arguments) {
         DnsCache.lowerTtls();
+        AkkaManifestLoader.install();
         List<String> args = List.of(arguments);
         useForkToStartProcesses();
+        // Quorate closes its own connections. The driver's tracking would keep a 16 KiB buffer alive for each of them.
+        System.getProperties().putIfAbsent("com.mysql.cj.disableAbandonedConnectionCleanup", "true");
         if (startsNode(args)) {
             ConsoleOutput.makeNonBlocking();
         }
@@ -91,7 +96,9 @@ public final class Main implements Runnable {
     }
 
     public static int execute(List<String> args) {
-        CommandLine commandLine = commandLine();
+        // Describing the other commands would delay the start of a node.
+        CommandLine commandLine =
+                args.indexOf("server") == 0 ? commandLine(List.of(ServerCommand.class)) : commandLine();
         boolean isLegacyCommandHelp = args.size() == 2
                 && args.get(0).equals("help")
                 && !commandLine.getSubcommands().containsKey(args.get(1));
@@ -109,8 +116,14 @@ public final class Main implements Runnable {
     }
 
     public static CommandLine commandLine() {
+        List<Class<?>> subcommands = new ArrayList<>(SUBCOMMANDS);
+        demoCommand().ifPresent(subcommands::add);
+        return commandLine(subcommands);
+    }
+
+    private static CommandLine commandLine(List<Class<?>> subcommands) {
         CommandLine commandLine = new CommandLine(new Main());
-        demoCommand().ifPresent(commandLine::addSubcommand);
+        subcommands.forEach(commandLine::addSubcommand);
         return commandLine.setCaseInsensitiveEnumValuesAllowed(true).setExecutionExceptionHandler(Main::reportFailure);
     }
 

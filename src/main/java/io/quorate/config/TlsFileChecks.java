@@ -53,7 +53,7 @@ public final class TlsFileChecks {
                 && config.get(ProcessKeys.LISTEN_SOCKET).isEmpty()) {
             checkCertificateAndKey(
                     Severity.ERROR, HttpSecurityKeys.SSL_CERT_FILE, HttpSecurityKeys.SSL_PRIVATE_KEY_FILE);
-            checkFile(Severity.ERROR, HttpSecurityKeys.SSL_CA_FILE, Pem::certificates);
+            checkFile(Severity.ERROR, HttpSecurityKeys.SSL_CA_FILE, TlsFileChecks::readCertificates);
         }
         if (config.get(RaftKeys.RAFT_ENABLED) && config.get(RaftKeys.RAFT_TLS_ENABLED)) {
             checkCertificateAndKey(
@@ -63,7 +63,7 @@ public final class TlsFileChecks {
             checkFile(
                     Severity.ERROR,
                     keyOrFallback(RaftKeys.RAFT_TLS_CA_FILE, HttpSecurityKeys.SSL_CA_FILE),
-                    Pem::certificates);
+                    TlsFileChecks::readCertificates);
         }
     }
 
@@ -76,7 +76,7 @@ public final class TlsFileChecks {
                 TopologyKeys.MYSQL_TOPOLOGY_SSL_CERT_FILE,
                 TopologyKeys.MYSQL_TOPOLOGY_SSL_PRIVATE_KEY_FILE);
         if (!config.get(TopologyKeys.MYSQL_TOPOLOGY_SSL_SKIP_VERIFY)) {
-            checkFile(mysqlSeverity, TopologyKeys.MYSQL_TOPOLOGY_SSL_CA_FILE, Pem::certificates);
+            checkFile(mysqlSeverity, TopologyKeys.MYSQL_TOPOLOGY_SSL_CA_FILE, TlsFileChecks::readCertificates);
         }
         if (config.get(BackendKeys.BACKEND_DB).equals("mysql")
                 && config.get(BackendKeys.MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS)) {
@@ -85,22 +85,27 @@ public final class TlsFileChecks {
                     BackendKeys.MYSQL_ORCHESTRATOR_SSL_CERT_FILE,
                     BackendKeys.MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE);
             if (!config.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_SKIP_VERIFY)) {
-                checkFile(Severity.ERROR, BackendKeys.MYSQL_ORCHESTRATOR_SSL_CA_FILE, Pem::certificates);
+                checkFile(Severity.ERROR, BackendKeys.MYSQL_ORCHESTRATOR_SSL_CA_FILE, TlsFileChecks::readCertificates);
             }
         }
         if (!config.get(PublishingKeys.CONSUL_ADDRESS).isEmpty() && !config.get(PublishingKeys.CONSUL_SKIP_VERIFY)) {
-            checkFile(Severity.ERROR, PublishingKeys.CONSUL_CA_FILE, Pem::certificates);
+            checkFile(Severity.ERROR, PublishingKeys.CONSUL_CA_FILE, TlsFileChecks::readCertificates);
         }
         if (!config.get(OidcKeys.ISSUER).isEmpty()) {
-            checkFile(Severity.ERROR, OidcKeys.CA_FILE, Pem::certificates);
+            checkFile(Severity.ERROR, OidcKeys.CA_FILE, TlsFileChecks::readCertificates);
         }
         if (!config.get(PublishingKeys.ETCD_ADDRESS).isEmpty()) {
             checkCertificateAndKey(
                     Severity.ERROR,
                     PublishingKeys.ETCD_CERT_FILE,
                     keyOrFallback(PublishingKeys.ETCD_KEY_FILE, PublishingKeys.ETCD_CERT_FILE));
-            checkFile(Severity.ERROR, PublishingKeys.ETCD_CA_FILE, Pem::certificates);
+            checkFile(Severity.ERROR, PublishingKeys.ETCD_CA_FILE, TlsFileChecks::readCertificates);
         }
+    }
+
+    /** A method reference to {@code Pem} would load Bouncy Castle at every start, even without a file to check. */
+    private static void readCertificates(Path file) {
+        Pem.certificates(file);
     }
 
     private Key<String> keyOrFallback(Key<String> key, Key<String> fallback) {

@@ -26,7 +26,7 @@ import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 
 /**
- * Starts a one-node Raft cluster on an empty database and free ports, sends it typical requests, and exits.
+ * Starts a two-node Raft cluster on empty databases and free ports, sends it typical requests, and exits.
  * {@code bin/quorate} runs this command once after a build, to create a class data sharing (CDS) archive of the classes
  * that start-up and failover need.
  */
@@ -40,17 +40,24 @@ public final class WarmUpCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         List<Node> runningNodes = new CopyOnWriteArrayList<>();
         TemporaryFolder folder = TemporaryFolder.create("quorate-warm-up", () -> runningNodes.forEach(Node::close));
-        try (Node node = Node.start(configuration(folder.path()))) {
-            runningNodes.add(node);
-            InetSocketAddress address = node.awaitAddress();
+        List<String> raftNodes = freeAddresses();
+        try {
+            for (String raftAddress : raftNodes) {
+                Path home = Files.createTempDirectory(folder.path(), "node");
+                runningNodes.add(Node.start(configuration(home, raftAddress, raftNodes)));
+            }
             HttpClient client = HttpClient.newHttpClient();
             long deadline = System.nanoTime() + ELECTION_TIMEOUT.toNanos();
-            while (get(client, address, "/api/leader-check") != 200 && System.nanoTime() < deadline) {
+            InetSocketAddress leader = runningNodes.get(0).awaitAddress();
+            for (int i = 0; get(client, leader, "/api/leader-check") != 200 && System.nanoTime() < deadline; i++) {
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+                leader = runningNodes.get(i % runningNodes.size()).awaitAddress();
             }
-            for (String path : List.of("/api/health", "/api/clusters-info", "/")) {
-                get(client, address, path);
+            for (String path : List.of("/api/enable-global-recoveries", "/api/health", "/api/clusters-info", "/")) {
+                get(client, leader, path);
             }
+        } finally {
+            runningNodes.parallelStream().forEach(Node::close);
         }
         try {
             FailoverWarmUp.run(1, Duration.ZERO, () -> false);
@@ -67,23 +74,25 @@ public final class WarmUpCommand implements Callable<Integer> {
                 .statusCode();
     }
 
-    private static Configuration configuration(Path folder) throws IOException {
+    private static Configuration configuration(Path folder, String raftAddress, List<String> raftNodes)
+            throws IOException {
         Path file = folder.resolve("quorate.conf.json");
-        String raftAddress = "127.0.0.1:" + freePort();
-        Files.writeString(
-                file, """
+
+        Files.writeString(file, """
                 {"BackendDB": "sqlite", "SQLite3DataFile": "%s", "ListenAddress": "127.0.0.1:0",
                  "MySQLTopologyUser": "nobody",
                  "RaftEnabled": true, "RaftDataDir": "%s", "RaftBind": "%s", "RaftNodes": ["%s"]}
-                """.formatted(folder.resolve("quorate.db"), folder.resolve("raft"), raftAddress, raftAddress));
+                """.formatted(
+                folder.resolve("quorate.db"), folder.resolve("raft"), raftAddress, String.join("\", \"", raftNodes)));
         LoadResult result = new ConfigurationLoader(ConfigEnvironment.ofProcess()).load(file);
         return result.configuration()
                 .orElseThrow(() -> new IllegalStateException(result.errors().toString()));
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
+    private static List<String> freeAddresses() throws IOException {
+        try (ServerSocket first = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                ServerSocket second = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return List.of("127.0.0.1:" + first.getLocalPort(), "127.0.0.1:" + second.getLocalPort());
         }
     }
 }

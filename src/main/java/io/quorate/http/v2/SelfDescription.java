@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /** The endpoints that describe the API: the OpenAPI document and the index. Both also list themselves. */
 public final class SelfDescription {
@@ -16,6 +16,7 @@ public final class SelfDescription {
     private final List<Endpoint> otherEndpoints;
     private final String prefix;
     private final String version;
+    private final Map<String, Reply> replies = new ConcurrentHashMap<>();
 
     public SelfDescription(List<Endpoint> otherEndpoints, HttpSettings settings, String version) {
         this.otherEndpoints = List.copyOf(otherEndpoints);
@@ -24,14 +25,14 @@ public final class SelfDescription {
     }
 
     public List<Endpoint> endpoints() {
-        Map<String, Reply> replies = new ConcurrentHashMap<>();
-        List<Endpoint> descriptionEndpoints = List.of(
-                untypedEndpoint("openapi.json", "This API as an OpenAPI 3.1 document", replies),
-                untypedEndpoint("", "An index of the resources, with links", replies));
         List<Endpoint> allEndpoints = new ArrayList<>(otherEndpoints);
+        List<Endpoint> descriptionEndpoints = List.of(
+                untypedEndpoint(
+                        "openapi.json",
+                        "This API as an OpenAPI 3.1 document",
+                        () -> Reply.of(new OpenApi(prefix, version).document(allEndpoints))),
+                untypedEndpoint("", "An index of the resources, with links", () -> Reply.of(index(allEndpoints))));
         allEndpoints.addAll(descriptionEndpoints);
-        replies.put("openapi.json", Reply.of(new OpenApi(prefix, version).document(allEndpoints)));
-        replies.put("", Reply.of(index(allEndpoints)));
         return descriptionEndpoints;
     }
 
@@ -39,11 +40,12 @@ public final class SelfDescription {
      * Declares an endpoint whose reply is looked up at request time. The reply describes this endpoint too, so it can
      * be built only after the endpoint exists.
      */
-    private static Endpoint untypedEndpoint(String path, String summary, Map<String, Reply> replies) {
+    /** The reply is built at the first request, to keep the start short. */
+    private Endpoint untypedEndpoint(String path, String summary, Supplier<Reply> reply) {
         return Endpoint.get(path, summary)
                 .returns(new Success(200, BodyFormat.UNTYPED, Object.class))
                 .servedLocally()
-                .handledBy(call -> Objects.requireNonNull(replies.get(path)));
+                .handledBy(call -> replies.computeIfAbsent(path, unused -> reply.get()));
     }
 
     /** Links to all GET endpoints that have no path parameters. */
