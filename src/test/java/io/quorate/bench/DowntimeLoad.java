@@ -39,8 +39,28 @@ final class DowntimeLoad {
         }
     }
 
+    /** The median time of 200 requests from a single client. */
+    static double medianMicros(ClusterNode node, InstanceKey server) throws IOException {
+        double[] micros = new double[200];
+        try (PlainHttp http = node.connect()) {
+            for (int i = 0; i < micros.length; i++) {
+                long startNanos = System.nanoTime();
+                PlainHttp.Response response = http.get(path(server));
+                micros[i] = (System.nanoTime() - startNanos) / 1e3;
+                if (!response.isOk()) {
+                    throw new IOException("begin-downtime failed with the response " + response);
+                }
+            }
+        }
+        return new Series(micros).median();
+    }
+
+    private static String path(InstanceKey server) {
+        return "/api/begin-downtime/" + server.host() + "/" + server.port() + "/bench/test/10m";
+    }
+
     private static int sendUntil(ClusterNode node, InstanceKey server, long deadlineNanos) throws IOException {
-        String path = "/api/begin-downtime/" + server.host() + "/" + server.port() + "/bench/test/10m";
+        String path = path(server);
         try (PlainHttp http = node.connect()) {
             int count = 0;
             while (System.nanoTime() - deadlineNanos < 0) {

@@ -35,7 +35,7 @@ public final class FailoverBench implements Callable<Integer> {
     ServerDistribution distribution = ServerDistribution.MYSQL_8_0;
 
     @Option(names = "--against", description = "Folder of another installation to compare with.")
-    List<Path> otherInstallations = new ArrayList<>();
+    List<String> otherInstallations = new ArrayList<>();
 
     @Option(
             names = "--nodes",
@@ -73,12 +73,7 @@ public final class FailoverBench implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, SQLException, TimeoutException, InterruptedException, ExecutionException {
-        List<Path> installations = new ArrayList<>(otherInstallations);
-        installations.add(0, Path.of(System.getProperty("quorate.home", ".")));
-        installations.replaceAll(installation -> installation.toAbsolutePath().normalize());
-        for (Path installation : installations) {
-            createCdsArchive(installation);
-        }
+        List<Path> installations = Installations.prepare(otherInstallations);
         Report.begin("Freshly started nodes, " + distribution + ", primary and 3 replicas, "
                 + (isLossless ? "lossless durability" : "default settings"));
         try (Sandbox sandbox = Sandbox.open(message -> {});
@@ -100,17 +95,6 @@ public final class FailoverBench implements Callable<Integer> {
                     new Series(values.stream().mapToDouble(Double::doubleValue).toArray()).summary("%.0f")));
         }
         return 0;
-    }
-
-    /** The launcher creates the archive on its first run. */
-    private static void createCdsArchive(Path installation) throws IOException, InterruptedException {
-        if (new ProcessBuilder(installation.resolve("bin/quorate").toString(), "--version")
-                        .inheritIO()
-                        .start()
-                        .waitFor()
-                != 0) {
-            throw new IOException("bin/quorate --version failed in " + installation);
-        }
     }
 
     private void measureFailovers(FailingCluster cluster, Path installation, int nodeCount, boolean includesHungPrimary)
@@ -148,6 +132,10 @@ public final class FailoverBench implements Callable<Integer> {
         }
         try (FreshNodes nodes = new FreshNodes(installation, 3, cluster.primary(), isLossless)) {
             awaitSteadyState(nodes, cluster);
+            recordResult(
+                    "3-node begin-downtime, one client, microseconds",
+                    installation,
+                    DowntimeLoad.medianMicros(nodes.leader(), cluster.primary()));
             double cpuMillis = -nodes.cpuMillis();
             double cpuMillisWithJit = -nodes.cpuMillisWithJit();
             double writes = DowntimeLoad.run(nodes.leader(), cluster.keys(), Duration.ofSeconds(writeSeconds));

@@ -40,6 +40,8 @@ import java.util.stream.Stream;
  *   <li>{@code jdk}: the nodes' JDK, by default the JDK that runs the benchmark
  *   <li>{@code flags}: JVM flags; if set, the nodes run from the benchmark's class path instead of {@code bin/quorate}
  *   <li>{@code log}: a file for the leader's output
+ *   <li>{@code against}: the folder of another build, which is measured after this one
+ *   <li>{@code restart} (false): restart the nodes after the discovery, so that the launcher knows the size of the fleet
  * </ul>
  */
 public final class FleetBench {
@@ -59,7 +61,11 @@ public final class FleetBench {
             "flags",
             "",
             "log",
-            "");
+            "",
+            "against",
+            "",
+            "restart",
+            "false");
 
     private final Map<String, String> options = new TreeMap<>(DEFAULTS);
 
@@ -74,7 +80,10 @@ public final class FleetBench {
     }
 
     public static void main(String[] args) throws IOException, SQLException, TimeoutException {
-        new FleetBench(args).run();
+        FleetBench bench = new FleetBench(args);
+        for (Path installation : Installations.prepare(List.of(bench.stringOption("against")))) {
+            bench.run(installation);
+        }
         System.exit(0);
     }
 
@@ -86,15 +95,15 @@ public final class FleetBench {
         return Integer.parseInt(stringOption(name));
     }
 
-    private void run() throws IOException, SQLException, TimeoutException {
-        Report.begin("Fleet: " + options);
+    private void run(Path installation) throws IOException, SQLException, TimeoutException {
+        Report.begin("Fleet, " + installation + ": " + options);
         try (Sandbox sandbox = Sandbox.open(message -> {});
                 SandboxTopology realCluster = sandbox.topology(ServerDistribution.MYSQL_8_0)
                         .replicas(3)
                         .start();
                 SimulatedFleet fleet = new SimulatedFleet(intOption("servers") / SimulatedFleet.CLUSTER_SIZE);
-                QuorateCluster nodeProcesses =
-                        QuorateCluster.of(new LoopbackNetwork(intOption("nodes")), nodeOptions(fleet, realCluster))) {
+                QuorateCluster nodeProcesses = QuorateCluster.of(
+                        new LoopbackNetwork(intOption("nodes")), nodeOptions(installation, fleet, realCluster))) {
             realCluster
                     .primary()
                     .execute(
@@ -116,6 +125,17 @@ public final class FleetBench {
                         secondsSince(startNanos),
                         leader.number(),
                         leader.process().pid());
+                if (Boolean.parseBoolean(stringOption("restart"))) {
+                    nodeProcesses.nodes().forEach(ClusterNode::kill);
+                    fleet.resetCounters();
+                    startNanos = System.nanoTime();
+                    nodeProcesses.nodes().forEach(ClusterNode::start);
+                    leader = nodeProcesses.leader();
+                    await(nodeProcesses, "probes", () -> fleet.probedServerCount() == serverCount);
+                    Report.line(
+                            "all servers probed %.1f s after a restart; pid %d",
+                            secondsSince(startNanos), leader.process().pid());
+                }
                 Waiting.pause(Duration.ofSeconds(intOption("warmup")));
                 measure("steady state", fleet, nodeProcesses, intOption("seconds"));
                 measureFindings(leader);
@@ -142,11 +162,11 @@ public final class FleetBench {
         }
     }
 
-    private NodeOptions nodeOptions(SimulatedFleet fleet, SandboxTopology realCluster) {
+    private NodeOptions nodeOptions(Path installation, SimulatedFleet fleet, SandboxTopology realCluster) {
         String seeds = Stream.concat(Stream.of(realCluster.primary().key()), fleet.primaries(cluster -> true).stream())
                 .map(InstanceKey::toString)
                 .collect(Collectors.joining("\", \"", "[\"", "\"]"));
-        NodeOptions commonOptions = new NodeOptions(nodeCommand(), Map.of())
+        NodeOptions commonOptions = new NodeOptions(nodeCommand(installation), Map.of())
                 .with("MySQLTopologyUser", "\"quorate\"")
                 .with("MySQLTopologyPassword", "\"quorate\"")
                 .with("MySQLHostnameResolveMethod", "\"none\"")
@@ -157,8 +177,7 @@ public final class FleetBench {
                 : commonOptions.with("ProbeAssignment", "\"shared\"").with("FailureAgreement", "\"quorum\"");
     }
 
-    private List<String> nodeCommand() {
-        Path home = Path.of(System.getProperty("quorate.home", ".")).toAbsolutePath();
+    private List<String> nodeCommand(Path home) {
         if (stringOption("flags").isBlank()) {
             return List.of(
                     "env",

@@ -61,7 +61,8 @@ public final class HttpBench {
                 SandboxTopology servers = sandbox.topology(ServerDistribution.MYSQL_8_0)
                         .replicas(REPLICAS)
                         .start();
-                NodeProcess node = NodeProcess.start(List.of(servers.primary().key()))) {
+                NodeProcess node = NodeProcess.start(
+                        Installations.own(), List.of(servers.primary().key()))) {
             InstanceKey primary = servers.primary().key();
             List<String> paths = List.of(
                     "/api/clusters-info",

@@ -3,19 +3,22 @@ package io.quorate.bench;
 import io.quorate.cluster.ClusterNode;
 import io.quorate.cluster.LoopbackNetwork;
 import io.quorate.cluster.Network;
+import io.quorate.cluster.NodeOptions;
 import io.quorate.cluster.PlainHttp;
 import io.quorate.cluster.QuorateCluster;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Measures how long three nodes with default timeouts have no leader. After SIGKILL of the leader, the time runs until
  * another node answers {@code leader-check} with 200. After a planned transfer, it runs until the new leader
  * acknowledges a write.
  *
- * <p>Arguments: number of runs of each scenario (default 20).
+ * <p>Arguments: number of runs of each scenario (default 20), and the folders of other builds to measure.
  */
 public final class LeaderChangeBench {
 
@@ -26,10 +29,16 @@ public final class LeaderChangeBench {
 
     public static void main(String[] args) throws IOException {
         int runs = args.length > 0 ? Integer.parseInt(args[0]) : 20;
-        Report.begin("Leader change, 3 nodes on loopback, default timeouts");
+        for (Path installation : Installations.prepare(Stream.of(args).skip(1).toList())) {
+            measure(installation, runs);
+        }
+    }
+
+    private static void measure(Path installation, int runs) throws IOException {
+        Report.begin("Leader change, 3 nodes on loopback, default timeouts, " + installation);
         try (Network network = new LoopbackNetwork(3);
-                QuorateCluster raftCluster =
-                        QuorateCluster.of(network, KeyValueBench.nodeOptions()).start()) {
+                QuorateCluster raftCluster = QuorateCluster.of(network, NodeOptions.fromInstallation(installation))
+                        .start()) {
             List<Double> transferMillis = new ArrayList<>();
             for (int i = 0; i <= runs; i++) {
                 double millis = timeLeadershipTransfer(raftCluster);

@@ -2,7 +2,6 @@ package io.quorate.bench;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.sandbox.FreePort;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,7 +26,7 @@ final class NodeProcess implements AutoCloseable {
     private final Process process;
     private final double millisToHealthy;
 
-    private NodeProcess(List<InstanceKey> seeds) throws IOException {
+    private NodeProcess(Path installation, List<InstanceKey> seeds) throws IOException {
         this.folder = Files.createTempDirectory("quorate-bench");
         this.port = FreePort.allocate();
         Path configuration = folder.resolve("quorate.conf.json");
@@ -38,7 +37,8 @@ final class NodeProcess implements AutoCloseable {
                  "MySQLHostnameResolveMethod": "none", "DiscoverySeeds": [%s]}
                 """.formatted(folder.resolve("quorate.db"), port, hosts));
         long startNanos = System.nanoTime();
-        this.process = new ProcessBuilder(launcherPath(), "server", "--config", configuration.toString())
+        this.process = new ProcessBuilder(
+                        installation.resolve("bin/quorate").toString(), "server", "--config", configuration.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("log").toFile())
                 .start();
@@ -47,12 +47,8 @@ final class NodeProcess implements AutoCloseable {
     }
 
     /** Starts a node and waits until its health check passes. */
-    static NodeProcess start(List<InstanceKey> seeds) throws IOException {
-        return new NodeProcess(seeds);
-    }
-
-    private static String launcherPath() {
-        return System.getProperty("quorate.home", ".") + File.separator + "bin" + File.separator + "quorate";
+    static NodeProcess start(Path installation, List<InstanceKey> seeds) throws IOException {
+        return new NodeProcess(installation, seeds);
     }
 
     private void awaitHealthy() throws IOException {

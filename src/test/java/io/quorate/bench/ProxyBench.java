@@ -237,9 +237,7 @@ public final class ProxyBench {
                 () -> node.readModel().state().recoveries().recoveries().stream()
                         .noneMatch(RecoveryRecord::isRunning));
         failedPrimary.start();
-        Waiting.until(
-                "the old primary replicates",
-                () -> FailingCluster.tryRejoin(failedPrimary, primary));
+        Waiting.until("the old primary replicates", () -> FailingCluster.tryRejoin(failedPrimary, primary));
         node.operator().command("ack-all-recoveries?comment=bench");
         node.operator().command("discover/" + failedPrimary.key().host() + "/" + failedPrimary.port());
         Waiting.until(

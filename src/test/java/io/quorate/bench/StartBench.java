@@ -1,15 +1,19 @@
 package io.quorate.bench;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Measures the time from launching {@code bin/quorate server} on an empty SQLite database to the first successful
  * health check, and the idle node's memory 30 seconds later.
  *
- * <p>Arguments: number of starts (default 10).
+ * <p>Arguments: number of starts (default 10), and the folders of other builds, which take turns with this one.
  */
 public final class StartBench {
 
@@ -20,24 +24,27 @@ public final class StartBench {
     public static void main(String[] args) throws IOException {
         int runs = args.length > 0 ? Integer.parseInt(args[0]) : 10;
         Report.begin("Start of bin/quorate server, empty SQLite database");
-        try (NodeProcess firstNode = NodeProcess.start(List.of())) {
-            Report.line(
-                    "first start, which may build the jar and the CDS archive: %.0f ms", firstNode.millisToHealthy());
-        }
-        List<Double> times = new ArrayList<>();
-        List<Double> memory = new ArrayList<>();
+        List<Path> installations = Installations.prepare(Stream.of(args).skip(1).toList());
+        Map<String, List<Double>> results = new TreeMap<>();
         for (int i = 1; i <= runs; i++) {
-            try (NodeProcess node = NodeProcess.start(List.of())) {
-                times.add(node.millisToHealthy());
-                memory.add(node.residentMegabytes());
-                Report.line("run %2d  %6.0f ms  %6.0f MB", i, node.millisToHealthy(), node.residentMegabytes());
+            for (Path installation : installations) {
+                try (NodeProcess node = NodeProcess.start(installation, List.of())) {
+                    Map.of(
+                                    "ms until healthy",
+                                    node.millisToHealthy(),
+                                    "ms of CPU until healthy",
+                                    (double) node.cpuTime().toMillis(),
+                                    "MB resident when healthy",
+                                    node.residentMegabytes())
+                            .forEach((name, value) -> results.computeIfAbsent(
+                                            name + ", " + installation, key -> new ArrayList<>())
+                                    .add(value));
+                }
             }
         }
-        Report.line(
-                "time to the first successful health check: %s ms",
-                series(times).summary("%.0f"));
-        Report.line("resident memory at that time: %s MB", series(memory).summary("%.0f"));
-        try (NodeProcess node = NodeProcess.start(List.of())) {
+        results.forEach(
+                (name, values) -> Report.line("%s: %s", name, series(values).summary("%.0f")));
+        try (NodeProcess node = NodeProcess.start(Installations.own(), List.of())) {
             Waiting.pause(IDLE_PERIOD);
             Report.line("resident memory after %d s idle: %.0f MB", IDLE_PERIOD.toSeconds(), node.residentMegabytes());
         }
