@@ -27,7 +27,7 @@ final class DemoNode implements AutoCloseable {
     /**
      * The heap of each node. It is enough for four MySQL servers, and small so that three nodes fit on a small machine.
      */
-    private static final String HEAP = "-Xmx96m";
+    private static final String HEAP = "-Xmx128m";
 
     /** The number of log lines shown when a node fails to start. */
     private static final int LOG_TAIL_LINES = 10;

@@ -10,6 +10,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,6 +55,42 @@ class LauncherTest {
                 .isEqualTo(Optional.ofNullable(expectedTierLevel).map(TIER_OPTION::concat));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "0::/, cpu.max, 150000 100000, -XX:TieredStopAtLevel=1",
+        "0::/a/b, a/cpu.max, 200000 100000, -XX:TieredStopAtLevel=1",
+        "0::/, cpu.max, 250000 100000,",
+        "0::/, cpu.max, max 100000,",
+        "3:cpu:/docker/1, cpu/cpu.cfs_quota_us, 50000, -XX:TieredStopAtLevel=1",
+        "3:cpu:/, cpu/cpu.cfs_quota_us, -1,",
+        "0::/a, a/memory.max, 1073741824, -XX:MaxRAMPercentage=50",
+        "0::/, memory.max, 3221225472, -XX:MaxRAMPercentage=33",
+        "0::/, memory.max, max,",
+        "4:memory:/docker/1, memory/memory.limit_in_bytes, 536870912, -XX:MaxRAMPercentage=50",
+        "4:memory:/, memory/memory.limit_in_bytes, 9223372036854771712,"
+    })
+    void followsTheLimitsOfAControlGroupOnALargeHost(String group, String file, String limit, String expectedOption)
+            throws IOException {
+        install(/* isPackagedInstall= */ true, "echo 64");
+        write("proc/meminfo", "MemTotal:       65000000 kB\n");
+        write("proc/self/cgroup", group + "\n");
+        write("sys/fs/cgroup/cpu/cpu.cfs_period_us", "100000\n");
+        write("sys/fs/cgroup/" + file, limit + "\n");
+
+        assertThat(launch("server", ""))
+                .endsWith("server")
+                .filteredOn(option -> option.startsWith(TIER_OPTION) || option.startsWith("-XX:MaxRAM"))
+                .isEqualTo(Stream.ofNullable(expectedOption).toList());
+    }
+
+    @Test
+    void turnsTheOptimisingCompilerOnOnceTheNodeHasNotedALargeFleet() throws IOException {
+        install(/* isPackagedInstall= */ true, "echo 2");
+        Files.createFile(launchAndGetFile("-Dquorate.largeFleetMarker="));
+
+        assertThat(launch("server", "")).endsWith("server").noneMatch(option -> option.startsWith(TIER_OPTION));
+    }
+
     /** The JVM would load a stale CDS archive, silently reject it, and never release the memory that it used. */
     @ParameterizedTest
     @CsvSource({"true, lib", "false, target"})
@@ -75,16 +112,22 @@ class LauncherTest {
     }
 
     private Path launchAndGetArchive() throws IOException {
+        return launchAndGetFile(ARCHIVE_OPTION);
+    }
+
+    private Path launchAndGetFile(String option) throws IOException {
         return launch("server", "").stream()
-                .filter(argument -> argument.startsWith(ARCHIVE_OPTION))
-                .map(argument -> Path.of(argument.substring(ARCHIVE_OPTION.length())))
+                .filter(argument -> argument.startsWith(option))
+                .map(argument -> Path.of(argument.substring(option.length())))
                 .findFirst()
                 .orElseThrow();
     }
 
     private void install(boolean isPackagedInstall, String nprocScript) throws IOException {
-        for (String script : List.of("bin/quorate", "bin/lib/java.sh", "bin/lib/layout.sh", "bin/lib/build.sh")) {
-            write(script, Files.readString(Path.of(script)));
+        for (String script : List.of(
+                "bin/quorate", "bin/lib/java.sh", "bin/lib/layout.sh", "bin/lib/build.sh", "bin/lib/sizing.sh")) {
+            // The limits of the machine that runs the test must not count.
+            write(script, Files.readString(Path.of(script)).replace("read_limits /", "read_limits \"$home\""));
         }
         write(isPackagedInstall ? "lib/build-id" : "target/lib/library.jar", "test\n");
         write(isPackagedInstall ? "lib/quorate.jar" : "target/quorate.jar", "");

@@ -171,6 +171,8 @@ public final class MonitoringComponents {
         healthChecks.addAll(MonitoringHealthChecks.ofProbes(
                 task -> pingExecutor.execute(() -> supervisors.runAfterQueuedObservations(task)), peerWiring));
         healthChecks.add(MonitoringHealthChecks.ofClocks(peerWiring.peers()::report));
+        healthChecks.addAll(
+                ResourceChecks.ofThisProcess(() -> log.state().fleet().known().size()));
         LiveReadiness readiness = startReadiness(recoveryServices, hooks);
         if (isObserveOnly()) {
             LOG.warn("ObserveOnly is set: this node changes no server, runs no hook and publishes no key");

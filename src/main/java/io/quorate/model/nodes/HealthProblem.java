@@ -37,7 +37,9 @@ public record HealthProblem(Code code, String message) {
         PROBES_LATE(Impact.NONE),
         /** Standard output or standard error accepts no data, so log lines are delayed or dropped. */
         LOG_OUTPUT_BLOCKED(Impact.NONE),
-        CLOCK_SKEW(Impact.NONE);
+        CLOCK_SKEW(Impact.NONE),
+        MEMORY_LOW(Impact.NONE),
+        FILE_LIMIT_LOW(Impact.NONE);
 
         private final Impact impact;
 

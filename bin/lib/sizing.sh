@@ -1,0 +1,57 @@
+# shellcheck shell=bash
+# Sourced by bin/quorate: chooses the JVM's heap and compiler from the limits of the host, container or systemd unit.
+
+# Sets cores and memory_mb to the lowest limits that apply to this process; 0 if unknown.
+#   read_limits ROOT   ROOT is the folder that holds proc and sys
+read_limits() {
+  local root=$1 controllers group folder quota period bytes kilobytes
+  cores=$(env -u OMP_NUM_THREADS -u OMP_THREAD_LIMIT nproc 2>/dev/null) || cores=0
+  { read -r _ kilobytes _ <"$root/proc/meminfo"; } 2>/dev/null || kilobytes=0
+  memory_mb=$((kilobytes / 1024))
+  [ -r "$root/proc/self/cgroup" ] || return 0
+  while IFS=: read -r _ controllers group; do
+    # A parent's limit applies too. In a container, only the top folder may exist.
+    while :; do
+      folder=$root/sys/fs/cgroup/$controllers$group quota='' period='' bytes=''
+      {
+        read -r quota period <"$folder/cpu.max" ||
+          { read -r quota <"$folder/cpu.cfs_quota_us" && read -r period <"$folder/cpu.cfs_period_us"; } || true
+        read -r bytes <"$folder/memory.max" || read -r bytes <"$folder/memory.limit_in_bytes" || true
+      } 2>/dev/null
+      [[ ! "$quota $period" =~ ^[0-9]+\ [1-9][0-9]*$ ]] || lower_limit cores $(((quota + period - 1) / period))
+      [[ ! $bytes =~ ^[0-9]{1,18}$ ]] || lower_limit memory_mb $((bytes >> 20))
+      [[ $group == */* ]] || break
+      group=${group%/*}
+    done
+  done <"$root/proc/self/cgroup"
+}
+
+lower_limit() {
+  if [ "${!1}" -eq 0 ] || [ "$2" -lt "${!1}" ]; then printf -v "$1" %s "$2"; fi
+}
+
+# Adds to options. docs/sizing.md explains the choices.
+#   add_sizing_options COMMAND MARKER   MARKER is a file that the node keeps while its fleet is large
+add_sizing_options() {
+  # The young generation starts at 24 MB and grows with the old one. Its survivor spaces are large, because they must
+  # hold the last probe result of every server.
+  options+=(-Xms48m -XX:NewSize=24m -XX:NewRatio=2 -XX:SurvivorRatio=3 -XX:TargetSurvivorRatio=90
+    -XX:MinHeapFreeRatio=40 -XX:MaxHeapFreeRatio=50 -Xss512k -XX:ReservedCodeCacheSize=128m)
+  if ((memory_mb > 0 && memory_mb < 4096)); then
+    options+=("-XX:MaxRAMPercentage=$((memory_mb > 2048 ? 102400 / memory_mb : 50))")
+  fi
+  case $cores:$1:${QUORATE_JAVA_OPTS:-} in
+    *:kv:* | *:hraftd:* | *TieredStopAtLevel=4*) ;;
+    [12]:*)
+      options+=("-Dquorate.largeFleetMarker=$2")
+      if [ -e "$2" ]; then
+        # With less inlining, the optimising compiler needs a fraction of its usual time and memory.
+        options+=(-XX:FreqInlineSize=40 -XX:MaxInlineLevel=4 -XX:InlineSmallCode=600 -XX:LoopUnrollLimit=0)
+      else
+        # Failovers and writes are rare, so a method is compiled after 20 calls instead of 200.
+        options+=(-XX:TieredStopAtLevel=1 -XX:Tier3InvocationThreshold=20 -XX:Tier3MinInvocationThreshold=10
+          -XX:Tier3CompileThreshold=200 -XX:Tier0InvokeNotifyFreqLog=3)
+      fi
+      ;;
+  esac
+}
