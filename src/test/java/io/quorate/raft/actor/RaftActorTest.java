@@ -111,6 +111,7 @@ class RaftActorTest {
                 new RaftActor.TransferLeadership(Optional.empty(), new CompletableFuture<>()),
                 new RaftActor.TakeSnapshot(new CompletableFuture<>()),
                 new RaftActor.AvoidAsLeader(Set.of(new NodeId(OTHER))),
+                new RaftActor.LeaderPortClosed(new NodeId(OTHER)),
                 new RaftActor.Inbound(
                         wireMessage(hello(/* wantsAnswer= */ true, /* isClusterMember= */ false, List.of(), Map.of()))),
                 new RaftActor.FromLogWriter(new LogWriter.Written(0)),
