@@ -138,7 +138,10 @@ public final class FleetBench {
                 }
                 Waiting.pause(Duration.ofSeconds(intOption("warmup")));
                 measure("steady state", fleet, nodeProcesses, intOption("seconds"));
-                measureFindings(leader);
+                if (installation.equals(Installations.own())) {
+                    // Earlier releases have no findings.
+                    measureFindings(leader);
+                }
                 if (intOption("mass") > 0) {
                     failSimulatedPrimaries(fleet, nodeProcesses);
                 } else {
