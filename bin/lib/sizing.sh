@@ -37,6 +37,8 @@ add_sizing_options() {
   # hold the last probe result of every server.
   options+=(-Xms48m -XX:NewSize=24m -XX:NewRatio=2 -XX:SurvivorRatio=3 -XX:TargetSurvivorRatio=90
     -XX:MinHeapFreeRatio=40 -XX:MaxHeapFreeRatio=50 -Xss512k -XX:ReservedCodeCacheSize=128m)
+  # The JVM would not start if the operator's maximum were below the minimum.
+  [[ ${QUORATE_JAVA_OPTS:-} != *MaxHeapFreeRatio* ]] || options+=(-XX:MinHeapFreeRatio=10)
   if ((memory_mb > 0 && memory_mb < 4096)); then
     options+=("-XX:MaxRAMPercentage=$((memory_mb > 2048 ? 102400 / memory_mb : 50))")
   fi
