@@ -19,7 +19,6 @@ import io.quorate.app.process.ErrorText;
 import io.quorate.app.process.Version;
 import io.quorate.cli.LegacyCommandLine;
 import io.quorate.dns.DnsCache;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,16 +31,7 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         description = "Monitors MySQL replication topologies and fails them over.",
-        footer = {
-            "",
-            "To run a demo: quorate demo --failover",
-            "To monitor your own servers: quorate server --config conf/quorate-sqlite.conf.json"
-        })
-public final class Main implements Runnable {
-
-    private static final Set<String> NODE_COMMANDS = Set.of("server", "http", "kv", "hraftd");
-
-    private static final List<Class<?>> SUBCOMMANDS = List.of(
+        subcommands = {
             ServerCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
@@ -53,7 +43,16 @@ public final class Main implements Runnable {
             ImportCommand.class,
             HooksCommand.class,
             WarmUpCommand.class,
-            CommandLine.HelpCommand.class);
+            CommandLine.HelpCommand.class
+        },
+        footer = {
+            "",
+            "To run a demo: quorate demo --failover",
+            "To monitor your own servers: quorate server --config conf/quorate-sqlite.conf.json"
+        })
+public final class Main implements Runnable {
+
+    private static final Set<String> NODE_COMMANDS = Set.of("server", "http", "kv", "hraftd");
 
     @CommandLine.Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before run()
@@ -96,9 +95,7 @@ public final class Main implements Runnable {
     }
 
     public static int execute(List<String> args) {
-        // Describing the other commands would delay the start of a node.
-        CommandLine commandLine =
-                args.indexOf("server") == 0 ? commandLine(List.of(ServerCommand.class)) : commandLine();
+        CommandLine commandLine = args.indexOf("server") == 0 ? serverCommandLine() : commandLine();
         boolean isLegacyCommandHelp = args.size() == 2
                 && args.get(0).equals("help")
                 && !commandLine.getSubcommands().containsKey(args.get(1));
@@ -116,14 +113,18 @@ public final class Main implements Runnable {
     }
 
     public static CommandLine commandLine() {
-        List<Class<?>> subcommands = new ArrayList<>(SUBCOMMANDS);
-        demoCommand().ifPresent(subcommands::add);
-        return commandLine(subcommands);
+        CommandLine commandLine = new CommandLine(new Main());
+        demoCommand().ifPresent(commandLine::addSubcommand);
+        return configure(commandLine);
     }
 
-    private static CommandLine commandLine(List<Class<?>> subcommands) {
-        CommandLine commandLine = new CommandLine(new Main());
-        subcommands.forEach(commandLine::addSubcommand);
+    /** Leaves out the other commands, because describing them would delay the start of a node. */
+    private static CommandLine serverCommandLine() {
+        return configure(new CommandLine(CommandLine.Model.CommandSpec.create().name("quorate"))
+                .addSubcommand(ServerCommand.class));
+    }
+
+    private static CommandLine configure(CommandLine commandLine) {
         return commandLine.setCaseInsensitiveEnumValuesAllowed(true).setExecutionExceptionHandler(Main::reportFailure);
     }
 
