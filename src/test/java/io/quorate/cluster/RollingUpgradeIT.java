@@ -113,14 +113,13 @@ class RollingUpgradeIT {
             writes.takeSnapshot(cluster.node(2));
             cluster.node(2).terminate();
             startPreviousRelease(cluster.node(2));
-            if (isUpgradeFromFirstRelease()) {
-                assertThat(cluster.node(2).awaitExit())
-                        .as("the first release refuses log format 2")
-                        .isEqualTo(1);
-            } else {
-                cluster.awaitHealthy();
-                writes.assertHasKeys(cluster.node(2), "before", 1);
-            }
+            assertThat(cluster.node(2).awaitExit())
+                    .as("the previous release refuses the newer log format")
+                    .isEqualTo(1);
+
+            startCurrentBuild(cluster.node(2));
+            cluster.awaitHealthy();
+            writes.assertHasKeys(cluster.node(2), "before", 1);
         }
     }
 
