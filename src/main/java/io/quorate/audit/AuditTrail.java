@@ -5,6 +5,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.statemachine.AuditChange;
 import io.quorate.statemachine.AuditChange.Entry;
 import io.quorate.statemachine.Formats;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,12 @@ public final class AuditTrail implements Audit {
     private static final Logger LOG = LoggerFactory.getLogger(AuditTrail.class);
     private static final int MAX_BATCH_SIZE = 200;
 
+    /** This many proposals a second are never delayed. */
+    private static final int IMMEDIATE_PROPOSALS_PER_SECOND = 10;
+
+    /** Under a steady stream of requests, a pause between proposals saves one commit for each request. */
+    public static final Duration BATCH_DELAY = Duration.ofMillis(25);
+
     private final ReplicatedLog log;
     private final InstantSource clock;
     private final Function<InstanceKey, String> clusterName;
@@ -34,25 +41,32 @@ public final class AuditTrail implements Audit {
     private final AuditQueue logQueue = new AuditQueue();
     private final AuditQueue sinkQueue = new AuditQueue();
     private final boolean isReplicated;
+    private final Executor delayedExecutor;
+
+    // Accessed only by the caller that drains logQueue.
+    private long currentSecond;
+    private int proposalsInSecond;
 
     /**
      * Creates an audit trail with the configured sinks.
      *
      * @param clusterName returns a server's cluster name, or an empty string if unknown
      * @param ioExecutor runs the blocking writes to the file and to syslog
+     * @param delayedExecutor runs a task after {@link #BATCH_DELAY}
      */
     public static AuditTrail of(
             AuditSettings settings,
             ReplicatedLog log,
             Function<InstanceKey, String> clusterName,
             InstantSource clock,
-            Executor ioExecutor) {
+            Executor ioExecutor,
+            Executor delayedExecutor) {
         List<AuditSink> sinks = new ArrayList<>();
         settings.file().ifPresent(file -> sinks.add(new AuditFile(file)));
         if (settings.toSyslog()) {
             sinks.add(new SystemLog(SystemLog.LOGGER_COMMAND));
         }
-        return new AuditTrail(settings.isReplicated(), sinks, log, clusterName, clock, ioExecutor);
+        return new AuditTrail(settings.isReplicated(), sinks, log, clusterName, clock, ioExecutor, delayedExecutor);
     }
 
     AuditTrail(
@@ -61,7 +75,9 @@ public final class AuditTrail implements Audit {
             ReplicatedLog log,
             Function<InstanceKey, String> clusterName,
             InstantSource clock,
-            Executor ioExecutor) {
+            Executor ioExecutor,
+            Executor delayedExecutor) {
+        this.delayedExecutor = delayedExecutor;
         this.isReplicated = isReplicated;
         this.sinks = List.copyOf(sinks);
         this.log = log;
@@ -95,11 +111,19 @@ public final class AuditTrail implements Audit {
         List<Entry> entries = log.supports(Formats.V4)
                 ? batch
                 : batch.stream().map(Entry::withoutArguments).toList();
+        long second = clock.instant().getEpochSecond();
+        proposalsInSecond = second == currentSecond ? proposalsInSecond + 1 : 1;
+        currentSecond = second;
+        boolean shouldPause = proposalsInSecond >= IMMEDIATE_PROPOSALS_PER_SECOND && batch.size() < MAX_BATCH_SIZE;
         log.propose(new AuditChange.RecordAudits(entries)).whenComplete((outcome, failure) -> {
             if (failure != null) {
                 LOG.warn("{} audit records were not stored: {}", batch.size(), messageOf(failure));
             }
-            proposeNextBatch();
+            if (shouldPause) {
+                delayedExecutor.execute(this::proposeNextBatch);
+            } else {
+                proposeNextBatch();
+            }
         });
     }
 

@@ -33,10 +33,17 @@ class AuditTrailTest {
     Path folder;
 
     private final FakeLog log = new FakeLog();
+    private final List<Runnable> delayedTasks = new ArrayList<>();
 
     private AuditTrail trail(boolean isReplicated, AuditSink... sinks) {
         return new AuditTrail(
-                isReplicated, List.of(sinks), log, key -> "shop", InstantSource.fixed(NOW), Runnable::run);
+                isReplicated,
+                List.of(sinks),
+                log,
+                key -> "shop",
+                InstantSource.fixed(NOW),
+                Runnable::run,
+                delayedTasks::add);
     }
 
     @Test
@@ -65,7 +72,8 @@ class AuditTrailTest {
                 }),
                 key -> "",
                 InstantSource.fixed(NOW),
-                Runnable::run);
+                Runnable::run,
+                delayedTasks::add);
         for (int i = 0; i < 50; i++) {
             trail.record("tag", DB1, "me", "n" + i);
         }
@@ -75,6 +83,22 @@ class AuditTrailTest {
         pendingOutcomes.get(1).completeExceptionally(new LogUnavailable("no leader is known"));
         trail.record("tag", DB1, "me", "later");
         assertThat(batchSizes(proposedChanges)).containsExactly(1, 49, 1);
+    }
+
+    @Test
+    void pausesOnlyUnderASteadyStreamAndNeverAfterAFullBatch() {
+        AuditTrail trail = trail(/* isReplicated= */ true);
+        for (int i = 0; i < 260; i++) {
+            trail.record("tag", DB1, "me", "n" + i);
+        }
+        assertThat(batchSizes(log.proposedChanges())).hasSize(10).containsOnly(1);
+
+        delayedTasks.remove(0).run();
+        assertThat(batchSizes(log.proposedChanges())).hasSize(12).endsWith(200, 50);
+
+        delayedTasks.remove(0).run();
+        trail.record("tag", DB1, "me", "after the stream");
+        assertThat(log.state().audits().records()).hasSize(261);
     }
 
     private static List<Integer> batchSizes(List<Change> proposedChanges) {

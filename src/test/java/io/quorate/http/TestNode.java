@@ -150,6 +150,7 @@ public final class TestNode implements AutoCloseable {
                 log,
                 key -> "",
                 InstantSource.fixed(NOW),
+                Runnable::run,
                 Runnable::run);
     }
 

@@ -99,7 +99,7 @@ public final class SimNode {
                 tasks,
                 new RecoveryActivity((phase, duration) -> {}),
                 failure -> peers.flatMap(votingPeers -> votingPeers.objectionToFailure(failure)),
-                AuditTrail.of(AuditSettingsMapper.settings(configuration), log, server -> "", tasks, tasks));
+                AuditTrail.of(AuditSettingsMapper.settings(configuration), log, server -> "", tasks, tasks, tasks));
         this.controlPlane = new ControlPlane(new ControlPlane.Dependencies(
                 recoveryServices,
                 LiveConfiguration.fixed(configuration),

@@ -8,7 +8,9 @@ import io.quorate.log.ReplicatedLog;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;
 import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /** Creates the node's audit trail, which looks up cluster names in the read model. */
 final class NodeAudit {
@@ -27,6 +29,8 @@ final class NodeAudit {
                 log,
                 key -> readModel.view().clusterOf(key).map(ClusterView::name).orElse(""),
                 clock,
-                blockingExecutor);
+                blockingExecutor,
+                CompletableFuture.delayedExecutor(
+                        AuditTrail.BATCH_DELAY.toMillis(), TimeUnit.MILLISECONDS, blockingExecutor));
     }
 }
