@@ -39,7 +39,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
      * The delay between a closed connection and the next ping. It gives a dying server time to close its port, and its
      * replicas time to notice.
      */
-    private static final Duration PING_DELAY_AFTER_DISCONNECT = Duration.ofMillis(30);
+    private static final Duration PING_DELAY_AFTER_DISCONNECT = Duration.ofMillis(10);
 
     /**
      * How many consecutive calls to a failing server get a high priority and the shortest ping interval. Three calls
@@ -447,9 +447,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
                     ? settings.pingPeriod(state.isFailing() ? sources.failingCount() : sources.count())
                     : settings.minPingPeriod();
             timers.startSingleTimer(PingDue.INSTANCE, isRateLimited ? untilSlot(period) : period);
-            if (!period.equals(settings.minPingPeriod())) {
-                calls.onDisconnect(() -> self.tell(Disconnected.INSTANCE));
-            }
+            calls.onDisconnect(() -> self.tell(Disconnected.INSTANCE));
         } else if (state.isReturnAwaited() && state.isFailing()) {
             timers.startSingleTimer(PingDue.INSTANCE, AWAITED_PING_INTERVAL);
         } else {

@@ -37,8 +37,12 @@ class LargeFleetProberTest {
     }
 
     private ActorRef<Prober.Command> startProber(Duration startDelay) {
+        return startProber(startDelay, 2500);
+    }
+
+    private ActorRef<Prober.Command> startProber(Duration startDelay, int sourceCount) {
         Sources sources = new Sources();
-        IntStream.range(0, 2500).forEach(port -> sources.setSource(new InstanceKey("other", port), true));
+        IntStream.range(0, sourceCount).forEach(port -> sources.setSource(new InstanceKey("other", port), true));
         ProbeServices services = new ProbeServices(
                 observations::add, () -> settings, queue, ProbeSharing.NONE, key -> Optional.empty(), () -> now);
         return kit.spawn(
@@ -90,6 +94,17 @@ class LargeFleetProberTest {
         assertThat(pendingCalls)
                 .as("the ping rate limit does not apply to a failing source")
                 .hasSize(isDead ? 1 : 0);
+    }
+
+    @Test
+    void aSmallFleetDoesNotWaitForTheNextPingEither() {
+        startProber(Duration.ZERO, 1).tell(new Prober.SetHasReplicas(true));
+        runCalls();
+        server.fail(ProbeFailure.Kind.REFUSED);
+        server.disconnectListener.run();
+        advance(10);
+        runCalls();
+        assertThat(observations.getLast().failure()).isPresent();
     }
 
     @Test

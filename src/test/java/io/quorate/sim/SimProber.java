@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Reports the same observations at the same times as {@code Prober}. It uses no thread and never shares probe
+/** Reports the same observations at the same times as {@code Prober}, but notices a closed connection only at the next ping. It uses no thread and never shares probe
  * results with other nodes. */
 final class SimProber {
 
