@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +32,9 @@ final class ResultColumns {
 
     private static final int MAX_REUSED_VALUE_BYTES = 2048;
     private static final int BINARY_COLLATION = 63;
-    private static final Map<String, ResultColumns> CACHE = new ConcurrentHashMap<>();
+    private static final Map<Long, ResultColumns> CACHE = new ConcurrentHashMap<>();
+
+    private final byte[] signatureBytes;
 
     private final Map<String, Integer> indexByName = new HashMap<>();
     private final List<Function<byte[], String>> decoders = new ArrayList<>();
@@ -59,45 +62,63 @@ final class ResultColumns {
         private static final int COLLATION_OFFSET = 1;
         private static final int TYPE_OFFSET = 7;
 
-        private byte[] signature = new byte[128];
+        /** A longer string has a length of several bytes. */
+        private static final int MAX_ONE_BYTE_LENGTH = 250;
+
+        private static final int TYPICAL_BYTES_PER_COLUMN = 26;
+        private static final int MAX_INITIAL_COLUMNS = 100;
+
+        private final int count;
+        private byte[] signature;
         private int size;
-        private int count;
 
-        void add(NativePacketPayload definition) {
+        Builder(int count) {
+            this.count = count;
+            this.signature = new byte[Math.min(count, MAX_INITIAL_COLUMNS) * TYPICAL_BYTES_PER_COLUMN];
+        }
+
+        void add(byte[] definition, int length) {
+            int nameStart = 0;
             for (int i = 0; i < STRINGS_BEFORE_NAME; i++) {
-                skipString(definition);
+                nameStart = endOfString(definition, nameStart);
             }
-            int nameStart = definition.getPosition();
-            skipString(definition);
-            append(definition, nameStart, definition.getPosition() - nameStart);
-            skipString(definition);
-            append(definition, definition.getPosition() + COLLATION_OFFSET, Short.BYTES);
-            append(definition, definition.getPosition() + TYPE_OFFSET, 1);
-            count++;
+            int nameLength = endOfString(definition, nameStart) - nameStart;
+            int fixedPart = endOfString(definition, nameStart + nameLength);
+            Objects.checkIndex(fixedPart + TYPE_OFFSET, length);
+            int newSize = size + nameLength + Short.BYTES + 1;
+            if (newSize > signature.length) {
+                signature = Arrays.copyOf(signature, 2 * newSize);
+            }
+            System.arraycopy(definition, nameStart, signature, size, nameLength);
+            size += nameLength;
+            signature[size++] = definition[fixedPart + COLLATION_OFFSET];
+            signature[size++] = definition[fixedPart + COLLATION_OFFSET + 1];
+            signature[size++] = definition[fixedPart + TYPE_OFFSET];
         }
 
-        private static void skipString(NativePacketPayload packet) {
-            int length = (int) packet.readInteger(IntegerDataType.INT_LENENC);
-            packet.setPosition(packet.getPosition() + length);
-        }
-
-        private void append(NativePacketPayload definition, int offset, int length) {
-            Objects.checkFromIndexSize(offset, length, definition.getPayloadLength());
-            if (size + length > signature.length) {
-                signature = Arrays.copyOf(signature, 4 * (size + length));
+        private static int endOfString(byte[] definition, int start) {
+            int length = definition[start] & 0xFF;
+            if (length <= MAX_ONE_BYTE_LENGTH) {
+                return start + 1 + length;
             }
-            System.arraycopy(definition.getByteBuffer(), offset, signature, size, length);
-            size += length;
+            NativePacketPayload packet = new NativePacketPayload(definition);
+            packet.setPosition(start);
+            packet.skipBytes(StringSelfDataType.STRING_LENENC);
+            return packet.getPosition();
         }
 
         ResultColumns build() {
-            String key = new String(signature, 0, size, StandardCharsets.ISO_8859_1);
+            // The CPU computes a CRC much faster than Java computes a hash code.
+            CRC32 checksum = new CRC32();
+            checksum.update(signature, 0, size);
+            Long key = checksum.getValue();
             ResultColumns columns = CACHE.get(key);
-            if (columns == null) {
+            if (columns == null
+                    || !Arrays.equals(columns.signatureBytes, 0, columns.signatureBytes.length, signature, 0, size)) {
                 if (CACHE.size() >= MAX_CACHED) {
                     CACHE.clear();
                 }
-                columns = new ResultColumns(new NativePacketPayload(signature), count);
+                columns = new ResultColumns(new NativePacketPayload(Arrays.copyOf(signature, size)), count);
                 CACHE.put(key, columns);
             }
             return columns;
@@ -106,6 +127,7 @@ final class ResultColumns {
 
     private ResultColumns(NativePacketPayload signature, int count) {
 
+        signatureBytes = signature.getByteBuffer();
         lastValues = new Value[count];
 
         for (int i = 0; i < count; i++) {

@@ -110,6 +110,9 @@ public final class BlockageReader {
 
     /** @param rows of {@link #HELD_LOCKS} */
     static Optional<Blockage> heldLock(List<Row> rows) {
+        if (rows.isEmpty()) {
+            return Optional.empty();
+        }
         return rows.stream()
                 .map(row -> switch (row.textOrEmpty("object_type")) {
                     case "GLOBAL" -> Blockage.GLOBAL_READ_LOCK;

@@ -135,13 +135,24 @@ public final class InstanceReader {
         if (settings.queries().containsKey(UserQuery.REPLICATION_CREDENTIALS)) {
             return List.of();
         }
-        return channels.stream()
-                .filter(channel -> channel.source().isValid() && !channel.name().startsWith("group_replication_"))
-                .filter(channel -> probe.rows(ProbeQuery.CREDENTIALS).stream()
-                        .filter(row -> row.textOrEmpty("channel_name").equals(channel.name()))
-                        .anyMatch(row -> !isStoredAccountUsable(row, channel)))
-                .map(ReplicationChannel::name)
-                .toList();
+        List<String> channelNames = new ArrayList<>();
+        for (ReplicationChannel channel : channels) {
+            if (channel.source().isValid()
+                    && !channel.name().startsWith("group_replication_")
+                    && hasUnusableAccount(probe, channel)) {
+                channelNames.add(channel.name());
+            }
+        }
+        return channelNames;
+    }
+
+    private static boolean hasUnusableAccount(ProbeRows probe, ReplicationChannel channel) {
+        for (Row row : probe.rows(ProbeQuery.CREDENTIALS)) {
+            if (row.textOrEmpty("channel_name").equals(channel.name()) && !isStoredAccountUsable(row, channel)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -279,9 +290,12 @@ public final class InstanceReader {
     }
 
     private boolean credentialsAvailable(ProbeRows probe) {
-        return settings.queries().containsKey(UserQuery.REPLICATION_CREDENTIALS)
-                || probe.rows(ProbeQuery.CREDENTIALS).stream()
-                        .anyMatch(row -> !row.textOrEmpty("user_name").isEmpty());
+        for (Row row : probe.rows(ProbeQuery.CREDENTIALS)) {
+            if (!row.textOrEmpty("user_name").isEmpty()) {
+                return true;
+            }
+        }
+        return settings.queries().containsKey(UserQuery.REPLICATION_CREDENTIALS);
     }
 
     private static String binlogFilter(Row status) {

@@ -1,5 +1,6 @@
 package io.quorate.mysql.probe;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -12,11 +13,16 @@ final class Memo<T> {
 
     T get(List<Object> inputs, Supplier<T> compute) {
         T value = lastValue;
-        if (value == null || !inputs.equals(lastInputs)) {
+        if (value == null || !areLastInputs(inputs)) {
             value = compute.get();
             lastValue = value;
             lastInputs = inputs;
         }
         return value;
+    }
+
+    /** Unlike {@code List.equals}, compares identities first. */
+    private boolean areLastInputs(List<Object> inputs) {
+        return Arrays.equals(inputs.toArray(), lastInputs.toArray());
     }
 }

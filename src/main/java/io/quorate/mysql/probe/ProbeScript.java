@@ -112,9 +112,9 @@ public final class ProbeScript {
         }
         ServerProfile loadedProfile =
                 settings.skipMaxScaleCheck() ? readProfile(session) : readProfileOrMaxScale(session);
-        setProfile(loadedProfile);
+        ServerProfile sharedProfile = setProfile(loadedProfile);
         hasResponded = true;
-        return loadedProfile;
+        return sharedProfile;
     }
 
     /** Reads the profile again, because plugins add variables at run time. */
@@ -145,7 +145,7 @@ public final class ProbeScript {
         return readProfile(session);
     }
 
-    private void setProfile(ServerProfile loadedProfile) {
+    private ServerProfile setProfile(ServerProfile loadedProfile) {
         if (SHARED_PROFILES.size() >= MAX_SHARED_PROFILES) {
             SHARED_PROFILES.clear();
         }
@@ -153,6 +153,7 @@ public final class ProbeScript {
                 loadedProfile, first -> new SharedProfile(first, first.statements(Dialect.of(first.version()))));
         profile = shared.profile();
         statementVariants = shared.statements();
+        return shared.profile();
     }
 
     /** Whether the server responded during the last run, even if the run then failed. */
@@ -193,8 +194,9 @@ public final class ProbeScript {
         // Skip the binary log position while an earlier query for it still hangs. A log rotation that waits for a
         // semi-sync acknowledgement holds the binary log's mutex and so blocks that query. The other queries still
         // work, and can show the semi-sync wait.
-        boolean isBinlogBlocked = queries.removeIf(
-                query -> query == ProbeQuery.BINLOG_POSITION && blockedStatements.contains(statement(query)));
+        boolean isBinlogBlocked = !blockedStatements.isEmpty()
+                && queries.removeIf(
+                        query -> query == ProbeQuery.BINLOG_POSITION && blockedStatements.contains(statement(query)));
         if (!blockedStatements.isEmpty()) {
             requireUnblocked(statements(queries), blockedStatements);
         }
@@ -217,15 +219,18 @@ public final class ProbeScript {
         results.putAll(infrequentResults);
         grants = results.getOrDefault(ProbeQuery.GRANTS, List.of());
         isReplica = !results.getOrDefault(ProbeQuery.CHANNELS, List.of()).isEmpty();
-        hasBacklog =
-                results.getOrDefault(ProbeQuery.CHANNELS, List.of()).stream().anyMatch(ProbeScript::hasBacklog);
+        hasBacklog = false;
+        hasStoppedCoordinator = false;
+        for (Row channel : results.getOrDefault(ProbeQuery.CHANNELS, List.of())) {
+            hasBacklog |= hasBacklog(channel);
+            hasStoppedCoordinator |= WorkerErrors.isFromCoordinator(channel.textOrEmpty("last_sql_error"));
+        }
         if (hasBacklog && !queries.contains(ProbeQuery.WAITING_APPLIERS)) {
             // Check the appliers now. Otherwise the readiness check could name a blocked replica as the candidate until
             // the next probe.
             results.putAll(executeNow(session, ProbeQuery.WAITING_APPLIERS, blockedStatements));
         }
-        hasStoppedCoordinator = results.getOrDefault(ProbeQuery.CHANNELS, List.of()).stream()
-                .anyMatch(channel -> WorkerErrors.isFromCoordinator(channel.textOrEmpty("last_sql_error")));
+
         if (hasStoppedCoordinator && !queries.contains(ProbeQuery.WORKER_ERRORS)) {
             results.putAll(executeNow(session, ProbeQuery.WORKER_ERRORS, blockedStatements));
         }
@@ -336,7 +341,9 @@ public final class ProbeScript {
             }
             unbatchedQueries.addAll(batch);
         }
-        executeOneByOne(session, unbatchedQueries, results);
+        if (!unbatchedQueries.isEmpty()) {
+            executeOneByOne(session, unbatchedQueries, results);
+        }
         return results;
     }
 

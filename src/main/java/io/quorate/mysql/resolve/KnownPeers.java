@@ -100,9 +100,12 @@ public final class KnownPeers implements PeerNames {
 
     /** The other names by which replicas know the server. */
     public List<InstanceKey> aliasesOf(InstanceKey key) {
-        return aliases.getOrDefault(key, Set.of()).stream()
-                .filter(reportedKey -> key.equals(sources.get(reportedKey)))
-                .toList();
+        Set<InstanceKey> reportedKeys = aliases.get(key);
+        return reportedKeys == null
+                ? List.of()
+                : reportedKeys.stream()
+                        .filter(reportedKey -> key.equals(sources.get(reportedKey)))
+                        .toList();
     }
 
     /**

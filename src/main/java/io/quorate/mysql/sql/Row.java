@@ -38,23 +38,28 @@ public final class Row {
 
     /** The value of the first of these columns that the row has; empty for NULL. Names must be in lower case. */
     public Optional<String> text(String... names) {
+        return Optional.ofNullable(value(names));
+    }
+
+    private @Nullable String value(String[] names) {
         for (String name : names) {
             Integer index = columns.get(name);
             if (index != null) {
-                return Optional.ofNullable(values[index]);
+                return values[index];
             }
         }
-        return Optional.empty();
+        return null;
     }
 
     /** Like {@link #text}, with an empty string for NULL or a missing column. */
     public String textOrEmpty(String... names) {
-        return text(names).orElse("");
+        String value = value(names);
+        return value == null ? "" : value;
     }
 
     /** Like {@link #text}, parsed as an integer; also empty if the value is not an integer. */
     public OptionalLong number(String... names) {
-        return text(names).map(Row::parse).orElse(OptionalLong.empty());
+        return parse(textOrEmpty(names));
     }
 
     public long numberOrZero(String... names) {

@@ -30,6 +30,7 @@ class TextProtocolIT {
             "SELECT '' AS first_is_empty, 18446744073709551615 AS Big, 'größe' AS `größe`",
             "SELECT REPEAT('x', 300) AS a, REPEAT('y', 70000) AS b, '" + "z".repeat(40_000) + "' AS c",
             "SHOW GLOBAL VARIABLES LIKE 'r%'",
+            "SELECT 1 AS " + "n".repeat(253) + ", 2 AS after_long_name",
             "SHOW GRANTS");
 
     @ParameterizedTest
