@@ -34,8 +34,10 @@ final class FailoverObstacles {
     private static final int MIN_COUNTED_SERVERS = 30;
     private static final int MAX_COUNTED_SERVERS = 1_000;
 
-    /** Limits the time that one report spends on expired answers. */
-    private static final int MAX_RENEWALS = 20;
+    // Limit the time that one report spends on expired answers.
+    private static final int RENEWALS_PER_SECOND = 10;
+    private static final int MIN_RENEWALS = 20;
+    private static final int MAX_RENEWALS = 100;
 
     /**
      * Other findings report these checks. Leaving them out also makes an answer independent of the other clusters, the
@@ -67,14 +69,14 @@ final class FailoverObstacles {
     }
 
     /** Drops the answers for clusters that are gone, and the oldest of the expired answers. */
-    void expire(FleetView view, Instant now) {
+    void expire(FleetView view, Instant now, long secondsSinceLastCall) {
         answersByCluster.keySet().removeIf(name -> view.cluster(name).isEmpty());
         int servers = Math.max(MIN_COUNTED_SERVERS, Math.min(view.serverKeys().size(), MAX_COUNTED_SERVERS));
         Instant oldestValid = now.minus(LIFETIME_PER_SERVER.multipliedBy(servers));
         answersByCluster.entrySet().stream()
                 .filter(entry -> entry.getValue().computedAt().isBefore(oldestValid))
                 .sorted(Comparator.comparing(entry -> entry.getValue().computedAt()))
-                .limit(MAX_RENEWALS)
+                .limit(Math.max(MIN_RENEWALS, Math.min(secondsSinceLastCall * RENEWALS_PER_SECOND, MAX_RENEWALS)))
                 .map(Map.Entry::getKey)
                 .toList()
                 .forEach(answersByCluster::remove);

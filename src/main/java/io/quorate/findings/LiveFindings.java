@@ -46,6 +46,11 @@ public final class LiveFindings implements FindingQueries {
 
     private static final String SERVICE_SCOPE = "service";
 
+    // A report visits every server, so a larger fleet gets fewer reports that nobody has asked for.
+    private static final long REFRESH_MILLIS_PER_SERVER = 10;
+    private static final long MIN_REFRESH_MILLIS = 2_000;
+    private static final long MAX_REFRESH_MILLIS = 10_000;
+
     /** The parts of a recovery history that are costly to look up for each cluster. */
     private record HistoryIndex(RecoveryHistory history, ServerStatuses statuses, List<RecoveryRecord> active) {}
 
@@ -76,8 +81,9 @@ public final class LiveFindings implements FindingQueries {
         Instant now = clock.instant();
         FleetView view = readModel.view();
         ServiceFacts service = serviceFacts(view, now);
+        long secondsSinceLastReport = now.getEpochSecond() - lastReportAt.getEpochSecond();
         lastReportAt = now;
-        obstacles.expire(view, now);
+        obstacles.expire(view, now, secondsSinceLastReport);
         FindingsReport report = new FindingsReport(
                 now,
                 service.hasQuorum() && !service.isStarting() && service.node().isHealthy(),
@@ -95,8 +101,11 @@ public final class LiveFindings implements FindingQueries {
      * Computes a report unless a caller has asked for one recently. Regular reports record when each finding first
      * appeared, and keep the cached failover plans current.
      */
-    public void refreshIfOlderThan(Duration maxAge) {
-        if (lastReportAt.isBefore(clock.instant().minus(maxAge))) {
+    public void refreshIfDue() {
+        long servers = readModel.lookupView().serverKeys().size();
+        long intervalMillis =
+                Math.max(MIN_REFRESH_MILLIS, Math.min(servers * REFRESH_MILLIS_PER_SERVER, MAX_REFRESH_MILLIS));
+        if (lastReportAt.isBefore(clock.instant().minusMillis(intervalMillis))) {
             report();
         }
     }

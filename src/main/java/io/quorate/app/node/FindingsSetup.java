@@ -10,7 +10,6 @@ import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.service.port.Ports;
 import io.quorate.settings.ProcessKeys;
 import io.quorate.settings.TopologyKeys;
-import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -37,7 +36,7 @@ final class FindingsSetup {
 
     private static void refresh(LiveFindings findings) {
         try {
-            findings.refreshIfOlderThan(Duration.ofSeconds(REPORT_INTERVAL_SECONDS));
+            findings.refreshIfDue();
         } catch (RuntimeException e) {
             LOG.warn("Computing the findings failed with an internal error: {}", e.toString(), e);
         }
