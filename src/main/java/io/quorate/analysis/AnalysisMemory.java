@@ -138,8 +138,9 @@ public final class AnalysisMemory {
     }
 
     private Map<InstanceKey, WriteFailures> writeFailuresIn(Topology topology) {
-        if (writeFailuresByServer.keySet().stream()
-                .allMatch(key -> topology.member(key).isPresent())) {
+        if (writeFailuresByServer.isEmpty()
+                || writeFailuresByServer.keySet().stream()
+                        .allMatch(key -> topology.member(key).isPresent())) {
             return writeFailuresByServer;
         }
         Map<InstanceKey, WriteFailures> remaining = new HashMap<>(writeFailuresByServer);

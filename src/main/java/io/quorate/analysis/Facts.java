@@ -116,12 +116,12 @@ public final class Facts {
     }
 
     private boolean isProbeOverdue(Observation observation) {
-        return observation
-                .lastAttempted()
-                .filter(probeStart ->
-                        observation.lastChecked().map(probeStart::isAfter).orElse(true))
-                .map(probeStart -> probeStart.plus(settings.maxProbeDuration()).isBefore(now))
-                .orElse(false);
+        return observation.isProbeRunning()
+                && observation
+                        .lastAttempted()
+                        .orElseThrow()
+                        .plus(settings.maxProbeDuration())
+                        .isBefore(now);
     }
 
     /**

@@ -50,19 +50,22 @@ record PrimaryIdentities(Map<InstanceKey, ServerIdentity> identities, Set<Instan
             if (!member.isLastCheckValid()) {
                 continue;
             }
+            if (previousIdentity.matches(currentServer)) {
+                updatedIdentities.put(key, ServerIdentity.of(currentServer));
+                continue;
+            }
             List<Instance> replicas = topology.replicasOf(key).stream()
                     .flatMap(replica -> replica.instance().stream())
                     .toList();
-            if (previousIdentity.matches(currentServer)) {
-                updatedIdentities.put(key, ServerIdentity.of(currentServer));
-            } else if (replicas.stream()
+            if (replicas.stream()
                     .anyMatch(replica -> holdsLostTransactions(replica, previousIdentity, currentServer))) {
                 updatedChangedPrimaries.add(key);
             } else if (replicas.stream().anyMatch(Instance::isReplicating)) {
                 updatedIdentities.put(key, ServerIdentity.of(currentServer));
             }
         }
-        return new PrimaryIdentities(updatedIdentities, updatedChangedPrimaries);
+        return new PrimaryIdentities(
+                Map.copyOf(updatedIdentities), updatedChangedPrimaries.isEmpty() ? Set.of() : updatedChangedPrimaries);
     }
 
     private static boolean holdsLostTransactions(

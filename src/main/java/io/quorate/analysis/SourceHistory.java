@@ -26,8 +26,11 @@ record SourceHistory(
     SourceHistory updatedWith(Topology topology, ClusterContext context) {
         Map<InstanceKey, Outages> updatedOutages = new HashMap<>();
         for (Member member : topology.members()) {
-            Outages.update(outagesOf(member.key()), member.observation())
-                    .ifPresent(memberOutages -> updatedOutages.put(member.key(), memberOutages));
+            Outages memberOutages = Outages.update(outagesOf(member.key()), member.observation())
+                    .orElse(null);
+            if (memberOutages != null) {
+                updatedOutages.put(member.key(), memberOutages);
+            }
         }
         Map<InstanceKey, ForcedReconnect> activeReconnects = new HashMap<>(reconnects);
         activeReconnects.values().removeIf(reconnect -> isObsolete(reconnect, topology));

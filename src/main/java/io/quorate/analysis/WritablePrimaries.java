@@ -9,7 +9,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * The writable primaries of one cluster. They can be spread over several topologies, because a former primary without a
@@ -29,10 +28,13 @@ record WritablePrimaries(Map<InstanceKey, Instant> seenAt, Instant since) {
      */
     WritablePrimaries updatedWith(Topology topology, Collection<Member> detachedMembers) {
         Map<InstanceKey, Instant> updatedSeenAt = new TreeMap<>();
-        Stream.concat(topology.members().stream(), detachedMembers.stream())
-                .filter(WritablePrimaries::isWritablePrimary)
-                .forEach(
-                        member -> member.observation().lastSeen().ifPresent(at -> updatedSeenAt.put(member.key(), at)));
+        for (Collection<Member> members : List.of(topology.members(), detachedMembers)) {
+            for (Member member : members) {
+                if (isWritablePrimary(member)) {
+                    member.observation().lastSeen().ifPresent(at -> updatedSeenAt.put(member.key(), at));
+                }
+            }
+        }
         return new WritablePrimaries(
                 updatedSeenAt,
                 updatedSeenAt.keySet().equals(seenAt.keySet())

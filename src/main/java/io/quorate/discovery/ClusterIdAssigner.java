@@ -16,10 +16,10 @@ import io.quorate.statemachine.MetadataChange;
 import io.quorate.statemachine.ReplicatedState;
 import io.quorate.statemachine.ServerStatuses;
 import io.quorate.supervision.ClusterMatcher;
+import io.quorate.supervision.ClusterMatcher.PrimaryState;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -84,9 +84,11 @@ public final class ClusterIdAssigner {
      * automatic failover of that primary.
      */
     private List<Change> endDowntimeChanges(List<ClusterView> clusters, ServerStatuses statuses) {
+        if (statuses.byKey().isEmpty()) {
+            return List.of();
+        }
         return clusters.stream()
-                .filter(cluster -> cluster.id().isPresent()
-                        && primaryState(cluster, statuses) == ClusterMatcher.PrimaryState.WRITABLE)
+                .filter(cluster -> cluster.id().isPresent() && primaryState(cluster, statuses) == PrimaryState.WRITABLE)
                 .flatMap(cluster -> cluster.topology().primary().stream())
                 .filter(primary -> statuses.of(primary.key())
                         .filter(status -> status.primary().equals(status.key()))
@@ -150,19 +152,23 @@ public final class ClusterIdAssigner {
                 multiSourceReplicas);
     }
 
-    private static ClusterMatcher.PrimaryState primaryState(ClusterView cluster, ServerStatuses statuses) {
+    private static PrimaryState primaryState(ClusterView cluster, ServerStatuses statuses) {
         List<Member> primaries = cluster.topology().roots();
-        if (!primaries.isEmpty() && primaries.stream().map(Member::key).allMatch(statuses::isFenced)) {
-            return ClusterMatcher.PrimaryState.FENCED;
+        PrimaryState best = primaries.isEmpty() ? PrimaryState.UNREACHABLE : PrimaryState.FENCED;
+        for (Member primary : primaries) {
+            PrimaryState state = stateOf(primary, statuses);
+            best = state.compareTo(best) > 0 ? state : best;
         }
-        return primaries.stream()
-                .filter(member -> !statuses.isFenced(member.key()))
-                .filter(Member::isLastCheckValid)
-                .flatMap(member -> member.instance().stream())
-                .map(instance -> instance.isReadOnly()
-                        ? ClusterMatcher.PrimaryState.READ_ONLY
-                        : ClusterMatcher.PrimaryState.WRITABLE)
-                .max(Comparator.naturalOrder())
-                .orElse(ClusterMatcher.PrimaryState.UNREACHABLE);
+        return best;
+    }
+
+    private static PrimaryState stateOf(Member primary, ServerStatuses statuses) {
+        if (statuses.isFenced(primary.key())) {
+            return PrimaryState.FENCED;
+        }
+        if (!primary.isLastCheckValid()) {
+            return PrimaryState.UNREACHABLE;
+        }
+        return primary.instance().orElseThrow().isReadOnly() ? PrimaryState.READ_ONLY : PrimaryState.WRITABLE;
     }
 }

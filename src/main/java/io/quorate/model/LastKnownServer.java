@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -61,6 +62,11 @@ public record LastKnownServer(
         }
 
         static Profile of(Instance server) {
+            List<StoredChannel> channels = new ArrayList<>(1);
+            for (ReplicationChannel channel : server.channels()) {
+                channels.add(new StoredChannel(channel.name(), channel.source(), channel.user(), channel.gtidMode()));
+            }
+            List<ScheduledEvents.Name> events = server.events().running();
             return new Profile(
                     server.serverId(),
                     server.isBinlogServer() ? "" : server.serverUuid(),
@@ -68,19 +74,19 @@ public record LastKnownServer(
                     server.version().comment(),
                     server.isReadOnly(),
                     StoredBinaryLog.of(server),
-                    server.channels().stream()
-                            .map(c -> new StoredChannel(c.name(), c.source(), c.user(), c.gtidMode()))
-                            .toList(),
+                    channels,
                     StoredSemiSync.of(server.semiSync()),
                     server.group(),
                     server.location(),
                     server.alias(),
                     server.clusterAlias(),
                     server.clusterDomain(),
-                    server.events().running().stream()
-                            .sorted(Comparator.comparing(ScheduledEvents.Name::toString))
-                            .limit(MAX_EVENTS)
-                            .toList());
+                    events.isEmpty()
+                            ? events
+                            : events.stream()
+                                    .sorted(Comparator.comparing(ScheduledEvents.Name::toString))
+                                    .limit(MAX_EVENTS)
+                                    .toList());
         }
     }
 

@@ -50,7 +50,9 @@ public final class NodeClock implements InstantSource {
 
     @Override
     public Instant instant() {
-        return origin.plusNanos(nanoTime.getAsLong()).truncatedTo(ChronoUnit.MICROS);
+        Instant now = origin.plusNanos(nanoTime.getAsLong());
+        // Truncates to microseconds at a fraction of the cost of truncatedTo.
+        return Instant.ofEpochSecond(now.getEpochSecond(), now.getNano() - now.getNano() % 1000);
     }
 
     /** How far the wall clock is ahead of this clock; negative if it is behind. */

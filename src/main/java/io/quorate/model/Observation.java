@@ -230,6 +230,11 @@ public record Observation(
                 multiSource);
     }
 
+    /** Whether a probe has started since the latest one ended. */
+    public boolean isProbeRunning() {
+        return lastAttempted.orElse(Instant.MIN).isAfter(lastChecked.orElse(Instant.MIN));
+    }
+
     /** Whether the latest completed probe succeeded. */
     public boolean isLastCheckValid() {
         return instance.isPresent() && lastChecked.isPresent() && failure.isEmpty();

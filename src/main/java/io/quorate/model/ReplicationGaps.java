@@ -34,7 +34,7 @@ public final class ReplicationGaps {
      * the replica lacks them too.
      */
     public static Optional<ReplicationGap> observedGapOf(Member replica, Topology topology) {
-        if (!replica.isLastCheckValid()) {
+        if (!replica.isLastCheckValid() || replica.observation().upstream().isEmpty()) {
             return Optional.empty();
         }
         List<Member> upstream = ancestorsOf(replica, topology);
@@ -87,9 +87,10 @@ public final class ReplicationGaps {
 
     private static Optional<ReplicationGap> moreSevere(
             Optional<ReplicationGap> observedGap, Optional<ReplicationGap> taggedGap) {
-        return observedGap
-                .filter(gap -> gap.isPermanent() || taggedGap.isEmpty())
-                .or(() -> taggedGap);
+        return taggedGap.isEmpty()
+                        || observedGap.filter(ReplicationGap::isPermanent).isPresent()
+                ? observedGap
+                : taggedGap;
     }
 
     private static boolean lacks(Member server, GtidSet transactions) {
@@ -112,7 +113,12 @@ public final class ReplicationGaps {
     }
 
     private static boolean isInRing(InstanceKey replica, List<Member> upstream) {
-        return upstream.stream().anyMatch(ancestor -> ancestor.key().equals(replica));
+        for (Member ancestor : upstream) {
+            if (ancestor.key().equals(replica)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isProbedAfter(Member replica, Member source) {
@@ -128,10 +134,9 @@ public final class ReplicationGaps {
 
     private static Optional<ReplicationGap> relativeToSource(Member replica, List<Member> upstream) {
         Optional<Instance> server = replica.instance().filter(i -> i.group().isEmpty());
-        Optional<GtidSet> sourceExecuted = upstream.stream()
-                .findFirst()
-                .flatMap(Member::instance)
-                .flatMap(source -> source.gtid().executed());
+        Optional<GtidSet> sourceExecuted = upstream.isEmpty()
+                ? Optional.empty()
+                : upstream.get(0).instance().flatMap(source -> source.gtid().executed());
         if (server.isEmpty() || sourceExecuted.isEmpty()) {
             return Optional.empty();
         }

@@ -73,6 +73,6 @@ public record ScheduledEvents(Scheduler scheduler, Access access, List<Event> ev
 
     /** The events that the server executes. */
     public List<Name> running() {
-        return scheduler == Scheduler.ON ? namesWithStatus(Status.ENABLED) : List.of();
+        return scheduler == Scheduler.ON && !events.isEmpty() ? namesWithStatus(Status.ENABLED) : List.of();
     }
 }

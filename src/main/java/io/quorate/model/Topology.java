@@ -3,7 +3,6 @@ package io.quorate.model;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -51,9 +50,15 @@ public final class Topology {
     public static Topology of(
             String name, Collection<Observation> observations, Function<InstanceKey, Annotations> annotations) {
         Map<InstanceKey, Observation> observationsByKey = new HashMap<>();
-        observations.forEach(o -> observationsByKey.put(o.key(), o));
-        observations.forEach(o ->
-                o.upstream().ifPresent(upstream -> observationsByKey.computeIfAbsent(upstream, Observation::unprobed)));
+        for (Observation observation : observations) {
+            observationsByKey.put(observation.key(), observation);
+        }
+        for (Observation observation : observations) {
+            InstanceKey upstream = observation.upstream().orElse(null);
+            if (upstream != null) {
+                observationsByKey.computeIfAbsent(upstream, Observation::unprobed);
+            }
+        }
         SortedMap<InstanceKey, Member> members = new TreeMap<>();
         observationsByKey.forEach((key, observation) -> members.put(
                 key,
@@ -101,11 +106,9 @@ public final class Topology {
     }
 
     private static boolean isCoPrimary(Observation observation, Map<InstanceKey, Observation> observationsByKey) {
-        return observation
-                .upstream()
-                .flatMap(upstream -> upstream(upstream, observationsByKey))
-                .map(observation.key()::equals)
-                .orElse(false);
+        InstanceKey source = observation.upstream().orElse(null);
+        return source != null
+                && observation.key().equals(upstream(source, observationsByKey).orElse(null));
     }
 
     private static Optional<InstanceKey> upstream(InstanceKey key, Map<InstanceKey, Observation> observationsByKey) {
@@ -116,11 +119,12 @@ public final class Topology {
     private static Map<InstanceKey, List<Member>> groupBySource(Collection<Member> members) {
         Map<InstanceKey, List<Member>> bySource = new HashMap<>();
         for (Member member : members) {
-            member.observation()
-                    .upstream()
-                    .ifPresent(upstream -> bySource.computeIfAbsent(upstream, k -> new ArrayList<>())
-                            .add(member));
+            InstanceKey source = member.observation().upstream().orElse(null);
+            if (source != null) {
+                bySource.computeIfAbsent(source, key -> new ArrayList<>(4)).add(member);
+            }
         }
+        bySource.replaceAll((source, replicas) -> List.copyOf(replicas));
         return bySource;
     }
 
@@ -147,7 +151,7 @@ public final class Topology {
 
     /** The direct replicas, sorted by key. Group Replication secondaries count as replicas of their primary. */
     public List<Member> replicasOf(InstanceKey key) {
-        return Collections.unmodifiableList(replicas.getOrDefault(key, List.of()));
+        return replicas.getOrDefault(key, List.of());
     }
 
     public Optional<Member> sourceOf(InstanceKey key) {

@@ -8,6 +8,7 @@ import io.quorate.readmodel.ReadModel;
 import io.quorate.recovery.plan.IncompleteData;
 import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -45,13 +46,17 @@ public final class IncompleteDataTags {
     }
 
     static List<MetadataChange.PutTag> tagsToAdd(Topology topology, Predicate<Member> hasNewProbe) {
-        return topology.members().stream()
-                .filter(member -> hasNewProbe.test(member) && member.isLastCheckValid())
-                .filter(member -> !member.annotations().tags().containsKey(IncompleteData.TAG))
-                .filter(member -> topology.primary()
-                        .flatMap(primary -> IncompleteData.describeFilterBetween(member, primary, topology))
-                        .isPresent())
-                .map(member -> new MetadataChange.PutTag(member.key(), IncompleteData.TAG, IncompleteData.FILTERED))
-                .toList();
+        List<MetadataChange.PutTag> tags = new ArrayList<>();
+        for (Member member : topology.members()) {
+            if (hasNewProbe.test(member)
+                    && member.isLastCheckValid()
+                    && !member.annotations().tags().containsKey(IncompleteData.TAG)
+                    && topology.primary()
+                            .flatMap(primary -> IncompleteData.describeFilterBetween(member, primary, topology))
+                            .isPresent()) {
+                tags.add(new MetadataChange.PutTag(member.key(), IncompleteData.TAG, IncompleteData.FILTERED));
+            }
+        }
+        return tags;
     }
 }

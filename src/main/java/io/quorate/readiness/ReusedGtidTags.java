@@ -28,11 +28,14 @@ final class ReusedGtidTags {
         List<MetadataChange> changes = new ArrayList<>();
         RecoveryHistory history = fleet.state().recoveries();
         for (ClusterView cluster : fleet.clusters()) {
-            cluster.diagnoses().forEach(diagnosis -> addChanges(diagnosis, changes));
-            cluster.topology().members().stream()
-                    .filter(member -> isTagged(member) && isObsolete(member, cluster, history))
-                    .forEach(member ->
-                            changes.add(new MetadataChange.DeleteTag(member.key(), LostTransactions.REUSED_TAG)));
+            for (Diagnosis diagnosis : cluster.diagnoses()) {
+                addChanges(diagnosis, changes);
+            }
+            for (Member member : cluster.topology().members()) {
+                if (isTagged(member) && isObsolete(member, cluster, history)) {
+                    changes.add(new MetadataChange.DeleteTag(member.key(), LostTransactions.REUSED_TAG));
+                }
+            }
         }
         for (ServerStatus status : history.serverStatuses().all()) {
             if (status.isFenced()) {

@@ -53,6 +53,9 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
     /** The cluster's claim to an alias; empty if the cluster has neither a manual nor a queried alias. */
     Optional<Claim> claim(
             Topology topology, SortedMap<String, String> overrides, ClusterRegistry registry, Instant now) {
+        if (overrides.isEmpty() && !hasReportedAlias(topology)) {
+            return Optional.empty();
+        }
         String currentAlias = registry.findByNameOrMember(topology.name())
                 .map(ClusterRegistry.Entry::alias)
                 .orElse("");
@@ -103,6 +106,15 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
         return member.observation().multiSource().isEmpty() || member.depth() == 0;
     }
 
+    private static boolean hasReportedAlias(Topology topology) {
+        for (Member member : topology.members()) {
+            if (!reportedAlias(member).isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static String reportedAlias(Member member) {
         return member.instance().map(Instance::clusterAlias).orElse("");
     }
@@ -135,11 +147,12 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
 
     /** The result of {@code DetectClusterDomainQuery} on a primary; empty if no primary returned one. */
     static String domain(Topology topology) {
-        return topology.roots().stream()
-                .flatMap(member -> member.instance().stream())
-                .map(Instance::clusterDomain)
-                .filter(domain -> !domain.isEmpty())
-                .findFirst()
-                .orElse("");
+        for (Member root : topology.roots()) {
+            String domain = root.instance().map(Instance::clusterDomain).orElse("");
+            if (!domain.isEmpty()) {
+                return domain;
+            }
+        }
+        return "";
     }
 }

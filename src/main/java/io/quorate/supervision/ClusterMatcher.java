@@ -34,8 +34,7 @@ import org.jspecify.annotations.Nullable;
  * recorded primary is writable and has a replica, the cluster is matched to that primary's topology. Servers that have
  * split off get a new cluster ID once their topology is stable, and belong to their former cluster until then.
  *
- * <p>The leader calls this class every two seconds, which takes about 13 ms of processor time for 10,000 servers. Not
- * thread-safe.
+ * <p>The leader calls this class every two seconds. Not thread-safe.
  */
 public final class ClusterMatcher {
 
@@ -114,7 +113,17 @@ public final class ClusterMatcher {
                 .thenComparing(match -> match.entry().id());
     }
 
+    private record Inputs(
+            List<ObservedTopology> topologies,
+            ClusterRegistry registry,
+            Set<InstanceKey> knownServers,
+            Set<InstanceKey> primariesInRecovery) {}
+
     private final Supplier<String> idGenerator;
+    private @Nullable Inputs lastInputs;
+    /** Until this time, {@link #lastInputs} call for no change. */
+    private Instant unchangedUntil = Instant.MIN;
+
     private Map<String, TimedValue<Set<InstanceKey>>> memberships = Map.of();
     /** By cluster ID, the name of the other topology that the cluster appears to have moved to. */
     private Map<String, TimedValue<String>> pendingRenames = Map.of();
@@ -141,6 +150,38 @@ public final class ClusterMatcher {
      *     new primary itself
      */
     public List<ClusterChange> changes(
+            Collection<ObservedTopology> topologies,
+            ClusterRegistry registry,
+            Set<InstanceKey> knownServers,
+            Set<InstanceKey> primariesInRecovery,
+            Instant now) {
+        Inputs inputs = new Inputs(List.copyOf(topologies), registry, knownServers, primariesInRecovery);
+        if (now.isBefore(unchangedUntil) && inputs.equals(lastInputs)) {
+            return List.of();
+        }
+        Map<String, Set<InstanceKey>> earlierSplits = new HashMap<>(splitOffTopologies);
+        Set<String> earlierNames = new HashSet<>(formerNames);
+        List<ClusterChange> changes = computeChanges(topologies, registry, knownServers, primariesInRecovery, now);
+        boolean isSettled = changes.isEmpty()
+                && pendingRenames.isEmpty()
+                && earlierSplits.equals(splitOffTopologies)
+                && earlierNames.equals(formerNames);
+        lastInputs = inputs;
+        unchangedUntil = isSettled ? nextStableAt(now) : Instant.MIN;
+        return changes;
+    }
+
+    /** When the next topology becomes stable. */
+    private Instant nextStableAt(Instant now) {
+        return memberships.values().stream()
+                .map(membership -> membership.since().plus(MEMBERS_STABLE_AFTER))
+                .filter(now::isBefore)
+                .min(Comparator.naturalOrder())
+                .orElse(Instant.MAX);
+    }
+
+    /** Like {@link #changes}, but never reuses the last result. */
+    List<ClusterChange> computeChanges(
             Collection<ObservedTopology> topologies,
             ClusterRegistry registry,
             Set<InstanceKey> knownServers,

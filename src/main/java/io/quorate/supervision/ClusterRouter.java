@@ -110,13 +110,24 @@ final class ClusterRouter {
             multiSourceReplicas.remove(key);
         }
         Set<InstanceKey> reassignedServers = clusters.setSource(key, sources.homeSource());
-        clusters.setOtherSources(key, sources.otherSources()).forEach(this::sendToSupervisors);
-        reassignedServers.stream().filter(other -> !other.equals(key)).forEach(this::sendToSupervisors);
+        for (InstanceKey other : clusters.setOtherSources(key, sources.otherSources())) {
+            sendToSupervisors(other);
+        }
+        for (InstanceKey other : reassignedServers) {
+            if (!other.equals(key)) {
+                sendToSupervisors(other);
+            }
+        }
         sendToSupervisors(key, onPublished);
+
         formerSource.ifPresent(this::onReplicaMayHaveLeft);
-        formerOtherSources.forEach(this::onReplicaMayHaveLeft);
+        for (InstanceKey source : formerOtherSources) {
+            onReplicaMayHaveLeft(source);
+        }
         sources.homeSource().ifPresent(this::updatePinging);
-        sources.otherSources().forEach(this::updatePinging);
+        for (InstanceKey source : sources.otherSources()) {
+            updatePinging(source);
+        }
     }
 
     /** The server is no longer monitored. It stays in its cluster while other servers replicate from it. */

@@ -5,9 +5,8 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.statemachine.FleetChange;
-import io.quorate.statemachine.ReplicatedState;
+import io.quorate.statemachine.FleetState;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -57,14 +56,15 @@ final class DiscoveryProposer {
         if (!log.leadership().isLeader()) {
             return;
         }
-        Instant now = clock.instant();
-        ReplicatedState state = log.state();
-        Set<InstanceKey> newServers = RelatedServers.of(instance, settings.get());
-        newServers.removeIf(key -> monitoredServers.contains(key)
-                || state.fleet().known().contains(key)
-                || state.fleet().isForgottenAt(key, now)
-                || !pendingServers.add(key));
-        queuedServers.addAll(newServers);
+        FleetState fleet = log.state().fleet();
+        for (InstanceKey key : RelatedServers.of(instance, settings.get())) {
+            if (!monitoredServers.contains(key)
+                    && !fleet.known().contains(key)
+                    && !fleet.isForgottenAt(key, clock.instant())
+                    && pendingServers.add(key)) {
+                queuedServers.add(key);
+            }
+        }
         proposeQueued();
     }
 

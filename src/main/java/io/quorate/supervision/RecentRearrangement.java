@@ -27,9 +27,15 @@ final class RecentRearrangement {
 
     void update(Topology topology, Instant now) {
         Map<InstanceKey, InstanceKey> currentSources = new HashMap<>();
-        topology.members()
-                .forEach(member ->
-                        member.observation().upstream().ifPresent(source -> currentSources.put(member.key(), source)));
+        for (Member member : topology.members()) {
+            InstanceKey source = member.observation().upstream().orElse(null);
+            if (source != null) {
+                currentSources.put(member.key(), source);
+            }
+        }
+        if (currentSources.equals(sourceByReplica)) {
+            return;
+        }
         if (!sourceByReplica.entrySet().containsAll(currentSources.entrySet())) {
             changedAt = now;
         }

@@ -94,6 +94,11 @@ final class RecoveryScheduler {
      */
     void scheduleRecoveries(List<Diagnosis> diagnoses, Topology topology, Instant now) {
         recentRearrangement.update(topology, now);
+        if (diagnoses.isEmpty()) {
+            blockReasons.clear();
+            noSettingToChangeSince.clear();
+            return;
+        }
         Set<InstanceKey> recoverableServers = diagnoses.stream()
                 .filter(d -> d.actionability().recovery().isPresent())
                 .map(Diagnosis::key)

@@ -23,6 +23,7 @@ import java.util.function.Supplier;
  * @param startedAt when this process began to probe; older observations do not count as evidence
  * @param agreement collects the other nodes' votes on failures
  * @param background runs tasks at a lower priority than the supervisors' other work
+ * @param largeFleetSize from this number of servers on, healthy clusters are reviewed in batches and less often
  */
 public record SupervisionServices(
         Probers probers,
@@ -34,7 +35,12 @@ public record SupervisionServices(
         Supplier<Duration> changelogRetention,
         Instant startedAt,
         Agreement agreement,
-        Executor background) {
+        Executor background,
+        int largeFleetSize) {
+
+    boolean isFleetLarge() {
+        return recovery.log().state().fleet().known().size() >= largeFleetSize;
+    }
 
     /** The cluster's current settings. */
     ClusterPolicy policy(String clusterName) {

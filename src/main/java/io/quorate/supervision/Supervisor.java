@@ -27,6 +27,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -51,6 +52,10 @@ final class Supervisor implements SupervisedCluster {
     }
 
     private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
+
+    /** For a healthy cluster of a large fleet, whose ticks would otherwise outnumber its probes. */
+    private static final Duration SLOW_TICK_INTERVAL = Duration.ofSeconds(5);
+
     private static final Duration CHANGELOG_EXPIRY_INTERVAL = Duration.ofMinutes(1);
     private static final Duration COMMAND_RETRY_INTERVAL = Duration.ofMillis(100);
 
@@ -61,6 +66,7 @@ final class Supervisor implements SupervisedCluster {
     private static final Duration OBSTACLE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final String REVIEW_TIMER = "review";
+    private static final String TICK_TIMER = "tick";
     private static final String BATCH_TIMER = "batch";
     private static final Duration MAX_BATCH_DELAY = Duration.ofMillis(100);
 
@@ -84,6 +90,7 @@ final class Supervisor implements SupervisedCluster {
     /** The analysis settings used in the last review; null if that review found a problem. */
     private @Nullable AnalysisSettings lastHealthySettings;
 
+    private boolean isTickSlow;
     private Instant lastReviewAt = Instant.MIN;
     private Instant commandsPendingUntil = Instant.MIN;
 
@@ -112,7 +119,7 @@ final class Supervisor implements SupervisedCluster {
     static Supervisor start(
             String name, SupervisionServices services, Mailbox mailbox, Runnable onRecoveryInterrupted) {
         Supervisor supervisor = new Supervisor(name, services, mailbox, onRecoveryInterrupted);
-        mailbox.repeat(TICK_INTERVAL, supervisor::tick);
+        mailbox.execute(() -> supervisor.scheduleTick(/* isSlow= */ false));
         mailbox.repeat(CHANGELOG_EXPIRY_INTERVAL, supervisor::expireChangelog);
         return supervisor;
     }
@@ -148,7 +155,7 @@ final class Supervisor implements SupervisedCluster {
                 && source.isPresent()
                 && batchedReplicas.size() + 1
                         < topology.replicasOf(source.get()).size()
-                && services.recovery().log().state().fleet().known().size() >= Supervisors.LARGE_FLEET_SIZE
+                && services.isFleetLarge()
                 && queuedReviews.isEmpty()
                 && scheduler.isIdle()
                 && observation.isLastCheckValid()
@@ -230,10 +237,40 @@ final class Supervisor implements SupervisedCluster {
 
     // ---- timers
 
+    private void scheduleTick(boolean isSlow) {
+        isTickSlow = isSlow;
+        mailbox.schedule(TICK_TIMER, isSlow ? SLOW_TICK_INTERVAL : TICK_INTERVAL, () -> {
+            scheduleTick(services.isFleetLarge() && isSteady());
+            tick();
+        });
+    }
+
+    /** Whether only a new observation, new metadata or new settings can change the cluster's diagnoses. */
+    private boolean isSteady() {
+        for (Member member : topology.members()) {
+            if (member.observation().isProbeRunning() || !isHealthyWithoutDowntimeOrMaintenance(member)) {
+                return false;
+            }
+        }
+        return lastHealthySettings != null && scheduler.isIdle() && emergencyProber.isIdle();
+    }
+
     private void tick() {
-        if (!observations.isEmpty() && !canSkipReview(now())) {
+        if (observations.isEmpty()) {
+            return;
+        }
+        Instant now = now();
+        if (canSkipReview(now)) {
+            // Tests and simulations run with assertions.
+            assert hasNoProblem(Analyzer.analyze(topology, Objects.requireNonNull(lastHealthySettings), memory, now))
+                    : "a skipped review would have found a problem in " + name;
+        } else {
             requestReview();
         }
+    }
+
+    private static boolean hasNoProblem(List<Diagnosis> diagnoses) {
+        return diagnoses.isEmpty() || diagnoses.stream().allMatch(d -> d.code() == DiagnosisCode.NO_PROBLEM);
     }
 
     /**
@@ -252,19 +289,12 @@ final class Supervisor implements SupervisedCluster {
             // overloaded node from catching up.
             Observation observation = member.observation();
             boolean isCurrent =
-                    (isReviewRecent && !isProbeRunning(observation)) || observation.isCheckedWithin(pollPeriod, now);
+                    (isReviewRecent && !observation.isProbeRunning()) || observation.isCheckedWithin(pollPeriod, now);
             if (!isCurrent || !isHealthyWithoutDowntimeOrMaintenance(member)) {
                 return false;
             }
         }
         return true;
-    }
-
-    private static boolean isProbeRunning(Observation observation) {
-        return observation
-                .lastAttempted()
-                .orElse(Instant.MIN)
-                .isAfter(observation.lastChecked().orElse(Instant.MIN));
     }
 
     private static boolean isHealthyWithoutDowntimeOrMaintenance(Member member) {
@@ -353,7 +383,10 @@ final class Supervisor implements SupervisedCluster {
         AnalysisSettings settings = services.policy(name).analysis();
         List<Diagnosis> diagnoses = Analyzer.analyze(topology, settings, memory, now);
         lastReviewAt = now;
-        lastHealthySettings = diagnoses.stream().allMatch(d -> d.code() == DiagnosisCode.NO_PROBLEM) ? settings : null;
+        lastHealthySettings = hasNoProblem(diagnoses) ? settings : null;
+        if (isTickSlow && !isSteady()) {
+            scheduleTick(/* isSlow= */ false);
+        }
         votes.update(topology, diagnoses);
         changelog = changelog.updatedWith(topology, diagnoses, now);
         Map<InstanceKey, String> blockReasons = scheduler.blockReasons();
@@ -366,10 +399,12 @@ final class Supervisor implements SupervisedCluster {
         if (!scheduler.blockReasons().equals(blockReasons)) {
             services.views().publish(topology, diagnoses, changelog, scheduler.blockReasons());
         }
-        diagnoses.stream()
-                .flatMap(d -> d.actionability().reviewAt().stream())
-                .min(Comparator.naturalOrder())
-                .ifPresent(at -> mailbox.schedule(REVIEW_TIMER, timeUntil(at, now), this::tick));
+        if (!diagnoses.isEmpty()) {
+            diagnoses.stream()
+                    .flatMap(d -> d.actionability().reviewAt().stream())
+                    .min(Comparator.naturalOrder())
+                    .ifPresent(at -> mailbox.schedule(REVIEW_TIMER, timeUntil(at, now), this::tick));
+        }
     }
 
     private static Duration timeUntil(Instant at, Instant now) {

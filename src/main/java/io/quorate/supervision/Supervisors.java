@@ -62,7 +62,7 @@ public final class Supervisors {
      * In a fleet of at least this size, newly discovered servers are added to the monitored set in batches, because
      * each update of that set takes time proportional to the fleet size.
      */
-    static final int LARGE_FLEET_SIZE = 200;
+    public static final int LARGE_FLEET_SIZE = 200;
 
     private static final Duration DISCOVERY_BATCH_DELAY = Duration.ofMillis(200);
     private static final String MONITORING_UPDATE_TIMER = "watch";

@@ -55,7 +55,12 @@ final class Scenario {
     }
 
     static Simulation.Result run(long seed) {
-        return Simulation.execute(seed, sim -> new Scenario(sim, seed).runScript());
+        return Simulation.execute(seed, sim -> {
+            if (seed % 3 == 0) {
+                sim.superviseAsLargeFleet();
+            }
+            new Scenario(sim, seed).runScript();
+        });
     }
 
     private void runScript() {

@@ -62,7 +62,8 @@ public final class SimNode {
             SimPeers peers,
             SimHooks hooks,
             SimProxies proxies,
-            Configuration configuration) {}
+            Configuration configuration,
+            int largeFleetSize) {}
 
     private final String name;
     private final SimTasks tasks;
@@ -99,7 +100,13 @@ public final class SimNode {
                 tasks,
                 new RecoveryActivity((phase, duration) -> {}),
                 failure -> peers.flatMap(votingPeers -> votingPeers.objectionToFailure(failure)),
-                AuditTrail.of(AuditSettingsMapper.settings(configuration), log, server -> "", tasks, tasks, tasks));
+                AuditTrail.of(
+                        AuditSettingsMapper.settings(configuration),
+                        log,
+                        server -> "",
+                        tasks,
+                        tasks,
+                        task -> tasks.schedule(AuditTrail.BATCH_DELAY, task)));
         this.controlPlane = new ControlPlane(new ControlPlane.Dependencies(
                 recoveryServices,
                 LiveConfiguration.fixed(configuration),
@@ -110,7 +117,8 @@ public final class SimNode {
                 environment.raft()::isConnected,
                 (server, seenAt) -> LastKnownServer.of(server, seenAt, List.of(), List.of()),
                 server -> {},
-                List.of(environment.proxies().forNode(tasks))));
+                List.of(environment.proxies().forNode(tasks)),
+                environment.largeFleetSize()));
         controlPlane.start();
         this.services = newServices(recoveryServices, configuredPolicy);
         controlPlane.startJobs(services.ports().findings());

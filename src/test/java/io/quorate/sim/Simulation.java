@@ -26,6 +26,7 @@ import io.quorate.statemachine.FleetChange;
 import io.quorate.statemachine.MetadataChange;
 import io.quorate.statemachine.Outcome;
 import io.quorate.statemachine.ReplicatedState;
+import io.quorate.supervision.Supervisors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -89,6 +90,7 @@ public final class Simulation {
     private Configuration configuration = CONFIGURATION;
     private Flavor flavor = Flavor.MYSQL;
     private int awaitedRecoveryCount;
+    private int largeFleetSize = Supervisors.LARGE_FLEET_SIZE;
 
     private Simulation(EventLoop loop, long seed) {
         this.loop = loop;
@@ -151,6 +153,12 @@ public final class Simulation {
         flavor = newFlavor;
     }
 
+    /** Makes the nodes review healthy clusters in batches and less often. */
+    void superviseAsLargeFleet() {
+        traceSetup("the fleet counts as large");
+        largeFleetSize = 1;
+    }
+
     public <T> void configure(Key<T> key, T value) {
         loop.trace().add("setup", key.name() + " = " + value);
         configuration = configuration.with(key, value);
@@ -209,7 +217,7 @@ public final class Simulation {
                 new SimNode(
                         tasks,
                         network.gateways(name, tasks),
-                        new SimNode.Environment(loop, raft, peers, hooks, proxies, configuration)));
+                        new SimNode.Environment(loop, raft, peers, hooks, proxies, configuration, largeFleetSize)));
     }
 
     // What an operator does

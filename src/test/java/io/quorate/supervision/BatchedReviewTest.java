@@ -22,7 +22,6 @@ import io.quorate.supervision.peers.Agreement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +88,7 @@ class BatchedReviewTest {
                 batching.observe(running);
                 reference.observe(running);
             }
-            batching.tasks.addAll(batching.periodicTasks);
+            batching.fireDueTimers();
             batching.fireShortTimers();
             // A change of metadata forces a review.
             reference.supervisor.metadataChanged();
@@ -111,7 +110,7 @@ class BatchedReviewTest {
     private final class Node implements Mailbox {
         private final Queue<Runnable> tasks = new ArrayDeque<>();
         private final Map<Object, Runnable> shortTimers = new LinkedHashMap<>();
-        private final List<Runnable> periodicTasks = new ArrayList<>();
+        private final Map<Object, Map.Entry<Instant, Runnable>> longTimers = new LinkedHashMap<>();
         private final SupervisionServices services;
         private final Supervisor supervisor;
 
@@ -143,6 +142,10 @@ class BatchedReviewTest {
         void observe(Observation observation) {
             supervisor.observe(observation, Optional.empty());
             runTasks();
+        }
+
+        void fireDueTimers() {
+            longTimers.values().removeIf(timer -> !timer.getKey().isAfter(now) && tasks.add(timer.getValue()));
         }
 
         void fireShortTimers() {
@@ -179,13 +182,13 @@ class BatchedReviewTest {
         public void schedule(Object key, Duration delay, Runnable task) {
             if (delay.toMillis() <= 100) {
                 shortTimers.put(key, task);
+            } else {
+                longTimers.put(key, Map.entry(now.plus(delay), task));
             }
         }
 
         @Override
-        public void repeat(Duration interval, Runnable task) {
-            periodicTasks.add(task);
-        }
+        public void repeat(Duration interval, Runnable task) {}
 
         @Override
         public Mailbox child(String name) {

@@ -5,6 +5,7 @@ import static io.quorate.supervision.ClusterMatcher.PrimaryState.UNREACHABLE;
 import static io.quorate.supervision.ClusterMatcher.PrimaryState.WRITABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.TestSeed;
 import io.quorate.model.InstanceKey;
 import io.quorate.statemachine.ClusterChange;
 import io.quorate.statemachine.ClusterRegistry;
@@ -12,8 +13,11 @@ import io.quorate.statemachine.MetadataChange;
 import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -90,6 +94,39 @@ class ClusterMatcherTest {
                 Duration.ZERO, observedTopology("db1", WRITABLE, "db1 db2"), observedTopology("db3", WRITABLE, "db3"));
         assertThat(clusterId("db1")).contains("id1");
         assertThat(clusterId("db3")).contains("id2");
+    }
+
+    @Test
+    void aReusedResultEqualsAComputedOne() {
+        Random random = new Random(TestSeed.get());
+        AtomicInteger referenceIds = new AtomicInteger();
+        ClusterMatcher reference = new ClusterMatcher(() -> "id" + referenceIds.incrementAndGet());
+        Set<InstanceKey> known = keys("db1 db2 db3 db4 db5");
+        List<ClusterMatcher.ObservedTopology> topologies = List.of();
+        for (int i = 0; i < 5_000; i++) {
+            if (random.nextInt(12) == 0) {
+                topologies = randomTopologies(random);
+            }
+            now = now.plusSeconds(random.nextInt(4) == 0 ? 250 : 1);
+            List<ClusterChange> changes = matcher.changes(topologies, state.clusters(), known, Set.of(), now);
+            assertThat(changes).isEqualTo(reference.computeChanges(topologies, state.clusters(), known, Set.of(), now));
+            if (random.nextInt(5) > 0) {
+                changes.forEach(change -> state = change.applyTo(state).state());
+            }
+        }
+        assertThat(idCounter).hasValueGreaterThan(1);
+    }
+
+    private static List<ClusterMatcher.ObservedTopology> randomTopologies(Random random) {
+        List<String> hosts = new ArrayList<>(List.of("db1", "db2", "db3", "db4", "db5"));
+        Collections.shuffle(hosts, random);
+        int split = 1 + random.nextInt(hosts.size());
+        ClusterMatcher.PrimaryState[] states = ClusterMatcher.PrimaryState.values();
+        return Stream.of(hosts.subList(0, split), hosts.subList(split, hosts.size()))
+                .filter(part -> !part.isEmpty())
+                .map(part ->
+                        observedTopology(part.get(0), states[random.nextInt(states.length)], String.join(" ", part)))
+                .toList();
     }
 
     @Test

@@ -45,6 +45,7 @@ final class SupervisionFixtures {
                 () -> Duration.ofDays(1),
                 clock.instant().minusSeconds(600),
                 agreement,
-                Runnable::run);
+                Runnable::run,
+                Supervisors.LARGE_FLEET_SIZE);
     }
 }

@@ -58,6 +58,7 @@ public final class ControlPlane {
      * @param isNodeAlive whether this node has heard from the given node recently
      * @param describeServer converts a probed server to the record that is stored as part of the last known topology
      * @param restoreServer is called with each stored record of the last known topology
+     * @param largeFleetSize see {@link SupervisionServices}
      */
     public record Dependencies(
             RecoveryServices services,
@@ -69,7 +70,8 @@ public final class ControlPlane {
             Predicate<String> isNodeAlive,
             BiFunction<Instance, Instant, LastKnownServer> describeServer,
             Consumer<LastKnownServer> restoreServer,
-            List<ProxyKind> proxyKinds) {}
+            List<ProxyKind> proxyKinds,
+            int largeFleetSize) {}
 
     private final Dependencies dependencies;
     private final LastKnownTopology lastKnownTopology;
@@ -150,7 +152,8 @@ public final class ControlPlane {
                 liveConfiguration.derive(c -> c.duration(DiscoveryKeys.UNSEEN_INSTANCE_FORGET_HOURS)),
                 dependencies.services().tasks().instant(),
                 dependencies.agreement(),
-                dependencies.scheduler()::executeDeferred);
+                dependencies.scheduler()::executeDeferred,
+                dependencies.largeFleetSize());
         return Supervisors.start(
                 supervisionServices,
                 dependencies.scheduler().newMailbox("supervisors"),

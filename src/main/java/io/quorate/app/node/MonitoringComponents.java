@@ -275,7 +275,8 @@ public final class MonitoringComponents {
                 this::isNodeAlive,
                 gateways::remember,
                 gateways::restore,
-                ProxyKinds.ALL));
+                ProxyKinds.ALL,
+                Supervisors.LARGE_FLEET_SIZE));
         controlPlane = newControlPlane;
         // Stop recoveries and operations explicitly. They are not actors, so they would otherwise outlive the actor
         // system.

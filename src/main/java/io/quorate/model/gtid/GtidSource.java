@@ -72,8 +72,10 @@ public record GtidSource(UUID uuid, String tag) implements Comparable<GtidSource
     }
 
     private static boolean isEmptyOrValidTag(String tag) {
-        boolean hasValidFirstCharacter = tag.isEmpty() || GtidScanner.isTagStart(tag.charAt(0));
-        return hasValidFirstCharacter
+        if (tag.isEmpty()) {
+            return true;
+        }
+        return GtidScanner.isTagStart(tag.charAt(0))
                 && tag.length() <= MAX_TAG_LENGTH
                 && tag.chars().allMatch(c -> GtidScanner.isTagStart((char) c) || GtidScanner.isDigit((char) c));
     }

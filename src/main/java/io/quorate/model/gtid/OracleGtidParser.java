@@ -1,8 +1,9 @@
 package io.quorate.model.gtid;
 
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /**
@@ -14,16 +15,17 @@ final class OracleGtidParser {
     private static final int INITIAL_INTERVAL_CAPACITY = 8;
 
     private final GtidScanner scanner;
-    private final Map<GtidSource, IntervalsBuilder> builders = new HashMap<>();
+    private final Map<GtidSource, IntervalsBuilder> builders = new TreeMap<>();
 
     private OracleGtidParser(String text) {
         this.scanner = new GtidScanner(text);
     }
 
-    static Map<GtidSource, Intervals> parse(String text) {
+    /** No value of the result is empty. */
+    static SortedMap<GtidSource, Intervals> parse(String text) {
         OracleGtidParser parser = new OracleGtidParser(text);
         parser.readEntries();
-        Map<GtidSource, Intervals> intervals = new HashMap<>();
+        SortedMap<GtidSource, Intervals> intervals = new TreeMap<>();
         parser.builders.forEach((source, builder) -> intervals.put(source, builder.build()));
         return intervals;
     }

@@ -41,7 +41,8 @@ public final class OracleGtidSet implements GtidSet {
      * @throws GtidSyntaxException if the text is malformed
      */
     public static OracleGtidSet parse(String text) {
-        return of(OracleGtidParser.parse(text));
+        SortedMap<GtidSource, Intervals> intervals = OracleGtidParser.parse(text);
+        return intervals.isEmpty() ? EMPTY : new OracleGtidSet(intervals);
     }
 
     /** Like {@link #parse}, but returns empty for malformed text. */

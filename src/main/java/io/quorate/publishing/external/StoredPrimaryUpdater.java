@@ -78,7 +78,7 @@ final class StoredPrimaryUpdater {
             Optional<String> publishedPrimary = state.keyValues().get(prefix + cluster.alias());
             if (checksOnlyChangedClusters
                     && publishedPrimary.orElse(cluster.name()).equals(cluster.name())
-                    && cluster.topology().members().stream().noneMatch(Member::isCoPrimary)) {
+                    && !hasCoPrimaries(cluster)) {
                 continue;
             }
             primaryToPublish(cluster, publishedPrimary, statuses)
@@ -107,6 +107,12 @@ final class StoredPrimaryUpdater {
                 .filter(formerName -> !formerName.equals(primary.toString()))
                 .flatMap(formerName -> FormerAliasKeys.find(state, prefix, formerName, cluster.alias()).stream())
                 .forEach(key -> write(key, primary, state.keyValues()));
+    }
+
+    /** Co-primaries come in pairs, and both are roots of the topology. */
+    private static boolean hasCoPrimaries(ClusterView cluster) {
+        List<Member> roots = cluster.topology().roots();
+        return roots.size() > 1 && roots.stream().anyMatch(Member::isCoPrimary);
     }
 
     private static Stream<InstanceKey> recordedMembers(ClusterView cluster, ReplicatedState state) {

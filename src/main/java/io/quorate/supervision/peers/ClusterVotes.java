@@ -33,6 +33,9 @@ public final class ClusterVotes {
     }
 
     public void update(Topology topology, List<Diagnosis> diagnoses) {
+        if (diagnoses.isEmpty() && tallies.isEmpty()) {
+            return;
+        }
         Map<InstanceKey, Tally> currentTallies = new HashMap<>();
         for (Diagnosis diagnosis : diagnoses) {
             if (requiresVote(diagnosis) || !topology.replicasOf(diagnosis.key()).isEmpty()) {

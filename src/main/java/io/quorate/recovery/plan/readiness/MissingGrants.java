@@ -1,11 +1,12 @@
 package io.quorate.recovery.plan.readiness;
 
 import io.quorate.model.Member;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** The privileges that the topology account lacks on a server, from its grants and from refused probe statements. */
 public final class MissingGrants {
@@ -25,10 +26,11 @@ public final class MissingGrants {
                 .orElse(List.of());
         Optional<String> forProbe =
                 server.observation().failure().flatMap(failure -> privilegeNamedIn(failure.message()));
-        return Stream.of(forProbe.stream(), replicaListPrivilege(server).stream(), forFailover.stream())
-                .flatMap(privileges -> privileges)
-                .distinct()
-                .toList();
+        Set<String> privileges = new LinkedHashSet<>();
+        forProbe.ifPresent(privileges::add);
+        replicaListPrivilege(server).ifPresent(privileges::add);
+        privileges.addAll(forFailover);
+        return List.copyOf(privileges);
     }
 
     /** Whether the server refuses to list its replicas, so that it may have replicas that Quorate does not know. */
