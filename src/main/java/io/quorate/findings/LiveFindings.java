@@ -46,7 +46,7 @@ public final class LiveFindings implements FindingQueries {
 
     private static final String SERVICE_SCOPE = "service";
 
-    // A report visits every server, so a larger fleet gets fewer reports that nobody has asked for.
+    // A report visits every server, so a larger fleet gets fewer background reports.
     private static final long REFRESH_MILLIS_PER_SERVER = 10;
     private static final long MIN_REFRESH_MILLIS = 2_000;
     private static final long MAX_REFRESH_MILLIS = 10_000;

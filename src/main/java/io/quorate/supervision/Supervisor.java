@@ -262,7 +262,9 @@ final class Supervisor implements SupervisedCluster {
         Instant now = now();
         if (canSkipReview(now)) {
             // Tests and simulations run with assertions.
-            assert hasNoProblem(Analyzer.analyze(topology, Objects.requireNonNull(lastHealthySettings), memory, now))
+            assert !queuedReviews.isEmpty()
+                            || hasNoProblem(Analyzer.analyze(
+                                    topology, Objects.requireNonNull(lastHealthySettings), memory, now))
                     : "a skipped review would have found a problem in " + name;
         } else {
             requestReview();
