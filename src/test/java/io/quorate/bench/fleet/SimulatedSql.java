@@ -150,7 +150,7 @@ Source_public_key_path Get_Source_public_key Network_Namespace
             return row(List.of("available", "able"), "1", "1");
         }
         if (sql.startsWith("SELECT user_name")) {
-            return row(List.of("user_name", "user_password"), "repl", "repl");
+            return row(List.of("user_name", "user_password", "has_secret"), "repl", "repl", "1");
         }
         if (sql.startsWith("SELECT WAIT_FOR_EXECUTED")) {
             Statement reply = row(List.of("result"), "0");
