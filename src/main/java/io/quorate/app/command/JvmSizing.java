@@ -3,13 +3,16 @@ package io.quorate.app.command;
 import io.quorate.app.process.HeapLimiter;
 import io.quorate.app.process.LargeFleetMarker;
 import io.quorate.concurrent.PeriodicTask;
+import io.quorate.model.Observation;
+import io.quorate.model.Topology;
+import io.quorate.readmodel.ReadModel;
 import io.quorate.statemachine.ReplicatedState;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Lets the heap and the JIT compiler of a node's process follow the node's fleet. */
@@ -17,24 +20,41 @@ final class JvmSizing {
 
     private static final ScheduledExecutorService TIMER = PeriodicTask.newDaemonScheduler("jvm-sizing");
 
+    /** Covers the detection of a hung primary at the default settings, also on an overloaded node. */
+    private static final Duration DETECTION_PERIOD = Duration.ofSeconds(30);
+
     private static @Nullable Future<?> task;
 
     private JvmSizing() {}
 
     /** Replaces an earlier call, because a node can restart within its process. */
-    static synchronized void follow(Supplier<ReplicatedState> state) {
+    static synchronized void follow(ReadModel readModel) {
         if (task != null) {
             task.cancel(false);
         }
         Optional<LargeFleetMarker> marker = Optional.ofNullable(System.getProperty("quorate.largeFleetMarker"))
                 .map(file -> new LargeFleetMarker(Path.of(file)));
-        task = TIMER.scheduleWithFixedDelay(() -> adjust(state.get(), marker), 1, 1, TimeUnit.SECONDS);
+        task = TIMER.scheduleWithFixedDelay(() -> adjust(readModel, marker), 1, 1, TimeUnit.SECONDS);
     }
 
-    private static void adjust(ReplicatedState state, Optional<LargeFleetMarker> marker) {
-        if (state.recoveries().running().isEmpty()) {
-            HeapLimiter.collectIfDue();
-        }
+    private static void adjust(ReadModel readModel, Optional<LargeFleetMarker> marker) {
+        ReplicatedState state = readModel.state();
+        HeapLimiter.collectIfDue(() -> state.recoveries().running().isEmpty()
+                && readModel.view().clusters().stream().noneMatch(cluster -> mayFailOverSoon(cluster.topology())));
         marker.ifPresent(file -> file.update(state.fleet().known().size()));
+    }
+
+    /** Whether a source has just begun to fail. A source that stays down must not postpone collections for ever. */
+    static boolean mayFailOverSoon(Topology topology) {
+        return topology.members().stream()
+                .anyMatch(member -> hasJustFailed(member.observation())
+                        && !topology.replicasOf(member.key()).isEmpty());
+    }
+
+    private static boolean hasJustFailed(Observation observation) {
+        return observation
+                .failingSince()
+                .filter(since -> observation.lastChecked().orElse(since).isBefore(since.plus(DETECTION_PERIOD)))
+                .isPresent();
     }
 }

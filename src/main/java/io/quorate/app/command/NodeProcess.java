@@ -51,7 +51,7 @@ final class NodeProcess {
         Runtime.getRuntime().addShutdownHook(hook);
         Optional.ofNullable(SHUTDOWN_HOOK.getAndSet(hook)).ifPresent(Runtime.getRuntime()::removeShutdownHook);
         var unused = node.failure().thenAccept(process::scheduleHalt);
-        node.whenStarted(readModel -> JvmSizing.follow(readModel::state));
+        node.whenStarted(JvmSizing::follow);
         Signals.on("TERM", process::requestStop);
         Signals.on("INT", process::requestStop);
         return process;

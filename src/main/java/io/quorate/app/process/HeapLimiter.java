@@ -3,6 +3,7 @@ package io.quorate.app.process;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Keeps the heap in proportion to the live data. JDK 25's serial collector grows the old generation up to its maximum
@@ -21,11 +22,12 @@ public final class HeapLimiter {
                 .findFirst();
     }
 
-    /** A collection pauses the node. */
-    public static void collectIfDue() {
+    /** @param mayPause whether the node can afford the pause of a collection now; asked only if one is due */
+    public static void collectIfDue(BooleanSupplier mayPause) {
         oldGeneration()
                 .filter(pool -> isDue(
                         pool.getUsage().getUsed(), pool.getCollectionUsage().getUsed()))
+                .filter(pool -> mayPause.getAsBoolean())
                 .ifPresent(pool -> System.gc());
     }
 
