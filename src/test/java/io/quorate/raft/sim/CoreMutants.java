@@ -151,6 +151,12 @@ final class CoreMutants {
                     "leaseStart.getAsLong() + raftTimeouts.lease()",
                     "leaseStart.getAsLong() + 3 * raftTimeouts.lease()"),
             new Mutant.Core(
+                    "votes at once when the leader's port seems closed",
+                    "Elections",
+                    "+ rank * step.raftTimeouts.heartbeat();",
+                    "- step.raftTimeouts.election() + rank * step.raftTimeouts.heartbeat();"
+                            + " state.lastLeaderContactAt = OptionalLong.empty();"),
+            new Mutant.Core(
                     "leadership claimed without a lease",
                     "RaftState",
                     "return until.isPresent() && nowNanos - until.getAsLong() < 0;",
