@@ -112,6 +112,11 @@ final class FailingCluster implements AutoCloseable {
             if (!reason.contains("Communications link failure")) {
                 Report.line("rejoin failed: %s", reason);
             }
+            if (reason.contains("failed to initialize properly")) {
+                // Error 1794: fencing killed the reset just as it began.
+                server.kill();
+                server.start();
+            }
             return false;
         }
     }

@@ -57,14 +57,14 @@ final class JdbcClients implements Clients {
      * The session that waits for semi-sync comes last. On MariaDB, killing it ends the wait of its whole commit group,
      * and a client that was still connected would be told that its commit succeeded.
      *
-     * <p>A session in {@code CHANGE REPLICATION SOURCE} or {@code CHANGE MASTER} is spared. Killing it can leave a MySQL
-     * channel that fails to start, with error 1872, until it is reset.
+     * <p>A session in {@code CHANGE REPLICATION SOURCE} or {@code RESET REPLICA}, or their older forms, is spared.
+     * Killing it can leave a MySQL channel that fails with error 1872 or 1794.
      */
     private static final String CLIENT_CONNECTIONS = "SELECT id FROM information_schema.processlist"
             + " WHERE user NOT IN ('system user', 'event_scheduler', 'unauthenticated user')"
             + " AND command NOT IN ('Binlog Dump', 'Binlog Dump GTID', 'Daemon', 'Connect')"
             + " AND user <> SUBSTRING_INDEX(USER(), '@', 1)"
-            + " AND COALESCE(info, '') NOT LIKE 'CHANGE %'"
+            + " AND COALESCE(info, '') NOT LIKE 'CHANGE %'" + " AND COALESCE(info, '') NOT LIKE 'RESET %'"
             + " ORDER BY state LIKE 'Waiting for semi-sync ACK%'";
 
     /**

@@ -14,22 +14,31 @@ import java.sql.DriverManager;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** If a client is killed during {@code CHANGE REPLICATION SOURCE}, MySQL can refuse to start the channel (error 1872). */
+/**
+ * If a client is killed during {@code CHANGE REPLICATION SOURCE} or {@code RESET REPLICA}, MySQL can refuse to start the
+ * channel (errors 1872 and 1794).
+ */
 class InterruptedSourceChangeIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @Test
-    void fencingSparesAnOperatorWhoIsChangingTheSource() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"CHANGE", "RESET"})
+    void fencingSparesAnOperatorWhoIsChangingTheSource(String statement) throws Exception {
         try (MySqlFixture fixture = new MySqlFixture();
                 SandboxTopology topology = fixture.sandbox()
                         .topology(ServerDistribution.MYSQL_8_0)
                         .replicas(1)
                         .start()) {
             SandboxServer server = topology.replicas().get(0);
-            server.replication().reset();
+            boolean isResetInterrupted = statement.equals("RESET");
+            server.execute("STOP REPLICA");
+            if (!isResetInterrupted) {
+                server.replication().reset();
+            }
             String url = "jdbc:mysql://" + server.key() + "/?sslMode=DISABLED&allowPublicKeyRetrieval=true";
             CompletableFuture<Void> rejoin;
             // A row lock keeps the statement running. It is held under Quorate's account, which fencing never kills.
@@ -38,11 +47,15 @@ class InterruptedSourceChangeIT {
                     ServerGateway gateway = MySqlFixture.operationsGateway(server.key())) {
                 lock.execute("BEGIN");
                 lock.execute("SELECT host FROM mysql.slave_master_info FOR SHARE");
-                rejoin = CompletableFuture.runAsync(
-                        () -> server.replication().replicateFrom(topology.primary(), ChannelSpec.standard()));
+                rejoin = CompletableFuture.runAsync(() -> {
+                    if (isResetInterrupted) {
+                        server.execute("RESET REPLICA ALL");
+                    }
+                    server.replication().replicateFrom(topology.primary(), ChannelSpec.standard());
+                });
                 await().atMost(TIMEOUT)
-                        .until(() -> server.queryOne(
-                                        "SELECT id FROM information_schema.processlist WHERE info LIKE 'CHANGE %'")
+                        .until(() -> server.queryOne("SELECT id FROM information_schema.processlist WHERE info LIKE '"
+                                        + statement + " %'")
                                 .isPresent());
 
                 gateway.clients().disconnect();
