@@ -50,9 +50,7 @@ add_sizing_options() {
         # With less inlining, the optimising compiler needs a fraction of its usual time and memory.
         options+=(-XX:FreqInlineSize=40 -XX:MaxInlineLevel=4 -XX:InlineSmallCode=600 -XX:LoopUnrollLimit=0)
       else
-        # Failovers and writes are rare, so a method is compiled after 20 calls instead of 200.
-        options+=(-XX:TieredStopAtLevel=1 -XX:Tier3InvocationThreshold=20 -XX:Tier3MinInvocationThreshold=10
-          -XX:Tier3CompileThreshold=200 -XX:Tier0InvokeNotifyFreqLog=3)
+        options+=(-XX:TieredStopAtLevel=1)
       fi
       ;;
   esac
