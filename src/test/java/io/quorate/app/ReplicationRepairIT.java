@@ -201,12 +201,17 @@ class ReplicationRepairIT {
                 "SET GLOBAL innodb_lock_wait_timeout = 1",
                 "SET GLOBAL " + (replica.distribution().isMariaDb() ? "slave" : "replica")
                         + "_transaction_retries = 0");
-        replica.replication().start();
         try (Connection reader = replica.connect();
                 Statement statement = reader.createStatement()) {
+            // Lock before the appliers start. Otherwise this read can wait for one of them, and time out itself.
             statement.execute("BEGIN");
             statement.execute("SELECT MAX(id) FROM " + WriteLoad.TABLE + " LOCK IN SHARE MODE");
-            awaitChannel(fixture, replica, channel -> channel.sqlThread() == ThreadState.STOPPED);
+            replica.replication().start();
+            awaitChannel(
+                    fixture,
+                    replica,
+                    channel -> channel.sqlThread() == ThreadState.STOPPED
+                            && channel.sqlError().number() == 1205);
         }
     }
 
