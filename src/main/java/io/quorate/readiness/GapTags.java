@@ -1,12 +1,12 @@
 package io.quorate.readiness;
 
+import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.ReplicationGaps;
 import io.quorate.model.Topology;
-import io.quorate.recovery.plan.IncompleteData;
 import io.quorate.statemachine.MetadataChange;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package io.quorate.readiness;
 
 import io.quorate.concurrent.Scheduler;
 import io.quorate.log.ReplicatedLog;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.readmodel.ReadModel;
-import io.quorate.recovery.plan.IncompleteData;
 import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.util.ArrayList;

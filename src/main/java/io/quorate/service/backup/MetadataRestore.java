@@ -3,11 +3,11 @@ package io.quorate.service.backup;
 import static io.quorate.service.backup.RestorePlan.filterEntries;
 
 import io.quorate.model.Downtime;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
 import io.quorate.model.PromotionRule;
 import io.quorate.operations.plan.gtid.ForgetErrant;
-import io.quorate.recovery.plan.IncompleteData;
 import io.quorate.statemachine.FleetChange;
 import io.quorate.statemachine.KeyValueChange;
 import io.quorate.statemachine.MetadataChange;

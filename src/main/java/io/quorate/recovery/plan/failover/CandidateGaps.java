@@ -1,6 +1,7 @@
 package io.quorate.recovery.plan.failover;
 
 import io.quorate.model.GtidState;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationGap;
@@ -9,7 +10,6 @@ import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
-import io.quorate.recovery.plan.IncompleteData;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.failover;
 
+import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -7,7 +8,6 @@ import io.quorate.model.Plurals;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
-import io.quorate.recovery.plan.IncompleteData;
 import io.quorate.recovery.plan.ReplicaPosition;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.readiness;
 
+import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -9,7 +10,6 @@ import io.quorate.model.nodes.NodesReport;
 import io.quorate.operations.plan.EventHandover;
 import io.quorate.recovery.plan.CandidateVerdict;
 import io.quorate.recovery.plan.Drawback;
-import io.quorate.recovery.plan.IncompleteData;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.failover.InFlightRisk;
 import io.quorate.recovery.plan.gate.Check;

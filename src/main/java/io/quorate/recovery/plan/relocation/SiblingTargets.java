@@ -2,11 +2,11 @@ package io.quorate.recovery.plan.relocation;
 
 import io.quorate.model.Blockage;
 import io.quorate.model.ClusterScope;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.PromotionRule;
-import io.quorate.recovery.plan.IncompleteData;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

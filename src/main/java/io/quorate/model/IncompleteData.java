@@ -1,12 +1,5 @@
-package io.quorate.recovery.plan;
+package io.quorate.model;
 
-import io.quorate.model.Instance;
-import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
-import io.quorate.model.ReplicationChannel;
-import io.quorate.model.ReplicationGap;
-import io.quorate.model.ReplicationGaps;
-import io.quorate.model.Topology;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
