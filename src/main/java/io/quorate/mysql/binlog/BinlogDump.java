@@ -23,6 +23,9 @@ public final class BinlogDump {
     private static final byte COM_BINLOG_DUMP = 0x12;
     private static final short BINLOG_DUMP_NON_BLOCK = 1;
 
+    /** Makes MariaDB send the original statements of row events. On MySQL the bit only selects a heartbeat format. */
+    private static final short SEND_ANNOTATE_ROWS = 2;
+
     /** A source disconnects any replica that has the same server ID as a new reader. No replica has the ID 0. */
     private static final int NO_SERVER_ID = 0;
 
@@ -65,7 +68,7 @@ public final class BinlogDump {
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .put(COM_BINLOG_DUMP)
                 .putInt((int) Math.max(4, position))
-                .putShort(BINLOG_DUMP_NON_BLOCK)
+                .putShort((short) (BINLOG_DUMP_NON_BLOCK | SEND_ANNOTATE_ROWS))
                 .putInt(NO_SERVER_ID)
                 .put(name)
                 .array();

@@ -1,6 +1,6 @@
 package io.quorate.mysql.binlog;
 
-/** The event type codes that this package uses. Source: MySQL, {@code binlog_event.h}. */
+/** The event type codes that this package uses. Source: MySQL, {@code binlog_event.h}; MariaDB, {@code log_event.h}. */
 final class EventType {
 
     static final int QUERY = 2;
@@ -14,6 +14,7 @@ final class EventType {
     static final int WRITE_ROWS_V1 = 23;
     static final int UPDATE_ROWS_V1 = 24;
     static final int DELETE_ROWS_V1 = 25;
+    static final int INCIDENT = 26;
     static final int ROWS_QUERY = 29;
     static final int WRITE_ROWS = 30;
     static final int UPDATE_ROWS = 31;
@@ -24,8 +25,12 @@ final class EventType {
     static final int PARTIAL_UPDATE_ROWS = 39;
     static final int TRANSACTION_PAYLOAD = 40;
 
-    /** MySQL 8.3 and later. The event has a different format and is not decoded. */
+    /** MySQL 8.3 and later. */
     static final int TAGGED_GTID = 42;
+
+    static final int MARIADB_GTID = 162;
+    static final int MARIADB_START_ENCRYPTION = 164;
+    static final int MARIADB_COMPRESSED_QUERY = 165;
 
     private EventType() {}
 }

@@ -1,6 +1,5 @@
 package io.quorate.mysql.binlog;
 
-import io.quorate.model.gtid.MariaDbGtid;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -8,7 +7,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
-import java.util.Optional;
+import java.util.zip.CRC32;
 
 /**
  * One event as a server sends it to a replica. The header holds timestamp, type, server ID, size, end position and
@@ -25,7 +24,6 @@ public final class RawEvent {
     private static final int SUPPRESS_USE_FLAG = 8;
 
     private static final int ARTIFICIAL_FLAG = 0x20;
-    private static final int MARIADB_GTID_TYPE = 162;
     private static final int CHECKSUM_BYTES = 4;
 
     private final byte[] bytes;
@@ -34,7 +32,7 @@ public final class RawEvent {
     /**
      * The caller must not modify the array afterwards.
      *
-     * @param fileHasChecksums whether the events of this file end with a checksum; artificial events never do
+     * @param fileHasChecksums whether the events of this file end with a checksum
      */
     public RawEvent(byte[] bytes, boolean fileHasChecksums) {
         if (bytes.length < HEADER_BYTES) {
@@ -42,7 +40,26 @@ public final class RawEvent {
                     "a binlog event of " + bytes.length + " bytes is shorter than its header");
         }
         this.bytes = bytes;
-        this.hasChecksum = fileHasChecksums && buffer().getInt(END_POSITION_OFFSET) != 0;
+        // Whether an artificial event has a checksum depends on the flavor and on the files around the event.
+        this.hasChecksum = isArtificial() ? endsWithItsChecksum() : fileHasChecksums;
+    }
+
+    /** Whether the server made this event for the stream. Such an event is in no file. */
+    boolean isArtificial() {
+        return (buffer().getShort(FLAGS_OFFSET) & ARTIFICIAL_FLAG) != 0;
+    }
+
+    /** Servers do not verify checksums when they send events, unless {@code source_verify_checksum} is on. */
+    boolean isCorrupt() {
+        // Servers change the flags and the creation time of a format description when they send it.
+        return Integer.toUnsignedLong(buffer().getInt(SIZE_OFFSET)) != bytes.length
+                || (hasChecksum && !isFormatDescription() && !endsWithItsChecksum());
+    }
+
+    private boolean endsWithItsChecksum() {
+        CRC32 checksum = new CRC32();
+        checksum.update(bytes, 0, bytes.length - CHECKSUM_BYTES);
+        return (int) checksum.getValue() == buffer().getInt(bytes.length - CHECKSUM_BYTES);
     }
 
     public boolean isFormatDescription() {
@@ -66,10 +83,24 @@ public final class RawEvent {
         return Instant.ofEpochSecond(Integer.toUnsignedLong(buffer().getInt(0)));
     }
 
-    /** The event's offset in its file; zero or negative for an artificial event, which is sent but is in no file. */
+    long serverId() {
+        return Integer.toUnsignedLong(buffer().getInt(SERVER_ID_OFFSET));
+    }
+
+    /** The event's offset in its file; negative if {@link #endPosition} is zero. */
     long startPosition() {
-        return Integer.toUnsignedLong(buffer().getInt(END_POSITION_OFFSET))
-                - Integer.toUnsignedLong(buffer().getInt(SIZE_OFFSET));
+        return endPosition() - bytes.length;
+    }
+
+    /** The low 32 bits of the offset. Zero for an artificial event, and within a transaction of MariaDB 11.4. */
+    long endPosition() {
+        return Integer.toUnsignedLong(buffer().getInt(END_POSITION_OFFSET));
+    }
+
+    /** For a rotate event: the file that the next events are from. */
+    String nextFile() {
+        ByteBuffer body = body().position(Long.BYTES);
+        return readString(body, body.remaining());
     }
 
     /**
@@ -91,22 +122,8 @@ public final class RawEvent {
                 .order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** Empty unless this is MariaDB's GTID event, whose body starts with the sequence number and the domain. */
-    public Optional<MariaDbGtid> mariaDbGtid() {
-        if (type() != MARIADB_GTID_TYPE) {
-            return Optional.empty();
-        }
-        return Optional.of(new MariaDbGtid(
-                Integer.toUnsignedLong(body().getInt(Long.BYTES)),
-                Integer.toUnsignedLong(buffer().getInt(SERVER_ID_OFFSET)),
-                body().getLong(0)));
-    }
-
-    /** Writes the event as it is stored in its file. */
-    public void writeUnlessArtificial(OutputStream out) throws IOException {
-        if ((buffer().getShort(FLAGS_OFFSET) & ARTIFICIAL_FLAG) == 0) {
-            out.write(bytes);
-        }
+    void writeTo(OutputStream out) throws IOException {
+        out.write(bytes);
     }
 
     /** The encoding that the {@code BINLOG} statement expects. */

@@ -15,6 +15,7 @@ import io.quorate.mysql.sql.SessionRunner;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 final class JdbcBinaryLogs implements BinaryLogs {
@@ -81,12 +82,20 @@ final class JdbcBinaryLogs implements BinaryLogs {
 
     @Override
     public void replay(BinlogCoordinates from, Predicate<RawEvent> reader) throws ServerException {
+        AtomicBoolean hasStarted = new AtomicBoolean();
         calls.call(session -> {
+            // A call is repeated if its connection breaks. The reader must not get the same events twice.
+            if (hasStarted.get()) {
+                throw new SQLException("the connection broke while the binary log was being read", "08S01");
+            }
             // Declares, under the old and the new variable name, that this client handles checksums itself.
             // Without the capability, MariaDB replaces its GTID events with BEGIN statements.
             session.query(
                     "SET @master_binlog_checksum = 'NONE', @source_binlog_checksum = 'NONE', @mariadb_slave_capability = 4");
-            session.streamBinlogEvents(from.file(), from.position(), reader);
+            session.streamBinlogEvents(from.file(), from.position(), event -> {
+                hasStarted.set(true);
+                return reader.test(event);
+            });
             return true;
         });
     }

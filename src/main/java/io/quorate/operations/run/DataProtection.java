@@ -6,7 +6,6 @@ import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
-import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ServerConnections;
@@ -110,16 +109,14 @@ record DataProtection(
             return new Export("", obstacle);
         }
         ErrantExport export = new ErrantExport(server, connections.to(server).binaryLogs());
-        ErrantExport.Result result = errant.get() instanceof MariaDbGtidSet gtids
-                ? export.writeBinaryLog(
-                        Path.of(directory()), gtids, executed(operation.below()).orElseGet(MariaDbGtidSet::empty))
-                : export.writeScript(Path.of(directory()), (OracleGtidSet) errant.get());
+        ErrantExport.Result result = export.save(
+                Path.of(directory()), errant.get(), executed(operation.below()).orElseGet(MariaDbGtidSet::empty));
         String location = result.file().toAbsolutePath() + " on " + services.node();
         if (!result.missing().isEmpty()) {
             return new Export(
                     location,
                     Optional.of(result.missing().toLine()
-                            + " are not in its binary logs or cannot be converted to SQL; " + location
+                            + " are not in its binary logs; " + location
                             + " has the others"));
         }
         LOG.warn("Exported the errant transactions {} of {} to {}", errant.get().toLine(), server, result.file());

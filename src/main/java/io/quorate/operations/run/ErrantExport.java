@@ -2,37 +2,83 @@ package io.quorate.operations.run;
 
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.TransactionScript;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.model.gtid.MariaDbGtid;
-import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
-import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.mysql.BinaryLogFile;
 import io.quorate.mysql.BinaryLogs;
-import io.quorate.mysql.binlog.TransactionScriptCollector;
+import io.quorate.mysql.binlog.BinlogCopy;
+import io.quorate.mysql.binlog.RawEvent;
+import io.quorate.mysql.binlog.XaPairs;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.gtid.GtidLogLocator;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.io.Writer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
+import java.nio.BufferUnderflowException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
-/** Saves transactions from a server's binary logs to a file. Blocks. */
+/**
+ * Saves transactions from a server's binary logs, byte for byte, to a file that {@code mysqlbinlog} or
+ * {@code mariadb-binlog} can replay. A call that throws leaves no file. Blocks.
+ */
 public record ErrantExport(InstanceKey server, BinaryLogs logs) {
 
-    private static final int PAGE_SIZE = 1_000;
+    /**
+     * @param file a new file that only this node's user can read, synced to disk
+     * @param missing the transactions that cannot be replayed from the file; on MariaDB, the last of each domain and
+     *     server ID
+     */
+    public record Result(Path file, GtidSet missing) {}
 
-    /** The first bytes of every binary log file. */
-    private static final byte[] MAGIC = {(byte) 0xfe, 'b', 'i', 'n'};
+    /**
+     * Saves the wanted transactions, and the other part of each XA transaction among them.
+     *
+     * @param wanted may overlap {@code elsewhere} if GTIDs were reused; on MariaDB, the last wanted transaction of each
+     *     domain and server ID
+     * @param elsewhere the GTIDs of the server's future source; on MariaDB, the wanted transactions start after them
+     */
+    public Result save(Path directory, GtidSet wanted, GtidSet elsewhere) throws IOException, ServerException {
+        List<BinaryLogFile> files = listFiles();
+        try (ExportFile file = new ExportFile(directory, server)) {
+            ExportSelection selection = ExportSelection.of(wanted, elsewhere);
+            String first = firstFileNeeded(files, wanted, selection);
+            BinlogCopy copy = copy(file, first, selection, Set.of());
+            Set<GtidSet> otherParts = findOtherXaParts(files, copy.unpairedXaParts());
+            if (!otherParts.isEmpty()) {
+                selection = ExportSelection.of(wanted, elsewhere);
+                first = files.get(0).name();
+                copy = copy(file, first, selection, otherParts);
+            }
+            GtidSet missing = selection.missing(previousGtids(first)).union(copy.damaged());
+            return new Result(file.publish(missing.isEmpty() ? ".binlog" : ".incomplete.binlog"), missing);
+        }
+    }
+
+    /**
+     * Saves every binary log that the server has. The missing transactions are those that the binary logs name but do
+     * not hold, which are usually the purged ones.
+     */
+    public Result saveAll(Path directory) throws IOException, ServerException {
+        List<BinaryLogFile> files = listFiles();
+        BinaryLogFile last = files.get(files.size() - 1);
+        GtidSet purged = previousGtids(files.get(0).name());
+        // On MySQL, later files also name transactions that were never logged, such as those of SET gtid_purged.
+        ExportSelection named =
+                new ExportSelection.MySql(previousGtids(last.name()).fold(set -> set, state -> OracleGtidSet.empty()));
+        try (ExportFile file = new ExportFile(directory, server)) {
+            BinlogCopy copy = BinlogCopy.ofEverything(file.channel(), named::markSaved);
+            fill(copy, files.get(0).name(), () -> false);
+            requireReadToEnd(copy.sourceCoordinates(), files);
+            return new Result(
+                    file.publish(".all.binlog"),
+                    purged.union(named.missing(purged)).union(copy.damaged()));
+        }
+    }
 
     /** The binary log files that contain any of the transactions, oldest first. */
     public List<String> filesContaining(OracleGtidSet gtids) throws ServerException {
@@ -45,98 +91,95 @@ public record ErrantExport(InstanceKey server, BinaryLogs logs) {
         return GtidLogLocator.locate(logStarts, gtids);
     }
 
-    /**
-     * @param file a new file that only this node's user can read, synced to disk
-     * @param missing the transactions that are not in the file, because they are purged or cannot be converted
-     */
-    record Result(Path file, GtidSet missing) {}
-
-    /**
-     * For MariaDB: copies the binary logs, from the last file that starts with no errant transaction, to one file for
-     * {@code mariadb-binlog}.
-     *
-     * @param errant the last errant transaction of each domain and server ID
-     */
-    Result writeBinaryLog(Path directory, MariaDbGtidSet errant, GtidSet sourceExecuted)
-            throws IOException, ServerException {
+    private List<BinaryLogFile> listFiles() throws IOException, ServerException {
         List<BinaryLogFile> files = logs.list();
         if (files.isEmpty()) {
             throw new IOException(server + " has no binary logs");
         }
-        int first = files.size();
-        GtidSet purged;
-        do {
-            String name = files.get(--first).name();
-            GtidSet previous = logs.previousGtids(name).orElseThrow(() -> new IOException(name + " has no GTID list"));
-            purged = UnreplicatedTransactions.of(previous, sourceExecuted);
-        } while (first > 0 && !purged.isEmpty());
-        // Without log_slave_updates, a replicated transaction is in the GTID position but in no binary log.
-        List<MariaDbGtid> unseen = new ArrayList<>(errant.lastGtids());
-        Path file = createFile(directory, ".binlog");
-        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
-            out.write(MAGIC);
-            logs.replay(BinlogCoordinates.binary(files.get(first).name(), MAGIC.length), event -> {
-                try {
-                    event.writeUnlessArtificial(out);
-                    event.mariaDbGtid().ifPresent(unseen::remove);
-                    return true;
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            });
-        } catch (UncheckedIOException e) {
-            throw new IOException(e.getMessage(), e);
+        return files;
+    }
+
+    private GtidSet previousGtids(String file) throws IOException, ServerException {
+        return logs.previousGtids(file)
+                .orElseThrow(() -> new IOException("the binary log " + file + " of " + server + " has no GTID list"));
+    }
+
+    private String firstFileNeeded(List<BinaryLogFile> files, GtidSet wanted, ExportSelection selection)
+            throws IOException, ServerException {
+        int index = files.size() - 1;
+        if (wanted instanceof OracleGtidSet gtids) {
+            return filesContaining(gtids).stream()
+                    .findFirst()
+                    .orElse(files.get(index).name());
         }
-        sync(file);
-        sync(directory);
-        return new Result(file, MariaDbGtidSet.of(unseen).union(purged));
+        while (index > 0
+                && !selection.wantedOf(previousGtids(files.get(index).name())).isEmpty()) {
+            index--;
+        }
+        return files.get(index).name();
     }
 
-    private Path createFile(Path directory, String suffix) throws IOException {
-        Files.createDirectories(directory);
-        return Files.createTempFile(directory, server.toString().replaceAll("[^\\w.-]", "_") + "-", suffix);
+    private BinlogCopy copy(ExportFile file, String first, ExportSelection selection, Set<GtidSet> otherXaParts)
+            throws IOException, ServerException {
+        BinlogCopy copy = BinlogCopy.ofTransactions(
+                file.channel(),
+                gtid -> otherXaParts.contains(gtid) || !selection.wantedOf(gtid).isEmpty(),
+                selection::markSaved);
+        fill(copy, first, () -> otherXaParts.isEmpty() && selection.isSatisfied());
+        return copy;
     }
 
-    /** For MySQL: writes a script for the {@code mysql} client. */
-    Result writeScript(Path directory, OracleGtidSet gtids) throws IOException, ServerException {
-        Path file = createFile(directory, ".sql");
-        OracleGtidSet missing = gtids;
-        try (Writer out = Files.newBufferedWriter(file)) {
-            Optional<BinlogCoordinates> next =
-                    filesContaining(gtids).stream().findFirst().map(name -> BinlogCoordinates.binary(name, 4));
-            while (next.isPresent()) {
-                TransactionScriptCollector page =
-                        new TransactionScriptCollector(missing, next.get().file(), PAGE_SIZE);
-                logs.replay(next.get(), page::accept);
-                for (TransactionScript script : page.scripts()) {
-                    write(script, out);
-                    if (script.conversionError().isEmpty()) {
-                        missing = missing.subtract(OracleGtidSet.of(script.gtid()));
-                    }
-                }
-                next = page.nextPageStart();
+    private Set<GtidSet> findOtherXaParts(List<BinaryLogFile> files, Set<GtidSet> parts)
+            throws IOException, ServerException {
+        XaPairs pairs = new XaPairs(parts);
+        if (!parts.isEmpty()) {
+            read(files.get(0).name(), pairs::accept);
+        }
+        return pairs.otherParts();
+    }
+
+    private void fill(BinlogCopy copy, String first, BooleanSupplier isDone) throws IOException, ServerException {
+        read(first, event -> {
+            try {
+                copy.accept(event);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
-            if (!missing.isEmpty()) {
-                out.write("-- NOT EXPORTED: " + missing.toLine() + "\n");
+            return !copy.hasFormatDescription() || !isDone.getAsBoolean();
+        });
+        copy.finish();
+    }
+
+    /** Stops the stream before it reports the reader's failure, so that no events are left on the connection. */
+    private void read(String first, Predicate<RawEvent> reader) throws IOException, ServerException {
+        List<IOException> failures = new ArrayList<>();
+        logs.replay(BinlogCoordinates.binary(first, BinlogCopy.FIRST_EVENT_POSITION), event -> {
+            try {
+                return reader.test(event);
+            } catch (UncheckedIOException e) {
+                failures.add(e.getCause());
+            } catch (IllegalArgumentException | IndexOutOfBoundsException | BufferUnderflowException e) {
+                failures.add(new IOException("the binary logs of " + server + " have a malformed event: " + e, e));
             }
+            return false;
+        });
+        if (!failures.isEmpty()) {
+            throw failures.get(0);
         }
-        sync(file);
-        sync(directory);
-        return new Result(file, missing);
     }
 
-    private static void write(TransactionScript script, Writer out) throws IOException {
-        out.write(
-                "-- " + script.gtid() + ", committed at " + script.committedAt() + ", " + script.coordinates() + "\n");
-        for (String statement : script.statements()) {
-            out.write(statement + ";\n");
-        }
-        out.write("\n");
-    }
-
-    private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
+    /** A server that shuts down, or whose dump thread is killed, can end the stream without an error. */
+    private void requireReadToEnd(BinlogCoordinates reached, List<BinaryLogFile> files)
+            throws IOException, ServerException {
+        BinaryLogFile last = files.get(files.size() - 1);
+        boolean isAtEnd = reached.file().equals(last.name())
+                // The listed size of an encrypted MySQL file includes a header that positions do not count.
+                ? reached.position() >= last.bytes()
+                        || logs.events(reached, "", 1).isEmpty()
+                : !reached.file().isEmpty()
+                        && files.stream().noneMatch(file -> file.name().equals(reached.file()));
+        if (!isAtEnd) {
+            throw new IOException(server + " stopped sending its binary logs at " + reached);
         }
     }
 }

@@ -7,14 +7,11 @@ import io.quorate.mysql.BinaryLogs;
 import io.quorate.mysql.BinlogEvent;
 import io.quorate.mysql.binlog.RawEvent;
 import io.quorate.mysql.sql.ServerException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
-/** The binary log files of a simulated server. Only GTID events are modelled. */
+/** The binary log files of a simulated server. {@link #events} lists only GTID events. */
 record SimBinaryLogs(Connection connection) implements BinaryLogs {
 
     @Override
@@ -33,31 +30,18 @@ record SimBinaryLogs(Connection connection) implements BinaryLogs {
                 .orElseThrow(() -> server.error(1220, "Could not find target log")));
     }
 
-    /** Modelled only for MariaDB, whose export copies events without converting them. */
     @Override
     public void replay(BinlogCoordinates from, Predicate<RawEvent> reader) throws ServerException {
-        List<TransactionId> ids = connection.read(server -> {
-            if (!server.isMariaDb()) {
-                throw connection.unmodelledCall("binaryLogs().replay");
-            }
+        List<RawEvent> events = connection.read(server -> {
             Binlog binlog = server.storage.binlog;
             int first = binlog.indexAt(from).orElseThrow(() -> server.error(1236, "Could not find first log file"));
-            return IntStream.range(first, binlog.size())
-                    .mapToObj(index -> binlog.get(index).transaction().id())
-                    .toList();
+            return SimBinlogEvents.dump(server.flavor(), binlog, from.file(), first);
         });
-        for (TransactionId id : ids) {
-            if (!reader.test(gtidEvent(id))) {
+        for (RawEvent event : events) {
+            if (!reader.test(event)) {
                 return;
             }
         }
-    }
-
-    /** The header holds the type 162 and the server ID. The body starts with the sequence number. */
-    private static RawEvent gtidEvent(TransactionId id) {
-        ByteBuffer event = ByteBuffer.allocate(38).order(ByteOrder.LITTLE_ENDIAN);
-        event.put(4, (byte) 162).putInt(5, id.serverId()).putLong(19, id.sequence());
-        return new RawEvent(event.array(), /* fileHasChecksums= */ false);
     }
 
     @Override
