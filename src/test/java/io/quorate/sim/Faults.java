@@ -168,6 +168,17 @@ public final class Faults {
                 .forEach(other -> simulation.network().heal(host, other));
     }
 
+    /** Removes the server for good, and starts an empty, writable server at its address. */
+    public SimServer reuseAddress(String host, boolean keepsServerId) {
+        SimServer oldServer = simulation.server(host);
+        traceFault("another server takes over the address of " + host + (keepsServerId ? ", with its server_id" : ""));
+        ongoingOutage(oldServer).ifPresent(period -> {
+            period.endNanos = loop.now();
+            period.disconnectedHosts.forEach(other -> simulation.network().heal(host, other));
+        });
+        return simulation.network().replaceServer(oldServer, keepsServerId);
+    }
+
     /** Cuts the replica off from its current source for a while. Quorate can still reach the replica. */
     public void delayReceiver(String host, Duration duration) {
         SimServer replica = simulation.server(host);

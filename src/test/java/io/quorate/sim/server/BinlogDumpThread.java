@@ -40,6 +40,10 @@ final class BinlogDumpThread {
         return isSemiSync;
     }
 
+    boolean isOpen() {
+        return !isClosedBySource && !isClosedByReplica;
+    }
+
     boolean hasAcknowledged(int index) {
         return isSemiSync && acknowledgedUpToIndex > index;
     }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A server's commit path, with everything that can refuse or delay a commit: read_only, offline_mode and semi-sync. */
 final class Commits {
@@ -176,6 +177,17 @@ final class Commits {
                         BusyClient.Activity.WRITES,
                         Duration.ofSeconds(TimeUnit.NANOSECONDS.toSeconds(server.now() - commit.startNanos()))))
                 .toList();
+    }
+
+    Stream<Transaction> waitingTransactions() {
+        return waitingCommits.stream().map(WaitingCommit::transaction);
+    }
+
+    boolean lacksSemiSyncReplicas() {
+        return isSemiSyncActive
+                && semiSyncSettings.waitsAlone()
+                && semiSyncSettings.timeout().toHours() > 0
+                && semiSyncClients() < semiSyncSettings.waitForReplicas();
     }
 
     int waitingCount() {

@@ -42,7 +42,7 @@ final class Connection {
     private final Duration connectTimeout;
     private final SimNetwork network;
     private final ModelEventQueue eventQueue;
-    private final @Nullable SimServer server;
+    private @Nullable SimServer lastServer;
 
     /** Identifies the server process that accepted this connection. The number changes when the server restarts. */
     private int sessionServerIncarnation = CLOSED;
@@ -64,7 +64,14 @@ final class Connection {
         this.connectTimeout = connectTimeout;
         this.network = gateways.network;
         this.eventQueue = network.eventQueue;
-        this.server = network.find(key).orElse(null);
+    }
+
+    /** The server that has the address now; null if there is none. */
+    private @Nullable SimServer server() {
+        if (lastServer == null || lastServer.isRetired()) {
+            lastServer = network.find(key).orElse(null);
+        }
+        return lastServer;
     }
 
     // Methods that each perform one complete gateway call.
@@ -112,6 +119,7 @@ final class Connection {
     /** Returns the reply without blocking, as if the server's state did not change during the call. */
     <T> Reply<T> readNow(Duration timeout, Function<SimServer, T> query) {
         eventQueue.advance();
+        SimServer server = server();
         if (server == null) {
             return new Reply<>(null, unknownHostException(), Duration.ZERO);
         }
@@ -155,15 +163,15 @@ final class Connection {
         try {
             target = sendRequest();
         } catch (ServerException e) {
+            SimServer server = server();
             if (server != null
                     && server.isHung()
                     && server.incarnation() == incarnationAtSend
                     && !network.isCut(gateways.node, server.name())) {
                 // The request stays in the socket buffer of the hung server, even if the connection is closed.
-                SimServer hungServer = server;
-                hungServer.runOrDefer(() -> {
-                    network.reportLateStatement(new Statement(gateways.node, hungServer, kind, text, sentAt));
-                    change.begin(hungServer, new StatementExecution());
+                server.runOrDefer(() -> {
+                    network.reportLateStatement(new Statement(gateways.node, server, kind, text, sentAt));
+                    change.begin(server, new StatementExecution());
                 });
             }
             throw e;
@@ -211,10 +219,10 @@ final class Connection {
 
     /** Waits for one round trip, plus a login if necessary. Returns when the server has the request. */
     private SimServer sendRequest() throws ServerException {
-        if (server == null) {
+        SimServer target = server();
+        if (target == null) {
             throw unknownHostException();
         }
-        SimServer target = server;
         waitingSince = now();
         // As in the real gateway, network latency does not count towards the call's timeout.
         long latency = roundTripNanos(target);
@@ -294,6 +302,7 @@ final class Connection {
     }
 
     Optional<Duration> replyWaitTime() {
+        SimServer server = server();
         if (isPolling && server != null && isResponding(server)) {
             waitingSince = now();
         }
@@ -301,6 +310,7 @@ final class Connection {
     }
 
     void onDisconnect(Runnable listener) {
+        SimServer server = server();
         if (server != null && sessionServerIncarnation == server.incarnation()) {
             onDisconnect = listener;
             server.disconnectWatchers.add(this);
@@ -328,8 +338,8 @@ final class Connection {
     private void dropSession() {
         sessionServerIncarnation = CLOSED;
         onDisconnect = null;
-        if (server != null) {
-            server.disconnectWatchers.remove(this);
+        if (lastServer != null) {
+            lastServer.disconnectWatchers.remove(this);
         }
     }
 

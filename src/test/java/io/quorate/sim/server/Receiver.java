@@ -205,6 +205,12 @@ final class Receiver {
         return !server.network.isCut(server.name(), source.name());
     }
 
+    void skipLoginLatency() {
+        if (phase == Phase.CONNECTING) {
+            logIn();
+        }
+    }
+
     /** Does nothing while the source does not respond; the connection attempt then times out. */
     private void logIn() {
         SimServer source = source().orElse(null);

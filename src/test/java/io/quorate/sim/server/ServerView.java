@@ -1,12 +1,14 @@
 package io.quorate.sim.server;
 
 import io.quorate.model.BinaryLog;
+import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.BinlogStart;
 import io.quorate.model.ChannelSecurity;
 import io.quorate.model.GtidState;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ReplicationError;
 import io.quorate.model.ReplicationLag;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSync;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds what a probe reads from a server. The last result is reused while nothing changes. */
@@ -70,7 +73,11 @@ final class ServerView {
 
     private Instance build(CacheKey key) {
         SortedSet<InstanceKey> replicas = new TreeSet<>();
-        server.commits.binlogDumpThreads.forEach(binlogDumpThread -> replicas.add(binlogDumpThread.replica.key()));
+        for (BinlogDumpThread binlogDumpThread : server.commits.binlogDumpThreads) {
+            if (binlogDumpThread.replica.reportsHost) {
+                replicas.add(binlogDumpThread.replica.key());
+            }
+        }
         boolean hasNeverConnected = server.channel.exists() && !server.channel.receiver.hasConnected;
         return new Instance(
                 server.key(),
@@ -135,6 +142,39 @@ final class ServerView {
     }
 
     private List<ReplicationChannel> channels() {
+        return server.secondSource
+                .map(source -> Stream.concat(defaultChannel().stream(), Stream.of(stoppedChannel(source)))
+                        .toList())
+                .orElseGet(this::defaultChannel);
+    }
+
+    private ReplicationChannel stoppedChannel(InstanceKey source) {
+        BinlogCoordinates unknown = BinlogCoordinates.binary("", 4);
+        return new ReplicationChannel(
+                "second",
+                source,
+                "",
+                SimServer.REPLICATION_USER,
+                ThreadState.STOPPED,
+                ThreadState.STOPPED,
+                ReplicationError.NONE,
+                ReplicationError.NONE,
+                unknown,
+                unknown,
+                BinlogCoordinates.relay("relay-second.000001", 4),
+                Optional.empty(),
+                server.isMariaDb()
+                        ? ReplicationChannel.Positioning.MARIADB_GTID
+                        : ReplicationChannel.Positioning.ORACLE_GTID,
+                ReplicationLag.UNKNOWN,
+                Duration.ZERO,
+                false,
+                ChannelSecurity.PLAIN,
+                "",
+                "");
+    }
+
+    private List<ReplicationChannel> defaultChannel() {
         Channel channel = server.channel;
         if (!channel.exists()) {
             return List.of();

@@ -2,6 +2,7 @@ package io.quorate.sim.server;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** An application that inserts rows. Its methods do not block. */
@@ -13,6 +14,7 @@ public final class SimClient {
     private final String name;
     private @Nullable SimServer server;
     private boolean isPinned;
+    private Predicate<SimServer> isKnown = candidate -> true;
     private @Nullable Write lastWrite;
     private long lastSentAt;
     /** Increased to cancel the background writes. */
@@ -66,6 +68,11 @@ public final class SimClient {
         isPinned = false;
     }
 
+    /** Limits the servers that the client picks, for example to one cluster. */
+    public void pickOnly(Predicate<SimServer> condition) {
+        isKnown = condition;
+    }
+
     private void scheduleWrite(long interval, int expectedGeneration) {
         network.eventQueue.scheduleAfter(interval, () -> {
             if (generation == expectedGeneration) {
@@ -84,6 +91,7 @@ public final class SimClient {
         }
         if (!isPinned && (server == null || (lastWrite != null && !lastWrite.isAcknowledged()))) {
             List<SimServer> writableServers = network.servers().stream()
+                    .filter(isKnown)
                     .filter(candidate ->
                             candidate.isUp() && candidate.isWritable() && !network.isCut(name, candidate.name()))
                     .toList();

@@ -9,13 +9,15 @@ import java.util.Optional;
 
 /**
  * The clone plugin of a simulated server, and the restore of a backup. A clone deletes the data at once, receives the
- * donor's data after {@link #CLONE_TIME}, and restarts the server read-only.
+ * donor's data after {@link #CLONE_TIME}, and restarts the server read-only. The clone cannot finish while commits on
+ * the donor wait for semi-sync replicas that are not connected.
  */
 public final class SimCloning implements Cloning {
 
     public static final Duration CLONE_TIME = Duration.ofSeconds(8);
 
     private static final Duration RESTART_TIME = Duration.ofSeconds(1);
+    private static final Duration DONOR_POLL_INTERVAL = Duration.ofMillis(250);
 
     /** @param incarnation the process that ran the clone; a running clone ends with that process */
     record Clone(long startedAt, int incarnation, CloneStatus.State state) {}
@@ -35,44 +37,62 @@ public final class SimCloning implements Cloning {
     /** Does what a copy hook does: restarts the server with the donor's data and without a source. */
     public static void restore(SimServer server, SimServer donor) {
         server.network.eventQueue.applyChange(() -> {
-            server.storage.erase();
+            erase(server, donor);
             restartWithDataOf(server, donor, Duration.ZERO, Optional.empty());
         });
+    }
+
+    private static void erase(SimServer server, SimServer donor) {
+        server.network.erasureListener.beforeErasure(new Erasure(server, Optional.of(donor)));
+        server.trace("its data is erased for a copy of " + donor);
+        server.storage.erase();
     }
 
     private static void restartWithDataOf(
             SimServer server, SimServer donor, Duration downtime, Optional<InstanceKey> source) {
         server.kill();
         server.storage.copyFrom(donor.storage);
+        server.secondSource = donor.secondSource;
+        server.network.erasureListener.onCopied(server, donor);
         try {
             server.channel.reset();
         } catch (ServerException e) {
             throw new IllegalStateException("a killed server has no running threads", e);
         }
+        int incarnation = server.incarnation();
         server.network.eventQueue.scheduleAfter(downtime.toNanos(), () -> {
-            server.start(/* writable= */ false);
-            source.ifPresent(key -> server.replicateFrom(server.network.server(key)));
+            if (server.incarnation() == incarnation) {
+                server.start(/* writable= */ false);
+                source.ifPresent(key -> server.replicateFrom(server.network.server(key)));
+            }
         });
     }
 
     @Override
     public boolean cloneFrom(InstanceKey donor) throws ServerException {
         connection.change(Statement.Kind.CHANGE_HISTORY, "CLONE INSTANCE FROM " + donor, server -> {
-            if (!server.network.server(donor).isUp()) {
+            SimServer donorServer = server.network.server(donor);
+            if (!donorServer.isUp()) {
                 throw server.error(3862, "Clone Donor Error: Connect failed");
             }
-            server.storage.erase();
+            erase(server, donorServer);
             server.channel.purgeRelayLog();
             server.storage.lastClone =
                     Optional.of(new Clone(server.now(), server.incarnation(), CloneStatus.State.RUNNING));
-            server.schedule(CLONE_TIME.toNanos(), () -> finish(server, server.network.server(donor)));
+            int donorIncarnation = donorServer.incarnation();
+            server.schedule(server.network.cloneTime.toNanos(), () -> finish(server, donorServer, donorIncarnation));
         });
         return true;
     }
 
-    private static void finish(SimServer server, SimServer donor) {
+    private static void finish(SimServer server, SimServer donor, int donorIncarnation) {
+        boolean isDonorConnected = donor.isUp() && donor.incarnation() == donorIncarnation;
+        if (isDonorConnected && donor.isUnableToCommit() && donor.waitingCommits() > 0) {
+            server.schedule(DONOR_POLL_INTERVAL.toNanos(), () -> finish(server, donor, donorIncarnation));
+            return;
+        }
         Clone clone = server.storage.lastClone.orElseThrow();
-        CloneStatus.State state = donor.isUp() ? CloneStatus.State.DONE : CloneStatus.State.FAILED;
+        CloneStatus.State state = isDonorConnected ? CloneStatus.State.DONE : CloneStatus.State.FAILED;
         server.storage.lastClone = Optional.of(new Clone(clone.startedAt(), clone.incarnation(), state));
         if (state == CloneStatus.State.DONE) {
             // A clone includes the donor's replication channel.
@@ -94,7 +114,8 @@ public final class SimCloning implements Cloning {
     public int percentCopied() throws ServerException {
         return connection.read(server -> server.storage
                 .lastClone
-                .map(clone -> (int) Math.min(100, 100 * (server.now() - clone.startedAt()) / CLONE_TIME.toNanos()))
+                .map(clone -> (int)
+                        Math.min(100, 100 * (server.now() - clone.startedAt()) / server.network.cloneTime.toNanos()))
                 .orElse(0));
     }
 

@@ -33,6 +33,10 @@ public final class SimNetwork {
     private StatementListener listener = statement -> StatementOutcome.EXECUTE;
     private Consumer<Statement> lateStatementListener = statement -> {};
     private @Nullable Consumer<String> trace;
+    private int lastServerId;
+
+    Erasure.Listener erasureListener = new Erasure.Listener() {};
+    Duration cloneTime = SimCloning.CLONE_TIME;
 
     /** @param tasks provides the clock and the timers; the timer callbacks never block */
     public SimNetwork(Tasks tasks, long seed) {
@@ -49,8 +53,23 @@ public final class SimNetwork {
         if (servers.containsKey(key)) {
             throw new IllegalArgumentException(key + " already exists");
         }
-        SimServer server = new SimServer(this, key, servers.size() + 1, flavor);
+        SimServer server = new SimServer(this, key, ++lastServerId, flavor);
         servers.put(key, server);
+        return server;
+    }
+
+    /**
+     * Removes the server for good, and gives its address to a new, empty and writable server.
+     *
+     * @param keepsServerId only for MariaDB, because the model derives a MySQL server's UUID from its ID
+     */
+    public SimServer replaceServer(SimServer oldServer, boolean keepsServerId) {
+        if (keepsServerId && !oldServer.isMariaDb()) {
+            throw new IllegalArgumentException("two MySQL servers cannot have the same server_id in the model");
+        }
+        oldServer.kill();
+        SimServer server = oldServer.retire(keepsServerId ? oldServer.serverId : ++lastServerId);
+        changeReachability(() -> servers.put(server.key(), server));
         return server;
     }
 
@@ -132,6 +151,15 @@ public final class SimNetwork {
     long latency(int linkId) {
         return new SplittableRandom(seed + 1_000_003 * eventQueue.now() + linkId)
                 .nextLong(minLatencyNanos, maxLatencyNanos + 1);
+    }
+
+    /** Sets how long a clone takes; {@link SimCloning#CLONE_TIME} by default. */
+    public void setCloneTime(Duration time) {
+        cloneTime = time;
+    }
+
+    public void onErasure(Erasure.Listener newListener) {
+        erasureListener = newListener;
     }
 
     public void onStatement(StatementListener newListener) {

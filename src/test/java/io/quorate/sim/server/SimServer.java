@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * One simulated server with one table. The public methods are for tests: they take effect at once, do not block, and
@@ -76,6 +79,10 @@ public final class SimServer {
     boolean isDurable = true;
     boolean hasRelayLogRecovery;
     boolean hasBackupLock;
+    boolean reportsHost = true;
+    /** The source of a stopped second channel, which Quorate can see but not change. */
+    Optional<InstanceKey> secondSource = Optional.empty();
+
     ServerLocation serverLocation = ServerLocation.UNKNOWN;
     String clusterAlias = "";
     Optional<PromotionRule> promotionRule = Optional.empty();
@@ -85,6 +92,7 @@ public final class SimServer {
     private boolean startsAsSemiSyncSource;
     private boolean startsAsSemiSyncReplica;
     private boolean startsReplication = true;
+    private boolean isRetired;
 
     SimServer(SimNetwork network, InstanceKey key, int serverId, Flavor flavor) {
         this.network = network;
@@ -113,6 +121,10 @@ public final class SimServer {
         return flavor;
     }
 
+    public long serverId() {
+        return serverId;
+    }
+
     public SimLifecycle.Behavior restartBehavior() {
         return restartBehavior;
     }
@@ -129,6 +141,12 @@ public final class SimServer {
             channel.user = REPLICATION_USER;
             channel.start(ReplicationThreads.BOTH, null);
         });
+    }
+
+    /** Like {@link #replicateFrom}, but the I/O thread logs in without any latency. */
+    public void connectAtOnceTo(SimServer source) {
+        replicateFrom(source);
+        network.eventQueue.applyChange(channel.receiver::skipLoginLatency);
     }
 
     public void stopReplication(ReplicationThreads threads) {
@@ -169,6 +187,33 @@ public final class SimServer {
         Write write = network.newWrite(this, null, null);
         network.eventQueue.applyChange(() -> receive(write));
         return write;
+    }
+
+    /** Inserts a row as an administrator with {@code sql_log_bin = 0}, so that the row has no GTID. */
+    public Write insertUnloggedRow() {
+        Write write = network.newWrite(this, null, null);
+        network.eventQueue.applyChange(() -> storage.rows.put(write.row(), write.id()));
+        return write;
+    }
+
+    /** Deletes all rows but keeps their GTIDs, as a replication filter would have left the server. */
+    public void deleteRowsUnlogged() {
+        network.eventQueue.applyChange(storage::deleteRows);
+    }
+
+    /** Fills a new server from a backup of another server. */
+    public void loadBackupOf(SimServer other) {
+        network.eventQueue.applyChange(() -> storage.copyFrom(other.storage));
+    }
+
+    /** Without {@code report_host}, the source lists this replica only among its binlog dump threads. */
+    public void setReportsHost(boolean isEnabled) {
+        network.eventQueue.applyChange(() -> reportsHost = isEnabled);
+    }
+
+    /** Adds or removes a stopped second channel. */
+    public void setSecondSource(Optional<InstanceKey> source) {
+        network.eventQueue.applyChange(() -> secondSource = source);
     }
 
     /** Rotates the binary log, and deletes the older files that no connected replica is reading. */
@@ -490,6 +535,55 @@ public final class SimServer {
                         .anyMatch(entry -> write.equals(entry.transaction().write()));
     }
 
+    /**
+     * The IDs of the writes that the server could still deliver: those in its table, in a commit that waits, or in its
+     * relay log. MariaDB never reads the relay log of an earlier process.
+     */
+    public SortedSet<Long> heldWrites() {
+        network.eventQueue.advance();
+        SortedSet<Long> ids = new TreeSet<>(storage.rows.values());
+        Stream<Binlog.Entry> relayLog = isMariaDb() && channel.ioPos == null ? Stream.of() : channel.relayLog.stream();
+        Stream.concat(commits.waitingTransactions(), relayLog.map(Binlog.Entry::transaction))
+                .flatMap(transaction -> Stream.ofNullable(transaction.write()))
+                .forEach(write -> ids.add(write.id()));
+        return ids;
+    }
+
+    /** Whether this server, or one from which it was copied, lost rows through {@link #deleteRowsUnlogged}. */
+    public boolean hasDeletedRows() {
+        return storage.hasDeletedRows;
+    }
+
+    /** Whether the other server has a row that this server lacks, although this server has executed the row's GTID. */
+    public boolean hasSkippedRowsOf(SimServer other) {
+        return network.writes().stream()
+                .anyMatch(write -> other.hasRowOf(write) && !hasRowOf(write) && write.hasGtidIn(storage));
+    }
+
+    /** The replicas that are connected to this server. */
+    public List<SimServer> connectedReplicas() {
+        network.eventQueue.advance();
+        return commits.binlogDumpThreads.stream()
+                .filter(BinlogDumpThread::isOpen)
+                .map(binlogDumpThread -> binlogDumpThread.replica)
+                .toList();
+    }
+
+    public Optional<InstanceKey> secondSource() {
+        return secondSource;
+    }
+
+    /** Whether a commit would wait for semi-sync replicas that are not connected, with no timeout in sight. */
+    public boolean isUnableToCommit() {
+        network.eventQueue.advance();
+        return commits.lacksSemiSyncReplicas();
+    }
+
+    /** Whether another server has taken over this server's address. */
+    public boolean isRetired() {
+        return isRetired;
+    }
+
     public long netTimeoutSeconds() {
         return netTimeout;
     }
@@ -513,6 +607,14 @@ public final class SimServer {
 
     boolean isMariaDb() {
         return flavor == Flavor.MARIADB;
+    }
+
+    /** Returns the server that takes over the address. No session with this server is valid there. */
+    SimServer retire(int newServerId) {
+        isRetired = true;
+        SimServer newServer = new SimServer(network, key, newServerId, flavor);
+        newServer.incarnation = incarnation + 1;
+        return newServer;
     }
 
     boolean hasPower() {

@@ -25,6 +25,7 @@ final class Storage {
 
     Optional<SimCloning.Clone> lastClone = Optional.empty();
     int erasures;
+    boolean hasDeletedRows;
 
     Storage(Flavor flavor, int serverId) {
         this.flavor = flavor;
@@ -82,8 +83,14 @@ final class Storage {
         sequenceFloor = 0;
     }
 
+    void deleteRows() {
+        hasDeletedRows |= !rows.isEmpty();
+        rows.clear();
+    }
+
     void erase() {
         rows.clear();
+        hasDeletedRows = false;
         resetBinlog();
         slavePos = null;
         erasures++;
@@ -92,6 +99,7 @@ final class Storage {
     /** Fills an erased storage. A copy has the donor's committed transactions, but not its binary log. */
     void copyFrom(Storage donor) {
         rows.putAll(donor.rows);
+        hasDeletedRows = donor.hasDeletedRows;
         addPurged(donor.committedGtids);
         setSlavePos(flavor == Flavor.MARIADB ? donor.lastCommitted : null);
         lastCommitted = donor.lastCommitted;

@@ -98,6 +98,10 @@ public final class Write {
         }
     }
 
+    boolean hasGtidIn(Storage storage) {
+        return transaction != null && storage.committedGtids().contains(transaction.id());
+    }
+
     boolean isByAdministrator() {
         return client == null;
     }
