@@ -97,11 +97,15 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
      * set for another reason.
      */
     public static Optional<ReplicationGap> fromTag(Annotations annotations) {
-        String value = annotations.tags().get(TAG);
+        return Optional.ofNullable(annotations.tags().get(TAG)).flatMap(ReplicationGap::fromTagValue);
+    }
+
+    /** Like {@link #fromTag}, for the tag's value. */
+    public static Optional<ReplicationGap> fromTagValue(String value) {
         if (DIVERGED_VALUE.equals(value)) {
             return Optional.of(diverged());
         }
-        if (value == null || !(value.equals(TAG_VALUE_PREFIX) || value.startsWith(TAG_VALUE_PREFIX + " "))) {
+        if (!(value.equals(TAG_VALUE_PREFIX) || value.startsWith(TAG_VALUE_PREFIX + " "))) {
             return Optional.empty();
         }
         try {

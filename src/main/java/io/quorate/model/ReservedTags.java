@@ -1,28 +1,79 @@
 package io.quorate.model;
 
-import java.util.Set;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
-/** The names of the tags that Quorate sets itself. {@code apply} never changes them, and {@code export} omits them. */
+/**
+ * The tags that Quorate sets itself, and what a restore and a request do with each. Three rules hold for every row: a
+ * backup contains the tag; a restore never overwrites or removes the stored tag, even with {@code --replace}; and
+ * {@code apply} and {@code export} leave the tag alone. {@link ReservedStatuses} is the same table for server statuses.
+ */
 public final class ReservedTags {
 
-    private static final Set<String> NAMES = Set.of(
-            "copy-pending",
-            "forced-reconnect",
-            "gtid-kept",
-            "isolation-fence",
-            "last-copy",
-            Acknowledgers.TAG,
-            LostTransactions.REUSED_TAG,
-            OriginalNetTimeout.TAG,
-            PendingRestart.TAG,
-            PrimaryRole.TAG,
-            RepairProgress.TAG,
-            ReplicationGap.TAG,
-            SemiSyncSettings.PENDING_TAG);
+    /** What a restore does with the backup's tag if the server lacks that tag. */
+    public enum OnRestore {
+        /** The tag is a doubt about the server's data or a record, and orders no work. */
+        ADD,
+        /** The server stays unfit for promotion, but the copy is not resumed. */
+        ADD_AS_FAILED_COPY,
+        /** The leader would act on the tag, although the server may have changed in any way since the backup. */
+        DROP
+    }
+
+    /** What a request or an import may do with the tag. */
+    public enum OnRequest {
+        NOTHING,
+        REMOVE,
+        /** The value identifies a job. The tag may be removed unless that job is still open. */
+        REMOVE_AFTER_JOB,
+        SET_OR_REMOVE
+    }
+
+    public record Row(String name, OnRestore onRestore, OnRequest onRequest) {}
+
+    private static final List<Row> ROWS = List.of(
+            new Row(ReplicationGap.TAG, OnRestore.ADD, OnRequest.SET_OR_REMOVE),
+            new Row(LostTransactions.REUSED_TAG, OnRestore.ADD, OnRequest.REMOVE),
+            new Row("copy-pending", OnRestore.ADD_AS_FAILED_COPY, OnRequest.REMOVE),
+            new Row("last-copy", OnRestore.ADD, OnRequest.NOTHING),
+            // Without this record, a failover would not check that the successor has every acknowledged commit.
+            new Row(Acknowledgers.TAG, OnRestore.ADD, OnRequest.NOTHING),
+            new Row(PrimaryRole.TAG, OnRestore.DROP, OnRequest.REMOVE),
+            new Row(SemiSyncSettings.PENDING_TAG, OnRestore.DROP, OnRequest.REMOVE),
+            new Row(PendingRestart.TAG, OnRestore.DROP, OnRequest.REMOVE_AFTER_JOB),
+            new Row(RepairProgress.TAG, OnRestore.DROP, OnRequest.NOTHING),
+            new Row(OriginalNetTimeout.TAG, OnRestore.DROP, OnRequest.NOTHING),
+            new Row("forced-reconnect", OnRestore.DROP, OnRequest.NOTHING),
+            new Row("isolation-fence", OnRestore.DROP, OnRequest.NOTHING),
+            new Row("gtid-kept", OnRestore.DROP, OnRequest.NOTHING));
+
+    private static final Map<String, Row> BY_NAME =
+            ROWS.stream().collect(Collectors.toUnmodifiableMap(Row::name, Function.identity()));
 
     private ReservedTags() {}
 
+    public static List<Row> rows() {
+        return ROWS;
+    }
+
+    public static Optional<Row> find(String name) {
+        return Optional.ofNullable(BY_NAME.get(name));
+    }
+
     public static boolean contains(String name) {
-        return NAMES.contains(name);
+        return BY_NAME.containsKey(name);
+    }
+
+    /**
+     * The row with this name, ignoring case and surrounding white space. Quorate reads only the exact name, so a tag
+     * such as {@code Incomplete-Data} would look like a safeguard and have no effect.
+     */
+    public static Optional<Row> findSimilar(String name) {
+        return ROWS.stream()
+                .filter(row -> row.name().equalsIgnoreCase(name.strip()))
+                .findFirst();
     }
 }

@@ -28,7 +28,7 @@ public record Changes(ReplicatedLog log, Authorizer authorizer) {
      * reproduced for a retry.
      */
     public CompletionStage<Long> proposeWithoutRequestId(Requester requester, Change change) {
-        authorizer.require(requester, change);
+        requireAllowed(requester, change);
         return requester.isDryRun()
                 ? proposeAndCount(requester, change)
                 : log.propose(change).thenApply(Changes::valueOrThrow);
@@ -39,7 +39,7 @@ public record Changes(ReplicatedLog log, Authorizer authorizer) {
      * are ignored.
      */
     CompletionStage<Long> proposeAll(Requester requester, List<? extends Change> changes) {
-        changes.forEach(change -> authorizer.require(requester, change));
+        changes.forEach(change -> requireAllowed(requester, change));
         CompletionStage<Long> sum = CompletableFuture.completedFuture(0L);
         ReplicatedState state = log.state();
         for (Change change : changes) {
@@ -57,11 +57,16 @@ public record Changes(ReplicatedLog log, Authorizer authorizer) {
 
     /** Like {@link #propose}, but a refusal is part of the result. */
     CompletionStage<Transition> apply(Requester requester, Change change) {
-        authorizer.require(requester, change);
+        requireAllowed(requester, change);
         return requester.isDryRun()
                 ? CompletableFuture.completedFuture(change.applyTo(log.state()))
                 : log.propose(change, requester.idempotentRequest("").changeId())
                         .thenApply(outcome -> new Transition(log.state(), outcome));
+    }
+
+    private void requireAllowed(Requester requester, Change change) {
+        authorizer.require(requester, change);
+        new ReservedState(log.state()).requireUntouchedBy(change);
     }
 
     private static ReplicatedState stateOrThrow(Transition result) {

@@ -38,6 +38,12 @@ public record Registrations(
     /** The placeholder host for attributes that belong to no host, such as a cluster domain's current primary. */
     public static final String NO_HOST = "*";
 
+    /**
+     * The attribute of {@link #NO_HOST} that records the progress of the import on the first start. The name and its
+     * values are stored, so they must not change.
+     */
+    public static final String IMPORT_PROGRESS = "quorate-import";
+
     public static final Registrations EMPTY =
             new Registrations(TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), Optional.empty());
 

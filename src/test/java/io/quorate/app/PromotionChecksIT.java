@@ -110,9 +110,11 @@ class PromotionChecksIT {
             FailoverFixture.stopIoThread(replica);
             replica.execute("SET GLOBAL slave_net_timeout = 1");
 
-            fixture.operator()
-                    .command("tag/127.0.0.1/" + replica.port() + "/forced-reconnect/"
-                            + fixture.primary().key() + "%2047");
+            ReservedTagFixture.put(
+                    fixture.node(),
+                    replica.key(),
+                    "forced-reconnect",
+                    fixture.primary().key() + " 47");
 
             Awaitility.await()
                     .atMost(TIMEOUT)
@@ -128,7 +130,7 @@ class PromotionChecksIT {
             SandboxServer replica = fixture.server("replica1");
             replica.execute("SET GLOBAL slave_net_timeout = " + ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS);
 
-            fixture.operator().command("tag/127.0.0.1/" + replica.port() + "/original-net-timeout/47");
+            ReservedTagFixture.put(fixture.node(), replica.key(), "original-net-timeout", "47");
 
             Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> {
                 assertThat(replica.queryOne("SELECT @@slave_net_timeout")).contains("47");

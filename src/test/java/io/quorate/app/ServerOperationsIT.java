@@ -198,7 +198,7 @@ class ServerOperationsIT {
                     .orElseThrow()
                     .replace("\n", "");
             // Simulates a node that died right after RESET MASTER. The gtid-kept tag holds the GTIDs to restore.
-            fixture.command("tag/%s/gtid-kept/" + retainedGtids, "replica1");
+            ReservedTagFixture.put(fixture.node(), server.key(), "gtid-kept", retainedGtids);
             server.execute("SET GLOBAL super_read_only = 0", "RESET MASTER");
             fixture.command("gtid-errant-reset-master/%s", "replica1");
             fixture.assertConsistent();

@@ -29,12 +29,6 @@ import org.slf4j.LoggerFactory;
 public final class StartupImport {
     private static final Logger LOG = LoggerFactory.getLogger(StartupImport.class);
 
-    /**
-     * The name of the host attribute that records the progress. The name and its values are stored, so they must not
-     * change.
-     */
-    private static final String PROGRESS_ATTRIBUTE = "quorate-import";
-
     private static final String STARTED = "started";
     private static final String ENDED = "ended";
 
@@ -93,7 +87,7 @@ public final class StartupImport {
 
     private String progress() {
         return Optional.ofNullable(log.state().registrations().hostAttributes().get(Registrations.NO_HOST))
-                .map(attributes -> attributes.get(PROGRESS_ATTRIBUTE))
+                .map(attributes -> attributes.get(Registrations.IMPORT_PROGRESS))
                 .map(Registrations.HostAttribute::value)
                 .orElse("");
     }
@@ -160,7 +154,7 @@ public final class StartupImport {
 
     private CompletionStage<Void> recordProgress(String progress) {
         return log.propose(new RegistrationChange.PutHostAttribute(
-                        Registrations.NO_HOST, PROGRESS_ATTRIBUTE, progress, clock.instant()))
+                        Registrations.NO_HOST, Registrations.IMPORT_PROGRESS, progress, clock.instant()))
                 .thenRun(() -> {});
     }
 }

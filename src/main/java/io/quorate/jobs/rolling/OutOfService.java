@@ -18,14 +18,12 @@ import java.util.Optional;
  */
 final class OutOfService {
 
-    private static final String OWNER = "quorate";
-
     private final JobContext context;
     private final String reason;
 
     OutOfService(JobContext context) {
         this.context = context;
-        this.reason = context.job().label() + " on " + context.work().alias();
+        this.reason = context.job().labelOn(context.work());
     }
 
     private ServerMetadata metadata() {
@@ -54,7 +52,8 @@ final class OutOfService {
     void beginDowntime(InstanceKey server, Duration duration) throws StepFailed {
         Instant now = context.services().tasks().instant();
         if (!hasOtherDowntime(server)) {
-            store(new MetadataChange.BeginDowntime(new Downtime(server, OWNER, reason, now, now.plus(duration))));
+            store(new MetadataChange.BeginDowntime(
+                    new Downtime(server, Downtime.JOB_OWNER, reason, now, now.plus(duration))));
         }
     }
 
@@ -86,6 +85,6 @@ final class OutOfService {
     }
 
     private boolean isOwn(Downtime downtime) {
-        return downtime.owner().equals(OWNER) && downtime.reason().equals(reason);
+        return downtime.isSetByJob() && downtime.reason().equals(reason);
     }
 }

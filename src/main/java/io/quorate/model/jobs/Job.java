@@ -39,6 +39,11 @@ public record Job(
         return "job " + id + " (" + kind().apiName() + ")";
     }
 
+    /** Such as "job 7 (evacuate) on shop". Stored in the job's tags and downtimes, so its form must not change. */
+    public String labelOn(JobCluster work) {
+        return label() + " on " + work.alias();
+    }
+
     public Optional<JobCluster> cluster(String clusterId) {
         return clusters.stream()
                 .filter(cluster -> cluster.clusterId().equals(clusterId))

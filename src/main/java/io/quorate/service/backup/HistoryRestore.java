@@ -5,6 +5,7 @@ import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
+import io.quorate.model.ReservedStatuses;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.TopologySnapshot;
 import io.quorate.statemachine.AuditChange;
@@ -69,7 +70,9 @@ record HistoryRestore(RestorePlan plan, LiveServers servers) {
 
     void addFences() {
         List<ServerStatus> savedFences = plan.savedState.recoveries().serverStatuses().all().stream()
-                .filter(status -> status.isFenced() && !hasNewerStatus(status.key()))
+                .filter(status ->
+                        ReservedStatuses.of(status.state()).onRestore() == ReservedStatuses.OnRestore.ADD_IF_CONFIRMED
+                                && !hasNewerStatus(status.key()))
                 .toList();
         servers.prefetch(savedFences.stream().flatMap(status -> Stream.of(status.key(), status.primary())));
         List<ServerStatus> validFences = new ArrayList<>();

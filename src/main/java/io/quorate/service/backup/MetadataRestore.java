@@ -3,11 +3,9 @@ package io.quorate.service.backup;
 import static io.quorate.service.backup.RestorePlan.filterEntries;
 
 import io.quorate.model.Downtime;
-import io.quorate.model.IncompleteData;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
 import io.quorate.model.PromotionRule;
-import io.quorate.operations.plan.gtid.ForgetErrant;
 import io.quorate.statemachine.FleetChange;
 import io.quorate.statemachine.KeyValueChange;
 import io.quorate.statemachine.MetadataChange;
@@ -28,18 +26,10 @@ import java.util.TreeSet;
 record MetadataRestore(RestorePlan plan) {
 
     /**
-     * Tags that record unfinished work on a server. They are not restored, because the leader would resume that work.
-     */
-    private static final Set<String> PENDING_WORK_TAGS =
-            Set.of("isolation-fence", "forced-reconnect", ForgetErrant.RETAINED_GTIDS_TAG);
-
-    /**
      * Keys that belong to this installation and are never restored or removed. {@code quorate/series} holds the ID by
      * which external stores recognize this key-value store, and {@code raft/cluster} describes its Raft cluster.
      */
     private static final Set<String> INSTALLATION_KEYS = Set.of("quorate/series", "raft/cluster");
-
-    private record Tag(InstanceKey server, String name) {}
 
     void addServerMetadata() {
         ServerMetadata savedMetadata = plan.savedState.metadata();
@@ -56,17 +46,7 @@ record MetadataRestore(RestorePlan plan) {
                 currentMetadata.candidates(),
                 (key, rule) -> new MetadataChange.RegisterCandidate(key, rule.rule(), rule.registeredAt()),
                 MetadataChange.WithdrawCandidate::new);
-        Map<Tag, String> tags = tags(savedMetadata);
-        // The incomplete-data tag is never removed: a server that has lost data since the backup must not become a
-        // promotion candidate again.
-        plan.reconcile(
-                "tags",
-                tags,
-                filterEntries(
-                        tags(currentMetadata),
-                        (tag, value) -> tags.containsKey(tag) || !tag.name().equals(IncompleteData.TAG)),
-                (tag, value) -> new MetadataChange.PutTag(tag.server(), tag.name(), value),
-                tag -> new MetadataChange.DeleteTag(tag.server(), tag.name()));
+        new TagRestore(plan).addTags();
         plan.reconcile(
                 "unresolvedNames",
                 savedMetadata.hostnameOverrides(),
@@ -103,25 +83,20 @@ record MetadataRestore(RestorePlan plan) {
         }
     }
 
-    /** Omits the downtimes that recoveries set, which {@link HistoryRestore} checks against the live servers. */
+    /**
+     * The downtimes of operators. A job's downtime belongs to that job, and {@link HistoryRestore} checks the downtimes
+     * of recoveries against the live servers.
+     */
     private Map<InstanceKey, Downtime> downtimes(ServerMetadata serverMetadata) {
         return filterEntries(
                 serverMetadata.downtimes(),
-                (key, downtime) -> downtime.isActiveAt(plan.now)
-                        && !downtime.isLostInRecovery()
-                        && !plan.currentState
-                                .metadata()
-                                .downtimes()
-                                .getOrDefault(key, downtime)
-                                .isLostInRecovery());
+                (key, downtime) ->
+                        downtime.isActiveAt(plan.now) && !downtime.isSetByQuorate() && !hasQuoratesDowntime(key));
     }
 
-    private static Map<Tag, String> tags(ServerMetadata serverMetadata) {
-        Map<Tag, String> allTags = new LinkedHashMap<>();
-        serverMetadata
-                .tags()
-                .forEach((server, tags) -> tags.forEach((name, value) -> allTags.put(new Tag(server, name), value)));
-        return filterEntries(allTags, (tag, value) -> !PENDING_WORK_TAGS.contains(tag.name()));
+    private boolean hasQuoratesDowntime(InstanceKey key) {
+        Downtime current = plan.currentState.metadata().downtimes().get(key);
+        return current != null && current.isActiveAt(plan.now) && current.isSetByQuorate();
     }
 
     void addRegistrations() {

@@ -120,6 +120,9 @@ public record Restore(
                 .open()
                 .forEach(job -> plan.warn("Jobs are not restored, and " + job.label() + " was "
                         + job.state().apiName() + " at the time of the backup; start it again if you still need it"));
+        // A backup does not even say whether there were tokens, so the report always mentions them.
+        plan.warn("API tokens and access tokens are not part of a backup. Tokens that this installation does not"
+                + " already have are lost; create them again");
         if (!plan.keysToRemove(
                         "recoveriesDisabled",
                         recoverySwitchAsMap(plan.savedState),

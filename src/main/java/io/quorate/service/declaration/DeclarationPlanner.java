@@ -210,7 +210,7 @@ final class DeclarationPlanner {
     }
 
     private static Optional<String> tagError(String name, String text, boolean isPlain) {
-        if (ReservedTags.contains(name)) {
+        if (ReservedTags.findSimilar(name).isPresent()) {
             return Optional.of(
                     "Quorate sets the tag '" + name + "' itself, so a file cannot declare it; delete the line");
         }

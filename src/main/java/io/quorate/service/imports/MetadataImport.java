@@ -14,6 +14,7 @@ import io.quorate.api.v2.ImportRequest.ImportedRule;
 import io.quorate.api.v2.ImportRequest.ImportedTag;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
+import io.quorate.service.ReservedState;
 import io.quorate.service.imports.ImportDraft.Kind;
 import io.quorate.service.imports.ImportDraft.Result;
 import io.quorate.settings.ClassificationKeys;
@@ -83,6 +84,16 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
             draft.count(Kind.DOWNTIMES, Result.SKIPPED);
             return;
         }
+        // Orchestrator also sets lost-in-recovery, and its replaced primaries must stay marked after the import.
+        if (downtime.isSetByJob()) {
+            draft.skip(
+                    Kind.DOWNTIMES, "The downtime of " + key + " was not imported: Quorate uses its reason for jobs");
+            return;
+        }
+        if (hasQuoratesDowntime(key)) {
+            draft.skip(Kind.DOWNTIMES, "Kept the downtime that Quorate has set for " + key);
+            return;
+        }
         merge(
                 Kind.DOWNTIMES,
                 "downtime of " + key,
@@ -91,6 +102,20 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
                         .map(stored -> stored.ends().equals(downtime.ends())
                                 && stored.reason().equals(downtime.reason())),
                 new MetadataChange.BeginDowntime(downtime));
+    }
+
+    /** Whether the server has the downtime of a job, or of a recovery that Quorate has run. */
+    private boolean hasQuoratesDowntime(InstanceKey key) {
+        Downtime stored = metadata().downtimes().get(key);
+        return stored != null
+                && stored.isActiveAt(now)
+                && (stored.isSetByJob()
+                        || (stored.isLostInRecovery()
+                                && draft.state()
+                                        .recoveries()
+                                        .serverStatuses()
+                                        .of(key)
+                                        .isPresent()));
     }
 
     /** A stored maintenance is never replaced: it may be the lock of a running operation. */
@@ -135,13 +160,19 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
     private void importTag(ImportedTag tag) {
         InstanceKey key = parseKey(tag.server());
         String value = truncate(tag.value());
+        Change change = new MetadataChange.PutTag(key, requireValidName("tag", tag.name()), value);
+        Optional<String> refusal = new ReservedState(draft.state()).refusal(change);
+        if (refusal.isPresent()) {
+            draft.skip(Kind.TAGS, "A tag was not imported: " + refusal.get());
+            return;
+        }
         merge(
                 Kind.TAGS,
                 "tag " + tag.name() + " of " + key,
                 Optional.ofNullable(metadata().tags().get(key))
                         .map(tags -> tags.get(tag.name()))
                         .map(value::equals),
-                new MetadataChange.PutTag(key, requireValidName("tag", tag.name()), value));
+                change);
     }
 
     private void importHostname(ImportedHostname entry) {
@@ -238,7 +269,8 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
             InstanceKey key = parseKey(server);
             if (!downtimedServers.contains(server)
                     && metadata().downtimes().containsKey(key)
-                    && !statuses.isFenced(key)) {
+                    && !statuses.isFenced(key)
+                    && !hasQuoratesDowntime(key)) {
                 draft.add(new MetadataChange.EndDowntime(key));
                 draft.count(Kind.DOWNTIMES, Result.REMOVED);
             }

@@ -8,13 +8,16 @@ import io.quorate.api.v2.ImportReport;
 import io.quorate.api.v2.ImportRequest;
 import io.quorate.config.Configuration;
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Downtime;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ReservedTags;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.service.imports.ImportPlan;
 import io.quorate.settings.Values;
+import io.quorate.statemachine.MetadataChange;
 import io.quorate.statemachine.RecoveryChange;
 import io.quorate.statemachine.ServerStatuses;
 import java.nio.file.Files;
@@ -27,6 +30,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -204,5 +208,53 @@ class ImportTest {
                     .isInstanceOf(SourceException.class)
                     .hasMessageContaining(file.toString());
         }
+    }
+
+    private ImportRequest requestWith(
+            List<ImportRequest.ImportedTag> tags, List<ImportRequest.ImportedPeriod> downtimes) {
+        return new ImportRequest(
+                "test",
+                false,
+                List.of(db1.toString()),
+                List.of(),
+                downtimes,
+                List.of(),
+                List.of(),
+                tags,
+                List.of(),
+                List.of(),
+                List.of());
+    }
+
+    @Test
+    void theOnlyReservedTagThatIsImportedIsANewIncompleteData() {
+        List<ImportRequest.ImportedTag> tags = ReservedTags.rows().stream()
+                .flatMap(row -> Stream.of(row.name(), " " + row.name()))
+                .map(name -> new ImportRequest.ImportedTag(db1.toString(), name, "v"))
+                .toList();
+
+        assertThat(commit(requestWith(tags, List.of()), true).warnings()).hasSize(tags.size() - 1);
+        assertThat(log.state().metadata().tags().get(db1)).isEqualTo(Map.of("incomplete-data", "v"));
+
+        log.propose(new MetadataChange.PutTag(db1, "incomplete-data", "diverged"));
+        commit(requestWith(tags, List.of()), true);
+        assertThat(log.state().metadata().tags().get(db1)).isEqualTo(Map.of("incomplete-data", "diverged"));
+    }
+
+    @Test
+    void theDowntimeOfAJobIsNeitherImportedNorReplaced() {
+        Downtime ofJob =
+                new Downtime(db1, "quorate", "job 7 (rolling-restart) on shop", sample.now, sample.now.plusSeconds(60));
+        ImportRequest.ImportedPeriod forged = new ImportRequest.ImportedPeriod(
+                db1.toString(), ofJob.owner(), ofJob.reason(), ofJob.begins(), ofJob.ends());
+        commit(requestWith(List.of(), List.of(forged)), true);
+        assertThat(log.state().metadata().downtimes()).isEmpty();
+
+        log.propose(new MetadataChange.BeginDowntime(ofJob));
+        ImportRequest.ImportedPeriod other =
+                new ImportRequest.ImportedPeriod(db1.toString(), "dba", "disk", ofJob.begins(), ofJob.ends());
+        commit(requestWith(List.of(), List.of(other)), true);
+        commit(requestWith(List.of(), List.of()), true);
+        assertThat(log.state().metadata().downtimes()).containsValue(ofJob);
     }
 }

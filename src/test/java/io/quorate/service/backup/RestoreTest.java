@@ -14,6 +14,8 @@ import io.quorate.model.Member;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ReservedTags;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.model.TopologySnapshot;
@@ -24,6 +26,7 @@ import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobState;
 import io.quorate.model.jobs.JobStep;
 import io.quorate.operations.plan.gtid.ForgetErrant;
+import io.quorate.operations.plan.move.PendingCopy;
 import io.quorate.raft.actor.RaftNode;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.PastRecoveries;
@@ -39,6 +42,7 @@ import io.quorate.statemachine.KeyValues;
 import io.quorate.statemachine.MetadataChange;
 import io.quorate.statemachine.RecoveryChange;
 import io.quorate.statemachine.RegistrationChange;
+import io.quorate.statemachine.RestoreRecoveries;
 import io.quorate.statemachine.ServerStatuses;
 import io.quorate.statemachine.StateCodec;
 import io.quorate.statemachine.TopologyChange;
@@ -58,6 +62,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RestoreTest {
 
@@ -318,5 +324,106 @@ class RestoreTest {
                 .isEqualTo(originalLog.state().keyValues().pairs());
         assertThat(restoredLog.state().recoveries())
                 .isEqualTo(originalLog.state().recoveries());
+    }
+
+    private static String copy(String phase, Instant startedAt) {
+        return "phase:" + phase + ";percent:40;donor:db1:3306;below:db1:3306;started:" + startedAt
+                + ";id:c1;attempt:1;erase:true;bandwidth:0";
+    }
+
+    private Map<String, String> restoredTags(String host) {
+        return restoredLog.state().metadata().tags().getOrDefault(key(host), new TreeMap<>());
+    }
+
+    @Test
+    void replaceNeitherRemovesNorOverwritesAReservedTag() {
+        for (ReservedTags.Row row : ReservedTags.rows()) {
+            apply(originalLog, new MetadataChange.PutTag(key("db1"), row.name(), "saved"));
+            apply(
+                    restoredLog,
+                    new MetadataChange.PutTag(key("db1"), row.name(), "current"),
+                    new MetadataChange.PutTag(key("db2"), row.name(), "current"));
+        }
+        Map<String, String> before = restoredTags("db1");
+
+        restore(/* replaceExisting= */ true);
+
+        assertThat(restoredTags("db1")).isEqualTo(before);
+        assertThat(restoredTags("db2")).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restoresDoubtsAndRecordsButNoWork(boolean replace) {
+        ReservedTags.rows().forEach(row -> apply(originalLog, new MetadataChange.PutTag(key("db2"), row.name(), "v")));
+
+        RestoreDocument report = restore(replace);
+
+        assertThat(restoredTags("db2"))
+                .containsOnlyKeys("incomplete-data", "reused-gtids", "copy-pending", "last-copy", "acknowledgers");
+        assertThat(report.warnings()).anyMatch(warning -> warning.contains("gtid-kept") && warning.contains("db2"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cloning", "restarting", "hooks", "retrying", "attaching", "failed", "done"})
+    void anUnfinishedCopyIsRestoredAsFailed(String phase) {
+        apply(originalLog, new MetadataChange.PutTag(key("db2"), PendingCopy.TAG, copy(phase, NOW)));
+
+        restore(/* replaceExisting= */ false);
+
+        assertThat(PendingCopy.inTags(restoredTags("db2")).map(PendingCopy::phase))
+                .contains(PendingCopy.Phase.FAILED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, true", "0, false", "1, false"})
+    void aCopyIsNotRestoredIfItOrALaterCopyHasFinished(int finishedCopyOffsetSeconds, boolean isRestored) {
+        apply(originalLog, new MetadataChange.PutTag(key("db2"), PendingCopy.TAG, copy("hooks", NOW)));
+        apply(
+                restoredLog,
+                new MetadataChange.PutTag(
+                        key("db2"),
+                        PendingCopy.FINISHED_TAG,
+                        copy("done", NOW.plusSeconds(finishedCopyOffsetSeconds))));
+
+        restore(/* replaceExisting= */ true);
+
+        assertThat(restoredTags("db2").containsKey(PendingCopy.TAG)).isEqualTo(isRestored);
+    }
+
+    @Test
+    void theDowntimeOfAJobIsNeitherRestoredNorRemovedNorOverwritten() {
+        String reason = "job 7 (rolling-restart) on shop";
+        apply(originalLog, new MetadataChange.BeginDowntime(new Downtime(key("db2"), "quorate", reason, NOW, LATER)));
+        for (String host : List.of("db1", "db3")) {
+            apply(
+                    restoredLog,
+                    new MetadataChange.BeginDowntime(new Downtime(key(host), "quorate", reason, NOW, LATER)));
+        }
+        Map<InstanceKey, Downtime> before = restoredLog.state().metadata().downtimes();
+
+        restore(/* replaceExisting= */ true);
+
+        assertThat(restoredLog.state().metadata().downtimes()).isEqualTo(before);
+    }
+
+    @Test
+    void theReportSaysThatApiTokensAreNotRestored() {
+        assertThat(restore(/* replaceExisting= */ false).warnings())
+                .anyMatch(warning -> warning.contains("API tokens"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(ServerStatus.State.class)
+    void onlyFencesAreRestoredAndNeverRejoinAutomatically(ServerStatus.State state) {
+        ServerStatus saved = new ServerStatus(
+                key("db9"), 1, "u", key("db9"), key("db1"), ServerStatus.Role.PRIMARY, state, NOW, new TreeSet<>());
+        apply(originalLog, new RestoreRecoveries(List.of(), List.of(), List.of(), List.of(saved)));
+
+        restore(/* replaceExisting= */ true);
+
+        assertThat(restoredLog.state().recoveries().serverStatuses().all())
+                .hasSize(saved.isFenced() ? 1 : 0)
+                .allMatch(status -> status.has(ServerStatus.Flag.REJOIN_REFUSED));
     }
 }

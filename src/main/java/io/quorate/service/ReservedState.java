@@ -1,0 +1,110 @@
+package io.quorate.service;
+
+import io.quorate.api.v2.ProblemCode;
+import io.quorate.model.Downtime;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ReplicationGap;
+import io.quorate.model.ReservedStatuses;
+import io.quorate.model.ReservedTags;
+import io.quorate.model.ServerStatus;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterChange;
+import io.quorate.statemachine.MetadataChange;
+import io.quorate.statemachine.RecoveryChange;
+import io.quorate.statemachine.RegistrationChange;
+import io.quorate.statemachine.Registrations;
+import io.quorate.statemachine.ReplicatedState;
+import java.util.Optional;
+
+/**
+ * Keeps requests and imports from creating or altering the state that Quorate keeps for itself. The leader acts on that
+ * state without asking who wrote it, so no role is exempt.
+ */
+public record ReservedState(ReplicatedState state) {
+
+    /** Throws {@link Rejected} if a request may not make the change. */
+    void requireUntouchedBy(Change change) {
+        refusal(change).ifPresent(reason -> {
+            throw new Rejected(ProblemCode.REFUSED, reason);
+        });
+    }
+
+    /** Why a request may not make the change; empty if it may. */
+    public Optional<String> refusal(Change change) {
+        if (change instanceof MetadataChange.PutTag put) {
+            return ReservedTags.findSimilar(put.name()).flatMap(row -> refusalToSet(row, put));
+        } else if (change instanceof MetadataChange.DeleteTag delete) {
+            return ReservedTags.find(delete.name()).flatMap(row -> refusalToRemove(row, delete.key()));
+        } else if (change instanceof MetadataChange.BeginDowntime begin) {
+            return refusalOfDowntime(begin.downtime().owner(), begin.downtime().reason());
+        } else if (change instanceof ClusterChange.SetDowntime set) {
+            return set.downtime().flatMap(downtime -> refusalOfDowntime(downtime.owner(), downtime.reason()));
+        } else if (change instanceof RecoveryChange.SetServerStatus set) {
+            return refusalOfStatus(set);
+        } else if (change instanceof RegistrationChange.PutHostAttribute put
+                && put.host().equals(Registrations.NO_HOST)
+                && put.name().equals(Registrations.IMPORT_PROGRESS)) {
+            return Optional.of("Quorate sets the attribute '" + put.name() + "' itself; choose another name");
+        } else if (change instanceof ClusterChange.ApplyDeclaration declaration) {
+            return declaration.clusters().stream()
+                    .flatMap(edit -> edit.parts("").stream())
+                    .flatMap(part -> refusal(part).stream())
+                    .findFirst();
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> refusalToSet(ReservedTags.Row row, MetadataChange.PutTag put) {
+        if (row.onRequest() != ReservedTags.OnRequest.SET_OR_REMOVE) {
+            return Optional.of("Quorate sets the tag '" + row.name() + "' itself, so it cannot be set on " + put.key()
+                    + "; choose another name");
+        }
+        if (!put.name().equals(row.name())) {
+            return Optional.of("the tag '" + put.name() + "' would have no effect on " + put.key() + "; write exactly '"
+                    + row.name() + "'");
+        }
+        // AllowFilteredPromotion tolerates every value that is not a gap, so a new value could lift the exclusion.
+        return storedValue(put.key(), row)
+                .filter(value -> !value.equals(put.value())
+                        && ReplicationGap.fromTagValue(value).isPresent())
+                .map(value -> put.key() + " already has the tag '" + row.name() + "' with the value '" + value
+                        + "', which records missing transactions; remove the tag first if you want another value");
+    }
+
+    private Optional<String> refusalToRemove(ReservedTags.Row row, InstanceKey server) {
+        String prefix = "the tag '" + row.name() + "' cannot be removed from " + server;
+        return storedValue(server, row).flatMap(value -> switch (row.onRequest()) {
+            case REMOVE, SET_OR_REMOVE -> Optional.empty();
+            case NOTHING -> Optional.of(prefix + ", because Quorate maintains that tag itself");
+            case REMOVE_AFTER_JOB ->
+                state.jobRegistry()
+                        .open()
+                        .filter(job -> job.clusters().stream().map(job::labelOn).anyMatch(value::equals))
+                        .findFirst()
+                        .map(job -> prefix + " while " + job.label() + " is open; cancel the job instead");
+        });
+    }
+
+    private Optional<String> storedValue(InstanceKey server, ReservedTags.Row row) {
+        return Optional.ofNullable(state.metadata().tags().get(server)).map(tags -> tags.get(row.name()));
+    }
+
+    private static Optional<String> refusalOfDowntime(String owner, String reason) {
+        return Downtime.isReserved(owner, reason)
+                ? Optional.of("Quorate uses the reason '" + reason + "' for its own downtimes; give another reason")
+                : Optional.empty();
+    }
+
+    private Optional<String> refusalOfStatus(RecoveryChange.SetServerStatus change) {
+        boolean isAllowed = change.event() == ServerStatus.Event.RELEASED
+                && state.recoveries()
+                        .serverStatuses()
+                        .of(change.key())
+                        .filter(status ->
+                                ReservedStatuses.of(status.state()).onRequest() == ReservedStatuses.OnRequest.RELEASE)
+                        .isPresent();
+        return isAllowed
+                ? Optional.empty()
+                : Optional.of("Quorate sets the status of " + change.key() + " itself; only a fence can be released");
+    }
+}
