@@ -167,6 +167,7 @@ public final class ApiRequest implements Requester {
         return http;
     }
 
+    @Override
     public Caller caller() {
         return caller;
     }

@@ -3,6 +3,7 @@ package io.quorate.http;
 import io.quorate.model.users.Identity;
 import io.quorate.model.users.Permissions;
 import io.quorate.model.users.Role;
+import io.quorate.service.Requester;
 import java.util.Optional;
 
 /**
@@ -12,7 +13,8 @@ import java.util.Optional;
  * @param mayWrite whether the caller may request any changes on this node
  * @param identity present for an authenticated caller of a node that has named users
  */
-public record Caller(String user, boolean mayWrite, Permissions permissions, Optional<Identity> identity) {
+public record Caller(String user, boolean mayWrite, Permissions permissions, Optional<Identity> identity)
+        implements Requester.Sender {
 
     /** A caller without credentials on a node that has named users. */
     public static final Caller ANONYMOUS = new Caller("", false, Permissions.NONE, Optional.empty());

@@ -73,7 +73,9 @@ final class ClusterWorker {
         if (endInterruptedTakeover(index)) {
             return;
         }
-        Optional<String> surprise = awaitExpectedState(index);
+        // The rights are checked on both sides of the wait: before it to stop at once, and after it to be current.
+        Optional<String> surprise =
+                lackOfRights().or(() -> awaitExpectedState(index)).or(this::lackOfRights);
         if (!mayRun()) {
             return;
         }
@@ -88,6 +90,25 @@ final class ClusterWorker {
                 assignment.jobId(), assignment.clusterId(), index, number, context.tasks.instant())));
         StepAttempt attempt = new StepAttempt(assignment, index, number);
         attempt.end(runStep(attempt));
+    }
+
+    /**
+     * Why the job's sender may no longer order the next step. A server that is out of service is returned regardless,
+     * because stopping would leave the cluster worse off.
+     */
+    private Optional<String> lackOfRights() {
+        if (!context.work().serversOutOfService().isEmpty()) {
+            return Optional.empty();
+        }
+        // While the cluster is unknown, findSurprise keeps the step from beginning.
+        return context.view()
+                .flatMap(view -> view.topology().primary())
+                .flatMap(primary -> assignment
+                        .services()
+                        .rights()
+                        .denialOnClusterOf(context.job().principal(), primary.key()))
+                .map(denial ->
+                        denial + "; cancel the job and start a new one, or resume it if the role is granted again");
     }
 
     private StepResult runStep(StepAttempt attempt) {

@@ -5,6 +5,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.jobs.JobKind;
+import io.quorate.model.users.RightsCheck;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.recovery.plan.takeover.TakeoverRequest;
@@ -30,7 +31,8 @@ public record JobServices(
         TakeoverService takeovers,
         Function<InstanceKey, CompletionStage<Observation>> prober,
         Function<ClusterView, List<Finding>> findings,
-        List<JobDefinition> definitions) {
+        List<JobDefinition> definitions,
+        RightsCheck rights) {
 
     Optional<JobDefinition> definitionOf(JobKind kind) {
         return definitions.stream()

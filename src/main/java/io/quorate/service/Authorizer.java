@@ -208,18 +208,24 @@ public record Authorizer(FleetLookup fleet) {
     }
 
     private Optional<String> aliasOf(InstanceKey server) {
-        FleetView view = fleet.view();
+        return aliasOf(fleet.view(), server);
+    }
+
+    /** The alias whose roles apply to the server; empty if the server belongs to no cluster, or to several. */
+    public static Optional<String> aliasOf(FleetView view, InstanceKey server) {
         boolean hasSeveralSources = view.member(server)
                 .filter(member -> !member.observation().otherChannels().isEmpty())
                 .isPresent();
-        return hasSeveralSources ? Optional.empty() : view.clusterOf(server).map(this::owningAlias);
+        return hasSeveralSources ? Optional.empty() : view.clusterOf(server).map(cluster -> owningAlias(view, cluster));
     }
 
     /** A former primary or lost replica still belongs to the cluster that it was part of. */
     private String owningAlias(ClusterView cluster) {
-        return LeftBehindServers.owningCluster(fleet.view(), cluster)
-                .orElse(cluster)
-                .alias();
+        return owningAlias(fleet.view(), cluster);
+    }
+
+    private static String owningAlias(FleetView view, ClusterView cluster) {
+        return LeftBehindServers.owningCluster(view, cluster).orElse(cluster).alias();
     }
 
     /** @param missingRight such as "the role admin" */

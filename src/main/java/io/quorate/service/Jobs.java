@@ -7,6 +7,7 @@ import io.quorate.model.jobs.JobCluster;
 import io.quorate.model.jobs.JobPreview;
 import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.WorkState;
+import io.quorate.model.users.Identity;
 import io.quorate.model.users.Role;
 import io.quorate.service.port.Ports;
 import io.quorate.statemachine.Formats;
@@ -29,13 +30,34 @@ public record Jobs(FleetLookup fleet, Changes changes, Ports ports) {
             Authorizer.requireOnAllClusters(requester, Role.OPERATOR);
         }
         request.clusterIds().forEach(id -> changes.authorizer().requireOnClusterId(requester, Role.OPERATOR, id));
+        requireTokenValidAtStart(requester, request);
         return ports.recovery().jobs().preview(request).thenApply(preview -> {
+            preview.clusters()
+                    .forEach(entry -> changes.authorizer()
+                            .requireOnClusterId(
+                                    requester, Role.OPERATOR, entry.work().clusterId()));
             if (!preview.problems().isEmpty()) {
                 throw new Rejected(
                         ProblemCode.INVALID_REQUEST, preview.refusal().orElseThrow());
             }
             return preview;
         });
+    }
+
+    /** The job would stop at its start time, when it is too late to schedule it again. */
+    private static void requireTokenValidAtStart(Requester requester, JobRequest request) {
+        requester
+                .caller()
+                .identity()
+                .flatMap(Identity::token)
+                .ifPresent(token -> request.schedule()
+                        .filter(schedule -> !token.isValidAt(schedule.at()))
+                        .ifPresent(schedule -> {
+                            throw new Rejected(
+                                    ProblemCode.NOT_PERMITTED,
+                                    "the API token expires at " + token.expiresAt() + ", before the job would start",
+                                    "Use a token that is valid until the job has ended.");
+                        }));
     }
 
     /**
@@ -54,7 +76,7 @@ public record Jobs(FleetLookup fleet, Changes changes, Ports ports) {
         // A retry must not be planned again, because the job of the first request has changed the clusters.
         String requestId = requester.idempotentRequest("").changeId();
         Optional<Job> earlier =
-                list().stream().filter(job -> job.requestId().equals(requestId)).findFirst();
+                list().stream().filter(job -> job.wasStartedBy(requestId)).findFirst();
         if (earlier.isPresent()) {
             changes.authorizer().require(requester, new JobChange.CreateJob(earlier.get()));
             return CompletableFuture.completedFuture(earlier.get());
@@ -70,10 +92,26 @@ public record Jobs(FleetLookup fleet, Changes changes, Ports ports) {
                                 + preview.planId(),
                         "Repeat the dry run.");
             }
-            Job job = preview.toJob(fleet.owner(requester), requestId, fleet.now());
+            Job job = preview.toJob(
+                    fleet.owner(requester), Job.requestIdOf(requester.principal(), requestId), fleet.now());
+            JobQuota.refusal(requester, job, ports.log().state().jobRegistry()).ifPresent(reason -> {
+                throw new Rejected(ProblemCode.REFUSED_BY_STATE, reason);
+            });
             return changes.apply(requester, new JobChange.CreateJob(job))
-                    .thenApply(result -> find(result.state(), Changes.valueOrThrow(result.outcome())));
+                    .thenCompose(result ->
+                            keepWithinQuota(requester, result.state(), Changes.valueOrThrow(result.outcome())));
         });
+    }
+
+    /** Concurrent requests can all pass the first check of the quota, so the surplus jobs are cancelled once stored. */
+    private CompletionStage<Job> keepWithinQuota(Requester requester, ReplicatedState state, long id) {
+        Job job = find(state, id);
+        return JobQuota.refusal(requester, job, state.jobRegistry())
+                .map(reason -> changes.proposeWithoutRequestId(requester, new JobChange.CancelJob(id, "", fleet.now()))
+                        .<Job>thenApply(cancelled -> {
+                            throw new Rejected(ProblemCode.REFUSED_BY_STATE, reason);
+                        }))
+                .orElseGet(() -> CompletableFuture.completedFuture(job));
     }
 
     /** Newest first. */

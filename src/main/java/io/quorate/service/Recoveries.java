@@ -30,13 +30,14 @@ public record Recoveries(FleetLookup fleet, Changes changes, Ports ports) {
     /** Recovers the failed server. This method has no dry run; use {@link #preview} for that. */
     public CompletionStage<RecoveryCommands.ManualRecoveryResult> recover(
             Requester requester, InstanceKey failedServer, Optional<InstanceKey> candidate, boolean skipHooks) {
-        changes.authorizer().requireOperator(requester, failedServer);
-        candidate.ifPresent(server -> changes.authorizer().requireOperator(requester, server));
+        requireOperator(requester, failedServer, candidate);
         return commands(requester, "recover " + failedServer).recover(failedServer, candidate, skipHooks);
     }
 
     /** What a recovery of this primary would do now, whether or not it has failed. */
-    public CompletionStage<TakeoverOutcome> preview(InstanceKey primary, Optional<InstanceKey> candidate) {
+    public CompletionStage<TakeoverOutcome> preview(
+            Requester requester, InstanceKey primary, Optional<InstanceKey> candidate) {
+        requireOperator(requester, primary, candidate);
         ClusterView cluster = fleet.view()
                 .clusterOf(primary)
                 .filter(candidateCluster -> candidateCluster.topology().roots().stream()
@@ -95,6 +96,11 @@ public record Recoveries(FleetLookup fleet, Changes changes, Ports ports) {
                 .orElseThrow(() -> new Rejected(
                         ProblemCode.REFUSED,
                         "No known recovery has replaced " + failedServer + "; name the source to replicate from"));
+    }
+
+    private void requireOperator(Requester requester, InstanceKey failedServer, Optional<InstanceKey> candidate) {
+        changes.authorizer().requireOperator(requester, failedServer);
+        candidate.ifPresent(server -> changes.authorizer().requireOperator(requester, server));
     }
 
     private void requireOperator(Requester requester, ClusterView cluster, Optional<InstanceKey> successor) {

@@ -83,7 +83,12 @@ public record Services(Ports ports, Options options) {
         ObserveOnly.refuseUnlessDryRun(ports, requester);
         return ports.operations()
                 .run(new OperationRequest(
-                        operation, requester.user(), requester.isDryRun(), planId, Optional.of(requester.id())));
+                        operation,
+                        requester.user(),
+                        requester.isDryRun(),
+                        planId,
+                        Optional.of(requester.id()),
+                        requester.principal().toText()));
     }
 
     /** Runs a use case for an interface without request IDs, such as JMX, and audits its success or failure. */

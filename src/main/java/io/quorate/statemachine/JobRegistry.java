@@ -89,7 +89,7 @@ public record JobRegistry(long lastId, List<Job> jobs) {
     }
 
     /** The job's steps, including those that stand for skipped clusters. */
-    private static int sizeOf(Job job) {
+    public static int sizeOf(Job job) {
         return job.clusters().stream().mapToInt(work -> work.steps().size()).sum();
     }
 

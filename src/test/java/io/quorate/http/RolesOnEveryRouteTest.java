@@ -270,6 +270,28 @@ class RolesOnEveryRouteTest {
         assertThat(sideEffects()).isEqualTo(before);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"viewer", "shop-operator", "shop-admin", "operator"})
+    void aDryRunIsDeniedWhereverTheRealRequestIs(String user) {
+        Set<String> deniedDryRuns = new TreeSet<>();
+        Set<String> leaks = new TreeSet<>();
+        for (Target target : List.of(SHOP_THEN_PAYMENTS, PAYMENTS)) {
+            for (EndpointTable.Endpoint route : routes.stream()
+                    .filter(EndpointTable.Endpoint::supportsDryRun)
+                    .toList()) {
+                HttpRequest real = request(route, target).addHeader(basic(user));
+                String uri = real.getUri().toString();
+                int dryRunStatus = status(real.withUri(uri + (uri.contains("?") ? "&" : "?") + "dryRun=true"));
+                // Some routes of API v2 answer 400, because they have no dry run.
+                if (dryRunStatus != 400 && status(real) == 403) {
+                    (dryRunStatus == 403 ? deniedDryRuns : leaks).add(RouteAccess.nameOf(route));
+                }
+            }
+        }
+        assertThat(leaks).isEmpty();
+        assertThat(deniedDryRuns).isNotEmpty();
+    }
+
     @Test
     void aSecondServerInAnotherClusterIsRefused() {
         List<EndpointTable.Endpoint> withSecondServer = routesBeyondReading()

@@ -4,9 +4,12 @@ import io.quorate.concurrent.Mailbox;
 import io.quorate.concurrent.Scheduler;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
+import io.quorate.config.mapping.HttpSettingsMapper;
 import io.quorate.config.mapping.ProxySettingsMapper;
 import io.quorate.config.mapping.SupervisionSettingsMapper;
 import io.quorate.discovery.ClusterIdAssigner;
+import io.quorate.http.auth.CurrentRights;
+import io.quorate.http.auth.UnixGroups;
 import io.quorate.jobs.JobPlanning;
 import io.quorate.jobs.JobRunner;
 import io.quorate.jobs.JobServices;
@@ -16,6 +19,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.Observation;
+import io.quorate.model.users.RightsCheck;
 import io.quorate.operations.run.OperationServices;
 import io.quorate.operations.run.Operations;
 import io.quorate.probing.Probers;
@@ -109,8 +113,14 @@ public final class ControlPlane {
                 liveConfiguration.derive(config -> ProxySettingsMapper.settings(config, dependencies.proxyKinds())),
                 dependencies.proxyKinds());
         this.runner = new RecoveryRunner(services, ResumedTakeover.factory(takeoverPolicy));
-        this.operationServices =
-                OperationSetup.services(services, liveConfiguration, dependencies.readModel(), this::refresh);
+        RightsCheck rights = new CurrentRights(
+                liveConfiguration.derive(HttpSettingsMapper::authentication),
+                UnixGroups.SYSTEM,
+                dependencies.readModel(),
+                services.tasks());
+        this.operationServices = OperationSetup.services(
+                        services, liveConfiguration, dependencies.readModel(), this::refresh)
+                .withRights(rights);
         this.operations = new Operations(operationServices);
         this.takeovers = new TakeoverService(services, runner, takeoverPolicy, this::refresh);
         this.reconciler = newReconciler();
@@ -122,7 +132,8 @@ public final class ControlPlane {
                 takeovers,
                 this::refresh,
                 cluster -> findings.ofCluster(cluster),
-                JobSetup.definitions(this, dependencies));
+                JobSetup.definitions(this, dependencies),
+                rights);
         this.jobPlanning = new JobPlanning(jobServices);
         this.jobRunner = new JobRunner(jobServices);
     }

@@ -100,7 +100,7 @@ public final class HttpSettingsMapper {
                 : Integer.parseInt(listenAddress.substring(colon + 1));
     }
 
-    private static Authentication authentication(Configuration config) {
+    public static Authentication authentication(Configuration config) {
         return new Authentication(
                 Authentication.Method.of(config.get(HttpSecurityKeys.AUTHENTICATION_METHOD)),
                 config.get(HttpSecurityKeys.READ_ONLY),

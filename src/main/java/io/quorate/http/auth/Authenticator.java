@@ -76,11 +76,15 @@ public final class Authenticator {
         String user = request.getHeader(authentication.userHeader())
                 .map(HttpHeader::value)
                 .orElse("");
+        return new Caller(user, mayWriteBehindProxy(authentication, groups, user));
+    }
+
+    static boolean mayWriteBehindProxy(Authentication authentication, UnixGroups groups, String user) {
         boolean allowsAll = authentication.powerUsers().contains("*");
         boolean isPowerUser = !user.isEmpty() && authentication.powerUsers().contains(user);
         boolean isInPowerGroup = !user.isEmpty()
                 && authentication.powerGroups().stream().anyMatch(group -> groups.isMember(user, group));
-        return new Caller(user, allowsAll || isPowerUser || isInPowerGroup);
+        return allowsAll || isPowerUser || isInPowerGroup;
     }
 
     /** Whether the user name and password match the configured account. Compares in constant time. */

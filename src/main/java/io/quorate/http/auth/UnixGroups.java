@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 /** Looks up group membership in the local {@code passwd} and {@code group} files. */
 public final class UnixGroups {
 
+    public static final UnixGroups SYSTEM = new UnixGroups(Path.of("/etc"));
+
     private final Path passwdFile;
     private final Path groupFile;
 

@@ -34,7 +34,6 @@ import io.quorate.service.Failures;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.Telemetry;
 import io.quorate.service.users.TooManySignIns;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -80,7 +79,7 @@ public final class RootHandler {
         this.crossSiteCheck = new CrossSiteCheck(settings.transport().allowedOrigins());
         this.requestExecutor = HttpThreads.requestExecutor(system);
         this.tokens = new AccessTokens(ports, settings);
-        this.authenticator = new Authenticator(settings.authentication(), new UnixGroups(Path.of("/etc")), tokens);
+        this.authenticator = new Authenticator(settings.authentication(), UnixGroups.SYSTEM, tokens);
         this.oidcRoutes = settings.authentication()
                 .oidc()
                 .map(oidc -> new OidcRoutes(

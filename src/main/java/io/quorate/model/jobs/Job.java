@@ -1,5 +1,6 @@
 package io.quorate.model.jobs;
 
+import io.quorate.model.users.Principal;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +11,8 @@ import java.util.Optional;
  *
  * @param id numbers the jobs from 1; 0 for a job that is not stored
  * @param owner the user who started the job; empty if callers are anonymous
- * @param requestId identifies the request that started the job, so that a retry starts no second job
+ * @param requestId identifies the request that started the job, so that a retry starts no second job. For
+ *     an operator's job it is a value of {@link #requestIdOf}
  * @param message why the job is in its state; may be empty
  * @param updatedAt the time of the last change; for a job that has ended, its end
  * @param clusters the clusters that have work or were skipped, in the order in which the job takes them
@@ -26,8 +28,35 @@ public record Job(
         Instant updatedAt,
         List<JobCluster> clusters) {
 
+    /** No client can imitate this prefix, because white space is stripped from request IDs. */
+    private static final String PRINCIPAL_PREFIX = " ";
+
     public Job {
         clusters = List.copyOf(clusters);
+    }
+
+    /**
+     * Identifies a request by its sender and its ID. The sender shares a field with the ID because log format 6 has no
+     * other field for it. The result is stored, so its form must not change.
+     */
+    public static String requestIdOf(Principal sender, String id) {
+        return PRINCIPAL_PREFIX + sender.toText() + " " + id;
+    }
+
+    /** Whether the request with this ID started the job. */
+    public boolean wasStartedBy(String id) {
+        return id.equals(requestId.startsWith(PRINCIPAL_PREFIX) ? requestId.split(" ", 3)[2] : requestId);
+    }
+
+    /**
+     * Whose rights the job needs, as {@link Principal#toText} writes it. If the job records no sender, only the owner's
+     * name is known. A scheduled drill has no owner.
+     */
+    public String principal() {
+        if (requestId.startsWith(PRINCIPAL_PREFIX)) {
+            return requestId.split(" ", 3)[1];
+        }
+        return owner.isEmpty() ? Principal.QUORATE : new Principal.Name(owner).toText();
     }
 
     public JobKind kind() {

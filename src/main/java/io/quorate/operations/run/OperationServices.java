@@ -4,6 +4,7 @@ import io.quorate.concurrent.Tasks;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
+import io.quorate.model.users.RightsCheck;
 import io.quorate.mysql.ServerGateways;
 import io.quorate.operations.plan.OperationPolicy;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import java.util.function.Supplier;
  * @param equivalences the equivalent coordinates that this node's operations have verified
  * @param roleSwapListener notified when two servers have swapped roles
  * @param exportDirectory supplies {@code ErrantTransactionsDirectory}
+ * @param rights checks the caller who ordered an operation, before that operation is resumed
  */
 public record OperationServices(
         String node,
@@ -34,7 +36,8 @@ public record OperationServices(
         EquivalenceRegistry equivalences,
         RoleSwapListener roleSwapListener,
         CopyHooks copyHooks,
-        Supplier<String> exportDirectory) {
+        Supplier<String> exportDirectory,
+        RightsCheck rights) {
 
     /** Creates services with no known equivalent coordinates and no listener for role swaps. */
     public OperationServices(
@@ -56,7 +59,8 @@ public record OperationServices(
                 new EquivalenceRegistry(),
                 RoleSwapListener.NONE,
                 CopyHooks.NONE,
-                () -> "");
+                () -> "",
+                RightsCheck.NONE);
     }
 
     /** The current policy. */
@@ -77,7 +81,8 @@ public record OperationServices(
                 equivalences,
                 listener,
                 copyHooks,
-                exportDirectory);
+                exportDirectory,
+                rights);
     }
 
     public OperationServices withProvisioning(CopyHooks hooks, Supplier<String> directory) {
@@ -92,7 +97,24 @@ public record OperationServices(
                 equivalences,
                 roleSwapListener,
                 hooks,
-                directory);
+                directory,
+                rights);
+    }
+
+    public OperationServices withRights(RightsCheck check) {
+        return new OperationServices(
+                node,
+                log,
+                gateways,
+                view,
+                refresher,
+                policySupplier,
+                tasks,
+                equivalences,
+                roleSwapListener,
+                copyHooks,
+                exportDirectory,
+                check);
     }
 
     /** A listener for a replica that swaps roles with its source. Called on any thread; must not block. */

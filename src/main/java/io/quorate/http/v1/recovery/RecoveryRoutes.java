@@ -47,16 +47,19 @@ public record RecoveryRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
         }
         CompletionStage<InstanceKey> failedServer = lookup.key(request);
         if (request.isDryRun()) {
-            return failedServer.thenCombine(candidate(request), this::preview).thenCompose(apiResponse -> apiResponse);
+            return failedServer
+                    .thenCombine(candidate(request), (key, candidate) -> preview(request, key, candidate))
+                    .thenCompose(apiResponse -> apiResponse);
         }
         return failedServer
                 .thenCombine(candidate(request), (key, candidate) -> recover(request, key, candidate, skipHooks))
                 .thenCompose(apiResponse -> apiResponse);
     }
 
-    private CompletionStage<ApiResponse> preview(InstanceKey failedServer, Optional<InstanceKey> candidate) {
+    private CompletionStage<ApiResponse> preview(
+            ApiRequest request, InstanceKey failedServer, Optional<InstanceKey> candidate) {
         return recoveries
-                .preview(failedServer, candidate)
+                .preview(request, failedServer, candidate)
                 .thenApply(outcome -> new TakeoverRoutes(lookup, recoveries, settings).toResponse(outcome, "recover"));
     }
 
