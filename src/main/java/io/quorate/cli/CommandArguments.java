@@ -132,12 +132,16 @@ final class CommandArguments implements PathTemplate.Resolver {
         return cluster.or(() -> get(Option.ALIAS)).or(this::instanceText);
     }
 
-    /** A value is an error, so that {@code --erase=false} cannot count as a confirmation. */
-    private Optional<List<String>> confirmation(Option option) {
-        if (get(option).isPresent()) {
-            throw new UsageError("--" + option.longName() + " takes no value; nothing was done");
+    /** Whether a flag is given. Refuses other values than true, so that {@code --erase=false} cannot confirm anything. */
+    boolean isSet(Option flag) {
+        if (!get(flag).orElse("true").equals("true")) {
+            throw new UsageError("--" + flag.longName() + " takes no value; nothing was done");
         }
-        return has(option) ? Optional.of(List.of("true")) : Optional.empty();
+        return has(flag);
+    }
+
+    private Optional<List<String>> flagValue(Option flag) {
+        return isSet(flag) ? Optional.of(List.of("true")) : Optional.empty();
     }
 
     @Override
@@ -151,11 +155,12 @@ final class CommandArguments implements PathTemplate.Resolver {
             case "destination" -> get(Option.DESTINATION).map(this::parseServer).map(CommandArguments::pathElements);
             case "position" -> get(Option.BINLOG).map(CommandArguments::parseBinlogPosition);
             case "owner" -> Optional.of(List.of(get(Option.OWNER).orElseGet(environment::user)));
-            case "clone" -> has(Option.CLONE) ? Optional.of(List.of("true")) : Optional.empty();
-            case "force" -> has(Option.FORCE) ? Optional.of(List.of("true")) : Optional.empty();
+            case "clone" -> flagValue(Option.CLONE);
+            case "force" -> flagValue(Option.FORCE);
+            case "exact" -> flagValue(Option.EXACT);
             case "donor" -> get(Option.DONOR).map(this::parseServer).map(donor -> List.of(donor.toString()));
-            case "erase" -> confirmation(Option.ERASE);
-            case "discard-errant" -> confirmation(Option.DISCARD_ERRANT);
+            case "erase" -> flagValue(Option.ERASE);
+            case "discard-errant" -> flagValue(Option.DISCARD_ERRANT);
             case "length" -> get(Option.DURATION).map(List::of);
             case "duration" -> Optional.of(List.of(get(Option.DURATION).orElse("10m")));
             default -> Option.ofLongName(name).flatMap(this::get).map(List::of);

@@ -2,7 +2,6 @@ package io.quorate.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.quorate.cli.output.Style;
 import io.quorate.cli.output.TerminalText;
 import io.quorate.client.Answer;
 import io.quorate.client.ApiPath;
@@ -17,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs {@code add-replica} or {@code rebuild}. The plan and the progress go to the error stream. If the request is
+ * Runs a command that fills a server with a copy. The plan and the progress go to the error stream. If the request is
  * interrupted, the client follows the copy until the next leader has finished it.
  */
 final class CopyCommand {
@@ -32,7 +31,7 @@ final class CopyCommand {
 
     private final Terminal terminal;
     private final CommandArguments arguments;
-    private final Style style;
+    private final ErasureConfirmation confirmation;
     private final ClientSettings settings;
     private final QuorateClient client;
     private final Set<String> printedDetails = new HashSet<>();
@@ -40,27 +39,32 @@ final class CopyCommand {
     private String printedSummary = "";
     private String earlierCopyId = "";
 
-    CopyCommand(Terminal terminal, CommandArguments arguments, Style style) {
+    CopyCommand(Terminal terminal, CommandArguments arguments, ErasureConfirmation confirmation) {
         this.terminal = terminal;
         this.arguments = arguments;
-        this.style = style;
+        this.confirmation = confirmation;
         this.settings = ConnectionOptions.of(arguments).withChangeTimeout(REQUEST_TIMEOUT);
         this.client = QuorateClient.forOneQuestion(settings);
     }
 
-    static boolean appliesTo(Command command, CommandArguments arguments) {
-        return Set.of("add-replica", "rebuild").contains(command.name()) && !arguments.has(Option.DRY_RUN);
+    /** In a script, {@code rejoin --clone} sends a single request and prints neither plan nor progress. */
+    static boolean appliesTo(Command command, CommandArguments arguments, Terminal terminal) {
+        boolean showsCopy = switch (command.name()) {
+            case "add-replica", "rebuild" -> true;
+            case "rejoin" -> arguments.isSet(Option.CLONE) && terminal.canAskOnErrorStream();
+            default -> false;
+        };
+        return showsCopy && !arguments.has(Option.DRY_RUN);
     }
 
-    /** @param path ends with a query, which may be empty */
     Answer run(Command command, String path) {
+        boolean asks = confirmation.asks(command);
         if (command.name().equals("add-replica")) {
             discoverIfUnknown();
         }
-        String prefix = path.endsWith("?") || path.endsWith("&") ? path : path + "&";
-        String planId = arguments.get(Option.PLAN).orElseGet(() -> showPlan(prefix));
+        String planId = arguments.get(Option.PLAN).filter(id -> !asks).orElseGet(() -> showPlan(command, path));
         earlierCopyId = readCopy(client).path("id").asText();
-        Call call = Call.operation(prefix + "planId=" + ApiPath.query(planId));
+        Call call = Call.operation(PathTemplate.withParameter(path, "planId=" + ApiPath.query(planId)));
         CompletableFuture<Answer> response = client.call(call);
         do {
             response.handle((answer, failure) -> true)
@@ -80,20 +84,16 @@ final class CopyCommand {
 
     private void discoverIfUnknown() {
         try {
-            read(client, "instance/{instance}");
+            readServer(client);
         } catch (QuorateException.Refused unknown) {
-            QuorateClient.await(client.call(Call.note(fill("discover/{instance}"))));
+            QuorateClient.await(client.call(Call.note(fill("discover/{instance}?exact=true"))));
         }
     }
 
-    /** Returns the plan's ID, so that only the plan that was shown can run. */
-    private String showPlan(String prefix) {
-        Answer plan = QuorateClient.await(client.call(Call.operation(prefix + "dryRun=true")));
-        PlanText.body(new Answer(TerminalText.escapeJson(plan.document(), Set.of("Tree"))), style)
-                .forEach(terminal.err()::println);
-        print("");
+    private String showPlan(Command command, String path) {
+        String planId = confirmation.showPlan(command, client, path);
         print("Starting. The copy continues if you stop this client.");
-        return plan.value().path("PlanId").asText();
+        return planId;
     }
 
     private void showProgress(Call call) {
@@ -129,7 +129,7 @@ final class CopyCommand {
                             + TerminalText.escapeSingleLine(copy.path("error").asText()));
                 }
                 if (phase.equals("done")) {
-                    return read(patientClient, "instance/{instance}");
+                    return readServer(patientClient);
                 }
             } while (terminal.pause(POLL_INTERVAL));
         } catch (QuorateException e) {
@@ -168,8 +168,8 @@ final class CopyCommand {
         return copy.isObject() ? copy : MissingNode.getInstance();
     }
 
-    private Answer read(QuorateClient reader, String template) {
-        return QuorateClient.await(reader.call(Call.read(fill(template))));
+    private Answer readServer(QuorateClient reader) {
+        return QuorateClient.await(reader.call(Call.read(fill("instance/{instance}?exact=true"))));
     }
 
     private String fill(String template) {

@@ -32,7 +32,7 @@ final class FailoverConfirmation {
     FailoverConfirmation(Terminal terminal, CommandArguments arguments) {
         this.terminal = terminal;
         this.arguments = arguments;
-        this.asks = terminal.canAsk() && !arguments.has(Option.YES);
+        this.asks = terminal.canAsk() && !arguments.isSet(Option.YES);
         // No retries, so that the check cannot use up the time that a script allows for the command.
         this.client =
                 QuorateClient.forOneQuestion(ConnectionOptions.of(arguments).withPatience(Duration.ZERO));

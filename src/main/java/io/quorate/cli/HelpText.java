@@ -187,7 +187,10 @@ final class HelpText {
             case "help" -> List.of(Option.ALL);
             case "timeline" -> List.of(Option.SERVER, Option.USER, Option.SINCE, Option.LIMIT);
             case "tokens" -> List.of(Option.ROLE, Option.CLUSTERS, Option.EXPIRES);
-            default -> FailoverConfirmation.appliesTo(command) ? List.of(Option.YES) : JobArguments.optionsOf(command);
+            default ->
+                FailoverConfirmation.appliesTo(command) || ErasureConfirmation.appliesTo(command)
+                        ? List.of(Option.YES)
+                        : JobArguments.optionsOf(command);
         };
     }
 

@@ -40,7 +40,7 @@ final class JobCommands {
             return new CommandResult(planLines(plan), plan.canStart() ? 0 : 1);
         }
         text.plan(plan).forEach(terminal.err()::println);
-        if (terminal.canAsk() && !arguments.has(Option.YES)) {
+        if (terminal.canAsk() && !arguments.isSet(Option.YES)) {
             terminal.requireConsent();
         }
         // With the plan's ID, only the plan that was shown can run.

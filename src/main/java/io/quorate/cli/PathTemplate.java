@@ -23,6 +23,7 @@ record PathTemplate(String text) {
                 "pattern",
                 "clone",
                 "force",
+                "exact",
                 "erase",
                 "discard-errant",
                 "bandwidth",
@@ -36,6 +37,14 @@ record PathTemplate(String text) {
 
     /** Resolves a variable to its path elements: host and port for a server, and usually one element otherwise. */
     interface Resolver extends Function<String, Optional<List<String>>> {}
+
+    /** Appends {@code name=value} to the query of a filled path. */
+    static String withParameter(String path, String parameter) {
+        if (path.endsWith("?") || path.endsWith("&")) {
+            return path + parameter;
+        }
+        return path + (path.contains("?") ? "&" : "?") + parameter;
+    }
 
     /** The variables in order of appearance. */
     List<Variable> variables() {

@@ -413,14 +413,19 @@ final class Runner {
 
     private Answer change(Command command, String path, QuorateClient client) {
         requireSupportedPlanOptions(command);
-        if (CopyCommand.appliesTo(command, commandArguments)) {
-            return new CopyCommand(terminal, commandArguments, style).run(command, path);
+        ErasureConfirmation erasure = new ErasureConfirmation(terminal, commandArguments, style);
+        if (CopyCommand.appliesTo(command, commandArguments, terminal)) {
+            return new CopyCommand(terminal, commandArguments, erasure).run(command, path);
+        }
+        if (erasure.asks(command)) {
+            return QuorateClient.await(
+                    client.call(call(command, path, Optional.of(erasure.showPlan(command, client, path)))));
         }
         // A script that uses -c sends exactly the requests that orchestrator-client sends.
         if (FailoverConfirmation.appliesTo(command) && (terminal.canAsk() || !isLegacySyntax)) {
             new FailoverConfirmation(terminal, commandArguments).require(command);
         }
-        return QuorateClient.await(client.call(call(command, path)));
+        return QuorateClient.await(client.call(call(command, path, commandArguments.get(Option.PLAN))));
     }
 
     private void requireSupportedPlanOptions(Command command) {
@@ -432,13 +437,10 @@ final class Runner {
         }
     }
 
-    private Call call(Command command, String path) {
+    private Call call(Command command, String path, Optional<String> planId) {
         String query = commandArguments.has(Option.DRY_RUN)
                 ? "dryRun=true"
-                : commandArguments
-                        .get(Option.PLAN)
-                        .map(id -> "planId=" + ApiPath.query(id))
-                        .orElse("");
+                : planId.map(id -> "planId=" + ApiPath.query(id)).orElse("");
         String fullPath = query.isEmpty() ? path : path + (path.contains("?") ? "&" : "?") + query;
         return switch (command.kind()) {
             // A "note" is the client API's term for a request that changes only metadata.

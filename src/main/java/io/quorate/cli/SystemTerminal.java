@@ -54,6 +54,11 @@ final class SystemTerminal implements Terminal {
     }
 
     @Override
+    public boolean canAskOnErrorStream() {
+        return Boolean.getBoolean("quorate.client.errorTerminal") && Boolean.getBoolean("quorate.client.keyboard");
+    }
+
+    @Override
     public String readLine() {
         try {
             String line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();

@@ -25,13 +25,18 @@ interface Terminal {
         return false;
     }
 
+    /** Like {@link #canAsk}, but needs a terminal for {@link #err} instead, so that the result can go to a pipe. */
+    default boolean canAskOnErrorStream() {
+        return canAsk();
+    }
+
     /** Reads one line that the user types. Returns an empty string at the end of the input. */
     default String readLine() {
         return "";
     }
 
     /**
-     * Asks whether to continue. Call only if {@link #canAsk}.
+     * Asks whether to continue. Call only if {@link #canAsk} or {@link #canAskOnErrorStream}.
      *
      * @throws CommandFailedException if the user declines
      */

@@ -2,7 +2,6 @@ package io.quorate.readmodel;
 
 import io.quorate.model.InstanceKey;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /** Resolves a partial name to a cluster or a server. */
@@ -17,6 +16,10 @@ public final class NameLookup {
      * @param defaultPort the port of a server given without one
      */
     public static Optional<ClusterView> resolveCluster(FleetView view, String name, int defaultPort) {
+        return resolveCluster(view, name, defaultPort, HostMatch.SUBSTRING);
+    }
+
+    public static Optional<ClusterView> resolveCluster(FleetView view, String name, int defaultPort, HostMatch match) {
         if (name.isEmpty()) {
             return Optional.empty();
         }
@@ -24,7 +27,7 @@ public final class NameLookup {
                 .or(() -> view.clusterByAlias(name))
                 .or(() -> view.clusterById(name))
                 .or(() -> InstanceKey.parse(name, defaultPort)
-                        .flatMap(key -> view.clusterOf(resolveInstance(view, key))));
+                        .flatMap(key -> view.clusterOf(resolveInstance(view, key, match))));
     }
 
     /**
@@ -32,13 +35,15 @@ public final class NameLookup {
      * unchanged if it is known, is an IPv4 address, or does not match exactly one server.
      */
     public static InstanceKey resolveInstance(FleetView view, InstanceKey key) {
+        return resolveInstance(view, key, HostMatch.SUBSTRING);
+    }
+
+    public static InstanceKey resolveInstance(FleetView view, InstanceKey key, HostMatch match) {
         if (key.isIpv4() || !key.isValid() || view.clusterOf(key).isPresent()) {
             return key;
         }
-        String fragment = key.host().toLowerCase(Locale.ROOT);
         List<InstanceKey> matches = view.serverKeys().stream()
-                .filter(knownKey -> knownKey.port() == key.port()
-                        && knownKey.host().toLowerCase(Locale.ROOT).contains(fragment))
+                .filter(knownKey -> knownKey.port() == key.port() && match.matches(key.host(), knownKey.host()))
                 .limit(2)
                 .toList();
         return matches.size() == 1 ? matches.get(0) : key;

@@ -11,6 +11,7 @@ import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.move.Compatibility;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
+import io.quorate.readmodel.HostMatch;
 import io.quorate.readmodel.NameLookup;
 import io.quorate.service.port.Ports;
 import io.quorate.statemachine.ReplicatedState;
@@ -55,7 +56,7 @@ public record FleetLookup(Ports ports, int defaultPort) {
     }
 
     public CompletionStage<InstanceKey> resolveKey(String parameter, String text) {
-        return resolve(parseKey(parameter, text), /* fuzzy= */ true);
+        return resolve(parseKey(parameter, text), HostMatch.SUBSTRING);
     }
 
     public CompletionStage<Optional<InstanceKey>> resolveOptionalKey(String parameter, Optional<String> text) {
@@ -64,16 +65,45 @@ public record FleetLookup(Ports ports, int defaultPort) {
                 : resolveKey(parameter, text.get()).thenApply(Optional::of);
     }
 
-    /** @param fuzzy whether part of a host name is enough when it matches exactly one known server */
-    public CompletionStage<InstanceKey> resolve(InstanceKey requestedKey, boolean fuzzy) {
+    /** The name of a monitored server is never expanded, even before this node has probed the server. */
+    public CompletionStage<InstanceKey> resolve(InstanceKey requestedKey, HostMatch match) {
         if (!requestedKey.isValid()
                 || ports.readModel().lookupView().clusterOf(requestedKey).isPresent()) {
             return CompletableFuture.completedFuture(requestedKey);
         }
         return resolveHost(requestedKey.host())
                 .thenApply(host -> new InstanceKey(host, requestedKey.port()))
-                .thenApply(key ->
-                        fuzzy ? NameLookup.resolveInstance(ports.readModel().lookupView(), key) : key);
+                .thenApply(key -> expand(key, match));
+    }
+
+    private InstanceKey expand(InstanceKey key, HostMatch match) {
+        return state().fleet().known().contains(key)
+                ? key
+                : NameLookup.resolveInstance(ports.readModel().lookupView(), key, match);
+    }
+
+    /**
+     * Resolves a server that an operation names. If other commands would expand the name further than {@code match}
+     * allows, refuses with an explanation.
+     */
+    public CompletionStage<InstanceKey> resolveOperand(InstanceKey requestedKey, HostMatch match) {
+        return resolve(requestedKey, match).thenApply(key -> {
+            InstanceKey similarKey = expand(key, HostMatch.SUBSTRING);
+            if (!similarKey.equals(key)) {
+                throw new Rejected(
+                                ProblemCode.UNKNOWN_INSTANCE,
+                                "no server " + key + " is known" + partialNameHint(similarKey),
+                                "Give the full host name. If the server is new, monitor it first:"
+                                        + " quorate-client discover --exact HOST:PORT.")
+                        .because(Cause.UNKNOWN_SERVER.of(key));
+            }
+            return key;
+        });
+    }
+
+    private static String partialNameHint(Object similarName) {
+        return ". This operation does not accept part of a host name; if you mean " + similarName
+                + ", give that name in full";
     }
 
     public CompletionStage<String> resolveHost(String name) {
@@ -98,7 +128,11 @@ public record FleetLookup(Ports ports, int defaultPort) {
 
     /** @param hint a cluster name, an alias or one of the cluster's servers */
     public Optional<ClusterView> findCluster(String hint) {
-        return NameLookup.resolveCluster(view(), hint, defaultPort).or(() -> findClusterByResolvedHost(hint));
+        return findCluster(hint, HostMatch.SUBSTRING);
+    }
+
+    private Optional<ClusterView> findCluster(String hint, HostMatch match) {
+        return NameLookup.resolveCluster(view(), hint, defaultPort, match).or(() -> findClusterByResolvedHost(hint));
     }
 
     /**
@@ -112,7 +146,16 @@ public record FleetLookup(Ports ports, int defaultPort) {
     }
 
     public ClusterView cluster(String hint) {
-        return findCluster(hint).orElseThrow(() -> unknownCluster(hint));
+        return cluster(hint, HostMatch.SUBSTRING);
+    }
+
+    public ClusterView cluster(String hint, HostMatch match) {
+        return findCluster(hint, match)
+                .orElseThrow(() -> unknownCluster(
+                        hint,
+                        findCluster(hint)
+                                .map(similar -> partialNameHint(similar.name()))
+                                .orElse("")));
     }
 
     public static RecoveryRecord recovery(ReplicatedState state, String uid) {
@@ -134,9 +177,14 @@ public record FleetLookup(Ports ports, int defaultPort) {
     }
 
     static Rejected unknownCluster(String hint) {
+        return unknownCluster(hint, "");
+    }
+
+    private static Rejected unknownCluster(String hint, String advice) {
         return new Rejected(
                         ProblemCode.UNKNOWN_CLUSTER,
-                        "Unable to determine cluster name: no cluster, alias or known server is called '" + hint + "'")
+                        "Unable to determine cluster name: no cluster, alias or known server is called '" + hint + "'"
+                                + advice)
                 .because(Cause.UNKNOWN_CLUSTER.of(hint));
     }
 }

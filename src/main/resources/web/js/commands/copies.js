@@ -35,13 +35,15 @@ export function addReplica(cluster) {
 }
 
 /**
- * Only a monitored server has a plan.
+ * Only a monitored server has a plan. Without `exact`, a new db1 would be taken for a known db10.
  * @param {Request} request
  */
 async function planForNewServer(request) {
     const { instance } = /** @type {{instance: string}} */ (request.body);
-    const known = await send({ method: "GET", path: path`instances/${instance}` });
-    const discovered = known.problem ? await send({ method: "POST", path: "instances", body: { instance } }) : known;
+    const known = await send({ method: "GET", path: path`instances/${instance}?exact=true` });
+    const discovered = known.problem
+        ? await send({ method: "POST", path: "instances?exact=true", body: { instance } })
+        : known;
     return discovered.problem ? discovered : dryRun(request);
 }
 

@@ -79,7 +79,8 @@ class CopyCommandTest {
 
         assertThat(node.paths())
                 .containsSubsequence(
-                        "discover/db3/3306",
+                        "instance/db3/3306?exact=true",
+                        "discover/db3/3306?exact=true",
                         "add-replica/shop/db3/3306?bandwidth=50&dryRun=true",
                         "add-replica/shop/db3/3306?bandwidth=50&planId=p1");
     }
@@ -96,6 +97,7 @@ class CopyCommandTest {
         copies.addAll(List.of(copy("new", "cloning"), copy("new", "attaching"), copy("new", "done")));
 
         assertThat(run("rebuild", "db3", "--erase")).isZero();
+        assertThat(node.paths()).endsWith("instance/db3/3306?exact=true");
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.quorate.http.BadRequest;
 import io.quorate.model.InstanceKey;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
+import io.quorate.readmodel.HostMatch;
 import io.quorate.readmodel.NameLookup;
 import io.quorate.service.FleetLookup;
 import java.time.Instant;
@@ -29,16 +30,28 @@ public record PathLookup(FleetLookup fleet) {
         return fleet.view();
     }
 
-    /** Resolves the server in {@code :host} and {@code :port}. Expands a partial host name to the full name. */
+    /**
+     * Resolves the server in {@code :host} and {@code :port}. Expands a partial host name to the full name, unless the
+     * query has {@code exact=true}.
+     */
     public CompletionStage<InstanceKey> key(ApiRequest request) {
-        return key(request, "host", "port").thenApply(key -> {
+        return asSubject(request, key(request, "host", "port"));
+    }
+
+    private static CompletionStage<InstanceKey> asSubject(ApiRequest request, CompletionStage<InstanceKey> subject) {
+        return subject.thenApply(key -> {
             request.setSubject(key);
             return key;
         });
     }
 
+    private static HostMatch requestedMatch(ApiRequest request, HostMatch defaultMatch) {
+        return request.query("exact").equals("true") ? HostMatch.EXACT : defaultMatch;
+    }
+
     public CompletionStage<InstanceKey> key(ApiRequest request, String hostParameter, String portParameter) {
-        return fleet.resolve(literalKey(request, hostParameter, portParameter), /* fuzzy= */ true);
+        return fleet.resolve(
+                literalKey(request, hostParameter, portParameter), requestedMatch(request, HostMatch.SUBSTRING));
     }
 
     /**
@@ -51,7 +64,7 @@ public record PathLookup(FleetLookup fleet) {
                 .filter(key -> key.port() <= 65_535)
                 .orElseThrow(() -> new BadRequest("Cannot parse address: '" + text + "'; expected host or host:port"));
         requireValidLength(parsedKey.host());
-        return fleet.resolve(parsedKey, fuzzy);
+        return fleet.resolve(parsedKey, fuzzy ? HostMatch.SUBSTRING : HostMatch.EXACT);
     }
 
     /**
@@ -62,7 +75,7 @@ public record PathLookup(FleetLookup fleet) {
         InstanceKey parsedKey = literalKey(request, "host", "port");
         InstanceKey key = fleet.state().fleet().known().contains(parsedKey)
                 ? parsedKey
-                : NameLookup.resolveInstance(view(), parsedKey);
+                : NameLookup.resolveInstance(view(), parsedKey, requestedMatch(request, HostMatch.SUBSTRING));
         request.setSubject(key);
         return key;
     }
@@ -143,8 +156,19 @@ public record PathLookup(FleetLookup fleet) {
     }
 
     public CompletionStage<InstanceAndTarget> instanceAndTarget(ApiRequest request) {
-        String parameterPrefix = request.hasPathParameter("siblingHost") ? "sibling" : "below";
-        return key(request).thenCombine(optionalKey(request, parameterPrefix), InstanceAndTarget::new);
+        return instanceAndTarget(request, HostMatch.SUBSTRING);
+    }
+
+    public CompletionStage<InstanceAndTarget> instanceAndTarget(ApiRequest request, HostMatch match) {
+        Function<InstanceKey, CompletionStage<InstanceKey>> resolver =
+                key -> fleet.resolveOperand(key, requestedMatch(request, match));
+        String prefix = request.hasPathParameter("siblingHost") ? "sibling" : "below";
+        CompletionStage<InstanceKey> instance = asSubject(request, resolver.apply(literalKey(request, "host", "port")));
+        CompletionStage<Optional<InstanceKey>> target = request.hasPathParameter(prefix + "Host")
+                ? resolver.apply(literalKey(request, prefix + "Host", prefix + "Port"))
+                        .thenApply(Optional::of)
+                : CompletableFuture.completedFuture(Optional.empty());
+        return instance.thenCombine(target, InstanceAndTarget::new);
     }
 
     /**

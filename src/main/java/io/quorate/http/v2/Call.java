@@ -11,6 +11,7 @@ import io.quorate.http.Caller;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.users.Permissions;
 import io.quorate.operations.run.RequestRegistry;
+import io.quorate.readmodel.HostMatch;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
 import io.quorate.service.Requester;
@@ -24,6 +25,10 @@ import java.util.regex.Pattern;
 
 /** A request to an API v2 endpoint, whose query has been validated against the endpoint's declaration. */
 public final class Call implements Requester {
+
+    /** The parameter of {@link #resolveKey}. */
+    public static final QueryParameter EXACT =
+            QueryParameter.flag("exact", "Does not expand part of a host name to a known server.");
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
 
@@ -206,6 +211,12 @@ public final class Call implements Requester {
                             ProblemCode.CHANGED_MEANWHILE,
                             "If-None-Match is " + condition + ", but the current ETag is " + etag.orElse("absent"));
                 });
+    }
+
+    /** Resolves a server for an endpoint that takes {@link #EXACT}. */
+    public CompletionStage<InstanceKey> resolveKey(FleetLookup fleet, String text) {
+        return fleet.resolve(
+                fleet.parseKey("instance", text), isFlagSet(EXACT.name()) ? HostMatch.EXACT : HostMatch.SUBSTRING);
     }
 
     /** Resolves the server in the path, and checks the request's preconditions against its current document. */

@@ -112,6 +112,7 @@ public final class OperationCatalog {
                             "Makes a former primary that is back online replicate from its successor",
                             args -> new Rejoin(args.key(), args.target(), args.get(CLONED)),
                             CLONED)
+                    .destructiveIf(CLONED)
                     .withV1Command("rejoin", "Instance %s rejoined below %s")
                     .withV1Command("rejoin/", "Instance %s rejoined"),
             kind(
@@ -122,6 +123,7 @@ public final class OperationCatalog {
                             DISCARD_ERRANT,
                             BANDWIDTH,
                             DONOR)
+                    .destructive()
                     .withV1Command("add-replica", "Instance %s added as a replica of %s"),
             kind(
                             "rebuild server below",
@@ -131,6 +133,7 @@ public final class OperationCatalog {
                             DISCARD_ERRANT,
                             BANDWIDTH,
                             DONOR)
+                    .destructive()
                     .withV1Command("rebuild", "Instance %s rebuilt below %s")
                     .withV1Command("rebuild/", "Instance %s rebuilt"),
             kind(
@@ -283,6 +286,7 @@ public final class OperationCatalog {
                             TIMEOUT)
                     .withV1Command("stop-replica-nice stop-slave-nice", "Replica stopped nicely: %s"),
             kind("reset-replica key", "Removes a server's replication settings", args -> new ResetReplica(args.key()))
+                    .deletingLogs()
                     .withV1Command("reset-replica reset-slave", "Replica reset on %s"),
             kind(
                             "skip-query key",
@@ -305,12 +309,14 @@ public final class OperationCatalog {
                             "forget-errant key",
                             "Removes errant GTIDs from a replica, deleting its binary logs",
                             args -> new ForgetErrant(args.key()))
+                    .destructive()
                     .withV1Command("gtid-errant-reset-master", "Removed errant GTID on %s and issued RESET MASTER"),
             kind(
-                    "restore-history key",
-                    "Resumes an interrupted errant GTID reset",
-                    args -> new RestoreHistory(args.key(), args.get(RETAINED_GTIDS)),
-                    RETAINED_GTIDS),
+                            "restore-history key",
+                            "Resumes an interrupted errant GTID reset",
+                            args -> new RestoreHistory(args.key(), args.get(RETAINED_GTIDS)),
+                            RETAINED_GTIDS)
+                    .destructive(),
             kind(
                             "inject-errant key",
                             "Commits errant GTIDs as empty transactions on the primary",
@@ -366,6 +372,7 @@ public final class OperationCatalog {
                             args -> new PurgeLogs(args.key(), args.get(OPTIONAL_FILE), args.get(FORCED)),
                             OPTIONAL_FILE,
                             FORCED)
+                    .deletingLogs()
                     .withV1Command("purge-binary-logs/:logFile", "Binary logs purged on: %s"),
             kind(
                             "end-query key",

@@ -3,6 +3,7 @@ package io.quorate.service.catalog;
 import io.quorate.api.v2.OperationDocument;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.Operation;
+import io.quorate.readmodel.HostMatch;
 import io.quorate.service.Failures;
 import io.quorate.service.Rejected;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
  * @param serverRoles the API v2 names of the operation's server arguments, such as {@code replica} and
  *     {@code below}. The first is the server to operate on. The second, if any, is the target; a trailing question
  *     mark makes the target optional
+ * @param hostMatchByOptions see {@link #hostMatch}
  */
 public record OperationKind(
         String name,
@@ -25,7 +27,8 @@ public record OperationKind(
         String summary,
         Function<Arguments, Operation> factory,
         List<OperationOption<?>> options,
-        List<Command> commands) {
+        List<Command> commands,
+        Function<Map<String, String>, HostMatch> hostMatchByOptions) {
 
     /** The resolved servers and the options of one request. */
     public record Arguments(InstanceKey key, Optional<InstanceKey> optionalTarget, Map<String, String> options) {
@@ -68,7 +71,39 @@ public record OperationKind(
             String signature, String summary, Function<Arguments, Operation> factory, OperationOption<?>... options) {
         List<String> words = List.of(signature.split(" "));
         return new OperationKind(
-                words.get(0), words.subList(1, words.size()), summary, factory, List.of(options), List.of());
+                words.get(0),
+                words.subList(1, words.size()),
+                summary,
+                factory,
+                List.of(options),
+                List.of(),
+                givenOptions -> HostMatch.SUBSTRING);
+    }
+
+    /** Marks an operation that destroys data, so that it takes only exact host names. */
+    OperationKind destructive() {
+        return withHostMatch(givenOptions -> HostMatch.EXACT);
+    }
+
+    OperationKind destructiveIf(OperationOption<Boolean> flag) {
+        return withHostMatch(givenOptions -> flag.read(givenOptions) ? HostMatch.EXACT : HostMatch.SUBSTRING);
+    }
+
+    /**
+     * Marks an operation that deletes logs but no rows. Scripts written for orchestrator run such operations routinely,
+     * so they may still leave out the domain.
+     */
+    OperationKind deletingLogs() {
+        return withHostMatch(givenOptions -> HostMatch.WITHOUT_DOMAIN);
+    }
+
+    private OperationKind withHostMatch(Function<Map<String, String>, HostMatch> match) {
+        return new OperationKind(name, serverRoles, summary, factory, options, commands, match);
+    }
+
+    /** How a request with these options must name each of its servers and clusters. */
+    public HostMatch hostMatch(Map<String, String> givenOptions) {
+        return hostMatchByOptions.apply(givenOptions);
     }
 
     OperationKind withV1Command(String names, String message) {
@@ -86,7 +121,7 @@ public record OperationKind(
     private OperationKind withCommand(Command command) {
         List<Command> allCommands =
                 Stream.concat(commands.stream(), Stream.of(command)).toList();
-        return new OperationKind(name, serverRoles, summary, factory, options, allCommands);
+        return new OperationKind(name, serverRoles, summary, factory, options, allCommands, hostMatchByOptions);
     }
 
     public Optional<String> targetRole() {

@@ -21,7 +21,6 @@ import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.gtid.ForgetErrant;
 import io.quorate.operations.plan.gtid.InjectErrant;
 import io.quorate.operations.plan.gtid.RestoreHistory;
-import io.quorate.operations.plan.move.Rejoin;
 import io.quorate.operations.plan.move.RepointReplicas;
 import io.quorate.operations.plan.server.DelayReplication;
 import io.quorate.operations.plan.server.EndQuery;
@@ -30,6 +29,7 @@ import io.quorate.operations.plan.server.PurgeLogs;
 import io.quorate.operations.plan.server.StopReplicaNicely;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationReport.RunResult;
+import io.quorate.readmodel.HostMatch;
 import io.quorate.service.Services;
 import io.quorate.service.catalog.OperationCatalog;
 import io.quorate.service.catalog.OperationKind;
@@ -70,7 +70,8 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
     }
 
     private CompletionStage<ApiResponse> run(ApiRequest request, OperationKind kind, Command command) {
-        return lookup.instanceAndTarget(request).thenCompose(keys -> run(request, kind, command, keys));
+        return lookup.instanceAndTarget(request, kind.hostMatch(options(request, kind, command)))
+                .thenCompose(keys -> run(request, kind, command, keys));
     }
 
     private CompletionStage<ApiResponse> run(
@@ -85,24 +86,28 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
     /** Adds a replica below the cluster's primary. */
     private CompletionStage<ApiResponse> addToCluster(ApiRequest request) {
         OperationKind kind = OperationCatalog.named("add-replica");
-        InstanceKey primary = services.fleet().cluster(request.path("clusterHint")).topology().members().stream()
+        Command command = kind.commands().get(0);
+        HostMatch match = kind.hostMatch(options(request, kind, command));
+        InstanceKey primary = services.fleet().cluster(request.path("clusterHint"), match).topology().members().stream()
                 .filter(member ->
                         member.instance().filter(server -> !server.isReadOnly()).isPresent())
                 .filter(member -> member.depth() == 0)
                 .map(Member::key)
                 .findFirst()
                 .orElseThrow(() -> new BadRequest("Cannot add a replica: the cluster has no writable primary"));
-        return lookup.instanceAndTarget(request)
-                .thenCompose(keys -> discoverIfUnknown(request, keys.instance()))
-                .thenCompose(key -> run(
-                        request,
-                        kind,
-                        kind.commands().get(0),
-                        new PathLookup.InstanceAndTarget(key, Optional.of(primary))));
+        InstanceKey requestedKey = lookup.literalKey(request, "host", "port");
+        // A dry run discovers nothing, so it needs a known server.
+        CompletionStage<InstanceKey> server = request.isDryRun()
+                ? services.fleet().resolveOperand(requestedKey, match)
+                : services.fleet().resolve(requestedKey, match);
+        return server.thenCompose(key -> discoverIfUnknown(request, key))
+                .thenCompose(key ->
+                        run(request, kind, command, new PathLookup.InstanceAndTarget(key, Optional.of(primary))));
     }
 
     /** Completes with the name under which the server is monitored. A dry run discovers nothing. */
     private CompletionStage<InstanceKey> discoverIfUnknown(ApiRequest request, InstanceKey key) {
+        request.setSubject(key);
         services.authorizer().requireOperator(request, key);
         return lookup.view().clusterOf(key).isPresent()
                 ? CompletableFuture.completedFuture(key)
@@ -137,11 +142,11 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
         InstanceKey key = keys.instance();
         return switch (kind.name()) {
             case "rejoin" ->
-                new Rejoin(
+                kind.createOperation(
                         key,
                         keys.optionalTarget()
-                                .orElseGet(() -> services.recoveries().successorOf(key)),
-                        request.query("clone").equals("true"));
+                                .or(() -> Optional.of(services.recoveries().successorOf(key))),
+                        options(request, kind, command));
             case "repoint-replicas" ->
                 new RepointReplicas(key, keys.optionalTarget().orElse(key), request.query("pattern"));
             case "stop-replica-nicely" ->
@@ -177,6 +182,9 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
 
     private static Map<String, String> options(ApiRequest request, OperationKind kind, Command command) {
         Map<String, String> options = new HashMap<>(command.impliedOptions());
+        if (kind.name().equals("rejoin")) {
+            options.put("isCloned", String.valueOf(request.query("clone").equals("true")));
+        }
         kind.options().forEach(option -> options.putIfAbsent(option.name(), request.query(option.name())));
         options.values().removeIf(String::isEmpty);
         return options;

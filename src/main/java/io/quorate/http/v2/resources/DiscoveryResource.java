@@ -29,6 +29,7 @@ record DiscoveryResource(FleetLookup fleet, Discovery discovery, HttpSettings se
         return List.of(
                 Endpoint.post("instances", "Discovers a server")
                         .takes(DiscoveryRequest.class)
+                        .takes(Call.EXACT)
                         .returns(200, DiscoveredServerDocument.class)
                         .returns(201, DiscoveredServerDocument.class)
                         .returns(202, DiscoveredServerDocument.class)
@@ -57,7 +58,7 @@ record DiscoveryResource(FleetLookup fleet, Discovery discovery, HttpSettings se
 
     private CompletionStage<Reply> discover(Call call) {
         DiscoveryRequest request = call.body(DiscoveryRequest.class);
-        return fleet.resolveKey(request.instance()).thenCompose(key -> {
+        return call.resolveKey(fleet, request.instance()).thenCompose(key -> {
             FleetView viewBeforeDiscovery = fleet.view();
             if (request.isAsynchronous().orElse(false)) {
                 discovery.discoverInBackground(call, key);

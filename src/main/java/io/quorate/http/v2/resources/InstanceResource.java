@@ -50,6 +50,7 @@ final class InstanceResource {
                         .mayFailWith(UNKNOWN_CLUSTER)
                         .handledBy(this::instances),
                 Endpoint.get("instances/:instance", "One server")
+                        .takes(Call.EXACT)
                         .returns(InstanceDocument.class)
                         .mayFailWith(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME)
                         .handledAsyncBy(this::instance),
@@ -119,7 +120,8 @@ final class InstanceResource {
     }
 
     private CompletionStage<Reply> instance(Call call) {
-        return fleet.instance(call.path("instance"))
+        return call.resolveKey(fleet, call.path("instance"))
+                .thenApply(fleet::requireKnownServer)
                 .thenApply(knownServer -> Reply.of(InstanceDocument.of(
                         knownServer.cluster(), knownServer.member(), settings.thresholds(), fleet.now())));
     }

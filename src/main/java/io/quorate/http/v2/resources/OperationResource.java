@@ -20,6 +20,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationReport.RunResult;
+import io.quorate.readmodel.HostMatch;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
 import io.quorate.service.Services;
@@ -28,6 +29,7 @@ import io.quorate.service.catalog.OperationKind;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Lists the available operations, and runs an operation or its dry run. */
@@ -54,12 +56,14 @@ record OperationResource(FleetLookup fleet, Services services) {
         if (request.target().isPresent() && kind.targetRole().isEmpty()) {
             throw Rejected.invalidField("target", "is given, but " + kind.name() + " takes no target");
         }
-        CompletionStage<Optional<InstanceKey>> target = fleet.resolveOptionalKey("target", request.target());
-        return fleet.resolveKey("instance", request.instance())
-                .thenCombine(
-                        target,
-                        (key, targetKey) -> kind.createOperation(
-                                key, targetKey, request.options().orElse(Map.of())))
+        Map<String, String> options = request.options().orElse(Map.of());
+        HostMatch match = kind.hostMatch(options);
+        CompletionStage<Optional<InstanceKey>> target = request.target()
+                .map(text -> fleet.resolveOperand(fleet.parseKey("target", text), match)
+                        .thenApply(Optional::of))
+                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
+        return fleet.resolveOperand(fleet.parseKey("instance", request.instance()), match)
+                .thenCombine(target, (key, targetKey) -> kind.createOperation(key, targetKey, options))
                 .thenCompose(operation -> services.run(call, operation, request.planId()))
                 .thenApply(OperationResource::reply);
     }

@@ -1,0 +1,54 @@
+package io.quorate.cli;
+
+import io.quorate.cli.output.Style;
+import io.quorate.cli.output.TerminalText;
+import io.quorate.client.Answer;
+import io.quorate.client.Call;
+import io.quorate.client.QuorateClient;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Shows the plan of a command that erases data, and asks on a terminal whether to run the plan. */
+record ErasureConfirmation(Terminal terminal, CommandArguments arguments, Style style) {
+
+    /** Maps each command to the condition under which it erases. */
+    private static final Map<String, Predicate<CommandArguments>> ERASING_COMMANDS = Map.of(
+            "add-replica", arguments -> arguments.isSet(Option.ERASE),
+            "rebuild", arguments -> true,
+            "rejoin", arguments -> arguments.isSet(Option.CLONE),
+            "gtid-errant-reset-master", arguments -> true);
+
+    static boolean appliesTo(Command command) {
+        return ERASING_COMMANDS.containsKey(command.name());
+    }
+
+    boolean asks(Command command) {
+        return ERASING_COMMANDS.getOrDefault(command.name(), any -> false).test(arguments)
+                && !arguments.isSet(Option.YES)
+                && !arguments.has(Option.DRY_RUN)
+                && terminal.canAskOnErrorStream();
+    }
+
+    /**
+     * Prints the dry run on the error stream, and asks if {@link #asks}. Returns the plan's ID, so that only the plan
+     * that was shown can run.
+     *
+     * @throws CommandFailedException if the user declines, or {@code --plan} names another plan
+     */
+    String showPlan(Command command, QuorateClient client, String path) {
+        Answer plan = QuorateClient.await(client.call(Call.operation(PathTemplate.withParameter(path, "dryRun=true"))));
+        String planId = plan.value().path("PlanId").asText();
+        if (!arguments.get(Option.PLAN).orElse(planId).equals(planId)) {
+            throw new CommandFailedException("The plan has changed since the dry run; nothing was changed."
+                    + " Repeat the command without --plan to see the current plan");
+        }
+        PlanText.body(new Answer(TerminalText.escapeJson(plan.document(), Set.of("Tree"))), style)
+                .forEach(terminal.err()::println);
+        terminal.err().println();
+        if (asks(command)) {
+            terminal.requireConsent();
+        }
+        return planId;
+    }
+}

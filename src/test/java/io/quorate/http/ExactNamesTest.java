@@ -1,0 +1,169 @@
+package io.quorate.http;
+
+import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.http.javadsl.model.HttpRequest;
+import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.move.Rebuild;
+import io.quorate.readmodel.SampleServers;
+import io.quorate.statemachine.FleetChange;
+import java.util.List;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An operation that destroys data must not take {@code app1} for {@code app10.lan}. */
+class ExactNamesTest {
+
+    private static final String PRIMARY = "main10.lan";
+    private static final String REPLICA = "app10.lan";
+
+    private static TestNode node;
+
+    @BeforeAll
+    static void start() {
+        node = startNode();
+    }
+
+    private static TestNode startNode() {
+        TestNode newNode = new TestNode();
+        publishUnanalyzed(
+                newNode.readModel,
+                SampleServers.topology(
+                        PRIMARY + ":3306",
+                        SampleServers.successfulProbe(SampleServers.primary(PRIMARY, "blog", REPLICA)),
+                        SampleServers.successfulProbe(SampleServers.replica(REPLICA, PRIMARY))));
+        return newNode;
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @BeforeEach
+    void forgetRequests() {
+        node.operations.requests.clear();
+    }
+
+    private static List<String> hostsOperatedOn(TestNode testNode) {
+        return testNode.operations.requests.stream()
+                .flatMap(request -> request.operation().namedServers().stream())
+                .map(InstanceKey::host)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "rebuild/app1/3306?erase=true",
+                "rebuild/app10/3306?erase=true",
+                "rebuild/app1/3306?erase=true&dryRun=true",
+                "rebuild/app10.lan/3306/main1/3306?erase=true",
+                "add-replica/app1/3306/main10.lan/3306?erase=true",
+                "add-replica/app10.lan/3306/main1/3306?erase=true",
+                "add-replica/main1/app10.lan/3306?erase=true",
+                "add-replica/blog/app1/3306?erase=true&dryRun=true",
+                "rejoin/app1/3306/main10.lan/3306?clone=true",
+                "rejoin/app10.lan/3306/main1/3306?clone=true",
+                "gtid-errant-reset-master/app1/3306",
+                "gtid-errant-reset-master/app1/3306?keep=00000000-0000-0000-0000-000000000001:1",
+                "purge-binary-logs/app1/3306/latest",
+                "reset-replica/app1/3306",
+                "reset-slave/pp10/3306"
+            })
+    void apiV1RefusesAPartialNameAndNamesTheSimilarServer(String path) {
+        TestNode.Response response = node.get("/api/" + path);
+
+        assertThat(hostsOperatedOn(node)).isEmpty();
+        assertThat(response.json().path("Code").asText()).isEqualTo("ERROR");
+        assertThat(response.json().path("Message").asText()).contains("10.lan:3306");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            rebuild         | app1      | "main10.lan" | "erase":"true"
+            rebuild         | app10.lan | "main1"      | "erase":"true"
+            add-replica     | app1      | "main10.lan" | "erase":"true"
+            rejoin          | app1      | "main10.lan" | "isCloned":"true"
+            forget-errant   | app10     | null         | ''
+            restore-history | app1      | null         | "kept":""
+            purge-logs      | app1      | null         | ''
+            reset-replica   | app1      | null         | ''
+            """)
+    void apiV2RefusesAPartialName(String operation, String instance, String target, String options) {
+        TestNode.Response response = node.send(
+                HttpRequest.POST("/api/v2/operations").withEntity("""
+                        {"operation":"%s","instance":"%s","target":%s,"options":{%s}}""".formatted(operation, instance, target, options)));
+
+        assertThat(hostsOperatedOn(node)).isEmpty();
+        assertThat(response.status()).as(response.body()).isEqualTo(404);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "rebuild/app10.lan/3306?erase=true, app10.lan main10.lan",
+        "rebuild/APP10.lan/3306/shop-vip/3306?erase=true, app10.lan db1",
+        "add-replica/main10.lan/app10.lan/3306, app10.lan main10.lan",
+        "purge-binary-logs/app10/3306/latest, app10.lan",
+        "reset-replica/app10/3306, app10.lan",
+        "rejoin/app1/3306/main1/3306, app10.lan main10.lan",
+        "stop-replica/app1/3306, app10.lan"
+    })
+    void otherNamesStillResolve(String path, String hosts) {
+        node.get("/api/" + path);
+
+        assertThat(hostsOperatedOn(node)).containsExactly(hosts.split(" "));
+    }
+
+    @Test
+    void aDonorIsTakenAsWritten() {
+        node.get("/api/rebuild/app10.lan/3306?erase=true&donor=main1:3306");
+
+        assertThat(((Rebuild) node.operations.requests.get(0).operation())
+                        .options()
+                        .donor())
+                .contains(SampleServers.key("main1"));
+    }
+
+    @Test
+    void addReplicaAddsTheNewServer() {
+        try (TestNode ownNode = startNode()) {
+            ownNode.get("/api/add-replica/blog/app1/3306?erase=true");
+
+            assertThat(hostsOperatedOn(ownNode)).containsExactly("app1", PRIMARY);
+        }
+    }
+
+    @Test
+    void exactReadsAndDiscoveriesIgnoreASimilarServer() {
+        try (TestNode ownNode = startNode()) {
+            assertThat(ownNode.get("/api/instance/app1/3306?exact=true").status())
+                    .isNotEqualTo(200);
+            assertThat(ownNode.get("/api/v2/instances/app1?exact=true").status())
+                    .isEqualTo(404);
+
+            ownNode.get("/api/discover/app1/3306?exact=true");
+            ownNode.send(HttpRequest.POST("/api/v2/instances?exact=true").withEntity("{\"instance\":\"main1\"}"));
+
+            assertThat(ownNode.log.state().fleet().known())
+                    .contains(SampleServers.key("app1"), SampleServers.key("main1"));
+        }
+    }
+
+    /** The client reads the copy while it waits for a new leader, which may not have probed the server yet. */
+    @Test
+    void aMonitoredNameIsNotExpandedBeforeItsFirstProbe() {
+        try (TestNode ownNode = startNode()) {
+            ownNode.log.propose(new FleetChange.Discover(new TreeSet<>(List.of(SampleServers.key("app1")))));
+
+            assertThat(ownNode.get("/api/v2/instances/app1/copy").body()).contains("app1:3306");
+        }
+    }
+}
