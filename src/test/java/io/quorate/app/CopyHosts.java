@@ -13,20 +13,24 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * What the hosts of real servers provide for {@code add-replica} and {@code rebuild}. A thread stands in for systemd: it
  * starts MySQL after a clone, and stops and starts MariaDB for the shipped hook. It does not start a server that the
- * test has killed. A local shell stands in for SSH.
+ * test has killed. The hook reaches the servers through a real SSH server.
  */
 public final class CopyHosts implements AutoCloseable {
+
+    static final Path HOOK = Path.of("conf/hooks/copy-mariadb").toAbsolutePath();
 
     private final ServerDistribution distribution;
     private final Path folder;
@@ -34,9 +38,10 @@ public final class CopyHosts implements AutoCloseable {
     private final List<SandboxServer> added = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final Future<?> supervision;
+    private final Optional<LoopbackSsh> ssh;
 
     /**
-     * Aborts the test if the version's copy tool is not installed.
+     * Aborts the test if the version's copy tools are not installed.
      *
      * @param distribution for MariaDB, {@code MARIADB_10_11}, which matches Debian's mariadb-backup
      */
@@ -46,6 +51,12 @@ public final class CopyHosts implements AutoCloseable {
                 "mariadb-backup is not installed");
         this.distribution = distribution;
         this.folder = folder;
+        try {
+            this.ssh =
+                    distribution.isMariaDb() ? Optional.of(new LoopbackSsh(folder.resolve("ssh"))) : Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         this.supervision =
                 thread.scheduleWithFixedDelay(() -> supervised.forEach(this::serve), 0, 50, TimeUnit.MILLISECONDS);
     }
@@ -63,14 +74,22 @@ public final class CopyHosts implements AutoCloseable {
     }
 
     private String shippedHook() {
-        try {
-            Path shell = Files.writeString(folder.resolve("local-shell"), "exec sh -c \"$2\"\n");
-            return "COPY_SSH='sh " + shell + "' COPY_LOGIN='--no-defaults --host=127.0.0.1 --port=%PORT% --user=root'"
-                    + " COPY_STOP='" + request("stop") + "' COPY_START='" + request("start") + "' "
-                    + Path.of("conf/hooks/copy-mariadb").toAbsolutePath();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return hookVariables().entrySet().stream()
+                .map(variable -> variable.getKey() + "='" + variable.getValue() + "' ")
+                .collect(Collectors.joining("", "", HOOK.toString()));
+    }
+
+    Map<String, String> hookVariables() {
+        return Map.of(
+                "COPY_SSH", ssh().client(),
+                "COPY_LOGIN", "--no-defaults --host=127.0.0.1 --port=%PORT% --user=root",
+                "COPY_STOP", request("stop"),
+                "COPY_START", request("start"));
+    }
+
+    /** Only for MariaDB. */
+    LoopbackSsh ssh() {
+        return ssh.orElseThrow();
     }
 
     /** A hook for any version: stops both servers and copies the donor's files, except for its identity. */
@@ -91,7 +110,7 @@ public final class CopyHosts implements AutoCloseable {
     }
 
     /** A command that creates a file, and waits until {@link #serve} has deleted it. */
-    private String request(String action) {
+    String request(String action) {
         return "touch %1$s; while test -e %1$s; do sleep 0.05; done".replace("%1$s", folder + "/" + action + "-%PORT%");
     }
 
@@ -165,6 +184,7 @@ public final class CopyHosts implements AutoCloseable {
         } catch (ExecutionException e) {
             throw new AssertionError("supervising the servers failed", e.getCause());
         } finally {
+            ssh.ifPresent(LoopbackSsh::close);
             added.forEach(SandboxServer::close);
         }
     }
