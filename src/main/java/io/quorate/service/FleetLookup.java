@@ -15,6 +15,7 @@ import io.quorate.readmodel.HostMatch;
 import io.quorate.readmodel.NameLookup;
 import io.quorate.service.port.Ports;
 import io.quorate.statemachine.ReplicatedState;
+import io.quorate.text.ShellWord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -92,9 +93,9 @@ public record FleetLookup(Ports ports, int defaultPort) {
             if (!similarKey.equals(key)) {
                 throw new Rejected(
                                 ProblemCode.UNKNOWN_INSTANCE,
-                                "no server " + key + " is known" + partialNameHint(similarKey),
-                                "Give the full host name. If the server is new, monitor it first:"
-                                        + " quorate-client discover --exact HOST:PORT.")
+                                "no server " + key + " is known" + partialNameHint(similarKey) + ". If " + key
+                                        + " is another server, monitor it first: quorate-client discover --exact "
+                                        + ShellWord.of(key))
                         .because(Cause.UNKNOWN_SERVER.of(key));
             }
             return key;

@@ -141,6 +141,13 @@ class ExactNamesTest {
         }
     }
 
+    /** API v1 shows no remedy, and the name of the similar server alone would point the user at the wrong server. */
+    @Test
+    void aDryRunForANewServerExplainsHowToDiscoverIt() {
+        assertThat(node.get("/api/add-replica/blog/app1/3306?dryRun=true").body())
+                .contains("discover --exact app1:3306");
+    }
+
     @Test
     void exactReadsAndDiscoveriesIgnoreASimilarServer() {
         try (TestNode ownNode = startNode()) {
