@@ -230,15 +230,21 @@ final class Runner {
      */
     private int printRemainingPages(Command command, QuorateClient client, Answer firstPage) {
         boolean isComplete = true;
+        // Purged transactions are in the total, but on no page.
+        long unseen = firstPage.value().path("total").asLong();
         Answer page = firstPage;
         while (true) {
             // The field "trouble" says why a transaction could not be exported.
             for (JsonNode item : page.value().path("items")) {
                 isComplete &= item.path("trouble").isNull();
+                unseen--;
             }
             String nextPageUrl = page.value().path("next").asText("");
             if (nextPageUrl.isEmpty() || page.value().path("next").isNull()) {
-                return isComplete ? 0 : 1;
+                if (unseen > 0 && !outputFormat().equals("json")) {
+                    print(List.of("-- NOT EXPORTED: the binary logs lack " + unseen + " of the errant transactions"));
+                }
+                return isComplete && unseen <= 0 ? 0 : 1;
             }
             page = QuorateClient.await(client.call(Call.read(nextPageUrl.substring(nextPageUrl.indexOf("/api/") + 5))));
             print(lines(command, page));

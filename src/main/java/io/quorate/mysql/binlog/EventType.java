@@ -10,6 +10,7 @@ final class EventType {
     static final int USER_VARIABLE = 14;
     static final int FORMAT_DESCRIPTION = 15;
     static final int XID = 16;
+    static final int BEGIN_LOAD_QUERY = 17;
     static final int TABLE_MAP = 19;
     static final int WRITE_ROWS_V1 = 23;
     static final int UPDATE_ROWS_V1 = 24;
@@ -21,6 +22,7 @@ final class EventType {
     static final int DELETE_ROWS = 32;
     static final int GTID = 33;
     static final int ANONYMOUS_GTID = 34;
+    static final int VIEW_CHANGE = 37;
     static final int XA_PREPARE = 38;
     static final int PARTIAL_UPDATE_ROWS = 39;
     static final int TRANSACTION_PAYLOAD = 40;

@@ -11,11 +11,21 @@ import java.nio.charset.StandardCharsets;
 record QueryEvent(RawEvent event) {
 
     private static final int SCHEMA_LENGTH_OFFSET = 8;
+    private static final int ERROR_CODE_OFFSET = 9;
     private static final int STATUS_LENGTH_OFFSET = 11;
     private static final int POST_HEADER_BYTES = 13;
 
     /** Longer than any statement that begins or ends a transaction; an XID has at most 256 hexadecimal digits. */
     private static final int PREFIX_BYTES = 512;
+
+    long threadId() {
+        return Integer.toUnsignedLong(event.body().getInt(0));
+    }
+
+    /** Not zero if the statement failed after it had changed a nontransactional table. */
+    int errorCode() {
+        return Short.toUnsignedInt(event.body().getShort(ERROR_CODE_OFFSET));
+    }
 
     ByteBuffer statusVariables() {
         ByteBuffer body = event.body();

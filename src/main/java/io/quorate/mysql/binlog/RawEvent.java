@@ -21,9 +21,10 @@ public final class RawEvent {
     private static final int SIZE_OFFSET = 9;
     private static final int END_POSITION_OFFSET = 13;
     private static final int FLAGS_OFFSET = 17;
+    private static final int THREAD_SPECIFIC_FLAG = 4;
     private static final int SUPPRESS_USE_FLAG = 8;
-
     private static final int ARTIFICIAL_FLAG = 0x20;
+    private static final int IGNORABLE_FLAG = 0x80;
     private static final int CHECKSUM_BYTES = 4;
 
     private final byte[] bytes;
@@ -46,7 +47,7 @@ public final class RawEvent {
 
     /** Whether the server made this event for the stream. Such an event is in no file. */
     boolean isArtificial() {
-        return (buffer().getShort(FLAGS_OFFSET) & ARTIFICIAL_FLAG) != 0;
+        return hasFlag(ARTIFICIAL_FLAG);
     }
 
     /** Servers do not verify checksums when they send events, unless {@code source_verify_checksum} is on. */
@@ -100,14 +101,28 @@ public final class RawEvent {
     /** For a rotate event: the file that the next events are from. */
     String nextFile() {
         ByteBuffer body = body().position(Long.BYTES);
-        return readString(body, body.remaining());
+        return readLossyText(body, body.remaining());
     }
 
     /**
      * Whether the statement must run without {@code USE}, because it creates or drops the schema that the event names.
      */
     boolean suppressesUse() {
-        return (buffer().getShort(FLAGS_OFFSET) & SUPPRESS_USE_FLAG) != 0;
+        return hasFlag(SUPPRESS_USE_FLAG);
+    }
+
+    /** Whether the statement uses a temporary table or the connection ID. */
+    boolean isThreadSpecific() {
+        return hasFlag(THREAD_SPECIFIC_FLAG);
+    }
+
+    /** Whether a replica that does not know the event's type may skip it. */
+    boolean isIgnorable() {
+        return hasFlag(IGNORABLE_FLAG);
+    }
+
+    private boolean hasFlag(int flag) {
+        return (buffer().getShort(FLAGS_OFFSET) & flag) != 0;
     }
 
     int size() {
@@ -131,7 +146,8 @@ public final class RawEvent {
         return Base64.getEncoder().encodeToString(bytes);
     }
 
-    static String readString(ByteBuffer source, int length) {
+    /** For names and comments only: bytes that are not UTF-8 become replacement characters. */
+    static String readLossyText(ByteBuffer source, int length) {
         byte[] text = new byte[length];
         source.get(text);
         return new String(text, StandardCharsets.UTF_8);

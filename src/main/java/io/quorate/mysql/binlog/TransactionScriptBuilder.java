@@ -4,6 +4,8 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.TransactionScript;
 import io.quorate.model.gtid.Gtid;
 import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,33 +24,25 @@ final class TransactionScriptBuilder {
      */
     private static final long MAX_BYTES = 32L << 20;
 
-    /**
-     * The post-header of a query event holds thread ID, execution time, schema name length, error code and status
-     * length.
-     */
-    private static final int SCHEMA_LENGTH_OFFSET = 8;
-
-    private static final int STATUS_LENGTH_OFFSET = 11;
-    private static final int QUERY_HEADER_BYTES = 13;
-    private static final int FLAGS2_CODE = 0;
-    private static final int SQL_MODE_CODE = 1;
     private static final int TABLE_ID_AND_FLAGS_BYTES = 8;
     private static final int ROW_FLAGS_OFFSET = 6;
     private static final int STATEMENT_END_FLAG = 1;
 
     private final Gtid gtid;
+    private final LoggedTransaction transaction;
     private final Instant timestamp;
     private final BinlogCoordinates coordinates;
     private final List<String> statements = new ArrayList<>();
     private final List<String> comments = new ArrayList<>();
     private final StringBuilder encodedRowEvents = new StringBuilder();
     private Optional<String> failure = Optional.empty();
-    private boolean isInTransaction;
+    private boolean hasEnded;
     private long sizeInBytes;
 
-    TransactionScriptBuilder(Gtid gtid, Instant timestamp, BinlogCoordinates coordinates) {
-        this.gtid = gtid;
-        this.timestamp = timestamp;
+    TransactionScriptBuilder(RawEvent gtidEvent, BinlogCoordinates coordinates) {
+        this.gtid = GtidEvents.mySql(gtidEvent);
+        this.transaction = LoggedTransaction.startedBy(gtidEvent).orElseThrow();
+        this.timestamp = gtidEvent.timestamp();
         this.coordinates = coordinates;
     }
 
@@ -57,6 +51,9 @@ final class TransactionScriptBuilder {
     }
 
     TransactionScript build() {
+        if (!hasEnded) {
+            fail("the end of the transaction was not read from the binary log");
+        }
         return new TransactionScript(
                 gtid, timestamp, coordinates, failure.isPresent() ? List.of() : statements, failure);
     }
@@ -67,16 +64,21 @@ final class TransactionScriptBuilder {
         if (sizeInBytes > MAX_BYTES) {
             fail("the transaction is larger than " + (MAX_BYTES >> 20) + " MB");
         }
+        if (event.isCorrupt()) {
+            fail("an event of the transaction is corrupt");
+            return false;
+        }
+        convert(event, formatDescription);
+        hasEnded = transaction.accept(event);
+        return hasEnded;
+    }
+
+    private void convert(RawEvent event, String formatDescription) {
         switch (event.type()) {
-            case EventType.QUERY -> {
-                return acceptQueryEvent(event, formatDescription);
-            }
-            case EventType.XID -> {
-                statements.add("COMMIT");
-                return true;
-            }
+            case EventType.QUERY -> convertQuery(new QueryEvent(event), formatDescription);
+            case EventType.XID -> statements.add("COMMIT");
             case EventType.TABLE_MAP -> {
-                comments.add(readTableName(event.body()));
+                comments.add(toSingleLine(readTableName(event.body())));
                 appendEvent(event);
             }
             case EventType.WRITE_ROWS, EventType.WRITE_ROWS_V1 -> addRowsEvent(event, "rows inserted");
@@ -86,7 +88,7 @@ final class TransactionScriptBuilder {
             case EventType.ROWS_QUERY -> {
                 ByteBuffer body = event.body();
                 body.get();
-                comments.add("original statement: " + toSingleLine(RawEvent.readString(body, body.remaining())));
+                comments.add("original statement: " + toSingleLine(RawEvent.readLossyText(body, body.remaining())));
             }
             case EventType.INT_VARIABLE -> {
                 ByteBuffer body = event.body();
@@ -100,16 +102,18 @@ final class TransactionScriptBuilder {
             case EventType.USER_VARIABLE -> fail("the transaction uses user-defined variables");
             case EventType.TRANSACTION_PAYLOAD ->
                 fail("the transaction is compressed (binlog_transaction_compression)");
-            case EventType.XA_PREPARE -> {
-                fail("the transaction is a prepared XA transaction");
-                return true;
+            case EventType.XA_PREPARE -> fail("the transaction is an XA transaction");
+            case EventType.BEGIN_LOAD_QUERY -> fail("the transaction has LOAD DATA in statement format");
+            case EventType.INCIDENT -> fail("the server could not log all changes of the transaction");
+            case EventType.VIEW_CHANGE -> {
+                // A change of a replication group's members changes no row.
             }
             default -> {
-                // Other events do not affect table data.
-                return false;
+                if (!event.isIgnorable()) {
+                    fail("the transaction has an event of the unknown type " + event.type());
+                }
             }
         }
-        return false;
     }
 
     private void fail(String reason) {
@@ -143,71 +147,65 @@ final class TransactionScriptBuilder {
 
     private static String readTableName(ByteBuffer body) {
         body.position(TABLE_ID_AND_FLAGS_BYTES);
-        String schema = RawEvent.readString(body, body.get() & 0xff);
+        String schema = RawEvent.readLossyText(body, body.get() & 0xff);
         body.get();
-        return quoteIdentifier(schema) + "." + quoteIdentifier(RawEvent.readString(body, body.get() & 0xff));
+        return quoteIdentifier(schema) + "." + quoteIdentifier(RawEvent.readLossyText(body, body.get() & 0xff));
     }
 
     private static String quoteIdentifier(String text) {
-        return "`" + toSingleLine(text).replace("`", "``") + "`";
+        return "`" + text.replace("`", "``") + "`";
     }
 
     private static String toSingleLine(String text) {
-        return text.replaceAll("\\s+", " ").strip();
+        return text.replaceAll("[\\s\\p{Cntrl}]+", " ").strip();
     }
 
-    private boolean acceptQueryEvent(RawEvent event, String formatDescription) {
-        ByteBuffer body = event.body();
-        int schemaLength = body.get(SCHEMA_LENGTH_OFFSET) & 0xff;
-        int statusLength = Short.toUnsignedInt(body.getShort(STATUS_LENGTH_OFFSET));
-        Optional<Long> mode = sqlMode(body, statusLength);
-        body.position(QUERY_HEADER_BYTES + statusLength);
-        String schema = RawEvent.readString(body, schemaLength);
-        body.get();
-        String text = RawEvent.readString(body, body.remaining());
-        switch (text.strip().toUpperCase(Locale.ROOT)) {
-            case "BEGIN" -> {
-                isInTransaction = true;
-                // Row events must be preceded by the format description. After that event the server expects a GTID, so
-                // tell it to generate one.
-                statements.add("BINLOG '\n" + formatDescription + "\n'");
-                statements.add("SET SESSION GTID_NEXT = 'AUTOMATIC'");
-                statements.add("BEGIN");
-                return false;
-            }
-            case "COMMIT", "ROLLBACK" -> {
-                statements.add(text.strip());
-                return true;
-            }
-            default -> {
-                if (text.strip().toUpperCase(Locale.ROOT).startsWith("XA ")) {
-                    fail("the transaction is an XA transaction");
-                    return false;
-                }
-                mode.ifPresent(value -> statements.add("SET SESSION sql_mode = " + value));
-                statements.add("SET TIMESTAMP = " + event.timestamp().getEpochSecond());
-                if (!schema.isEmpty() && !event.suppressesUse()) {
-                    statements.add("USE " + quoteIdentifier(schema));
-                }
-                addStatement(text);
-                statements.add("SET TIMESTAMP = DEFAULT");
-                return !isInTransaction;
+    private void convertQuery(QueryEvent query, String formatDescription) {
+        String prefix = query.prefix();
+        if (prefix.equals("BEGIN")) {
+            // Row events must be preceded by the format description. After that event the server expects a GTID, so
+            // tell it to generate one.
+            statements.add("BINLOG '\n" + formatDescription + "\n'");
+            statements.add("SET SESSION GTID_NEXT = 'AUTOMATIC'");
+            statements.add("BEGIN");
+        } else if (prefix.equals("COMMIT") || prefix.equals("ROLLBACK")) {
+            statements.add(prefix);
+        } else if (prefix.startsWith("XA ")) {
+            fail("the transaction is an XA transaction");
+        } else if (query.errorCode() != 0) {
+            fail("a statement was logged although it failed with error " + query.errorCode());
+        } else {
+            try {
+                convertStatement(query, decode(query.schema()), decode(query.statement()));
+            } catch (CharacterCodingException e) {
+                fail("a statement has bytes that are not UTF-8 text");
             }
         }
     }
 
-    /**
-     * Reads {@code sql_mode} from a query event's status variables. No search is needed, because {@code flags2} and
-     * {@code sql_mode} always come first when they are present.
-     */
-    private static Optional<Long> sqlMode(ByteBuffer body, int statusLength) {
-        ByteBuffer status = body.duplicate().order(body.order());
-        status.position(QUERY_HEADER_BYTES).limit(QUERY_HEADER_BYTES + statusLength);
-        if (status.hasRemaining() && status.get(status.position()) == FLAGS2_CODE) {
-            status.position(status.position() + 1 + Integer.BYTES);
+    private static String decode(ByteBuffer text) throws CharacterCodingException {
+        return StandardCharsets.UTF_8.newDecoder().decode(text).toString();
+    }
+
+    private void convertStatement(QueryEvent query, String schema, String text) {
+        StatementContext context = new StatementContext(query);
+        Optional<String> statement = ClientSyntax.forScript(text, context.hasBackslashEscapes());
+        if (!context.isClientUtf8() && text.chars().anyMatch(c -> c > Byte.MAX_VALUE)) {
+            fail("a statement is in a character set other than UTF-8");
+        } else if (statement.isEmpty() || schema.chars().anyMatch(c -> c < ' ' || c == '\\' || c == ';')) {
+            fail("the mysql client would split or alter a statement, such as the definition of a stored program");
+        } else if (context.usesInvoker() && text.toUpperCase(Locale.ROOT).contains("CURRENT_USER")) {
+            fail("a statement refers to CURRENT_USER");
+        } else if (text.endsWith(" START TRANSACTION")) {
+            fail("the transaction is a CREATE TABLE ... SELECT");
+        } else {
+            statements.add(context.setVariables());
+            statements.add(context.setTimestamp());
+            if (!schema.isEmpty() && !query.event().suppressesUse()) {
+                statements.add("USE " + quoteIdentifier(schema));
+            }
+            addStatement(statement.get());
+            statements.add("SET TIMESTAMP = DEFAULT");
         }
-        return status.remaining() > Long.BYTES && status.get() == SQL_MODE_CODE
-                ? Optional.of(status.getLong())
-                : Optional.empty();
     }
 }

@@ -3,14 +3,10 @@ package io.quorate.mysql.binlog;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.TransactionScript;
 import io.quorate.model.gtid.Gtid;
-import io.quorate.model.gtid.GtidSource;
 import io.quorate.model.gtid.OracleGtidSet;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Collects one page of wanted transactions from a stream of events. Not thread-safe. */
@@ -39,8 +35,9 @@ public final class TransactionScriptCollector {
         this.maxTransactions = maxTransactions;
     }
 
-    /** The collected transactions, in binary log order. */
+    /** The collected transactions, in binary log order. Call at the end of the stream. */
     public List<TransactionScript> scripts() {
+        finishCurrent();
         return List.copyOf(scripts);
     }
 
@@ -52,16 +49,15 @@ public final class TransactionScriptCollector {
     /** @return false if the page is full or all wanted transactions were found */
     public boolean accept(RawEvent event) {
         switch (event.type()) {
-            case EventType.ROTATE -> {
-                ByteBuffer body = event.body();
-                body.getLong();
-                file = RawEvent.readString(body, body.remaining());
+            case EventType.ROTATE -> file = event.nextFile();
+            case EventType.FORMAT_DESCRIPTION -> {
+                finishCurrent();
+                formatDescription = event.toBase64();
             }
-            case EventType.FORMAT_DESCRIPTION -> formatDescription = event.toBase64();
-            case EventType.GTID -> {
+            case EventType.GTID, EventType.TAGGED_GTID -> {
                 return beginTransaction(event);
             }
-            case EventType.ANONYMOUS_GTID, EventType.TAGGED_GTID -> finishCurrent();
+            case EventType.ANONYMOUS_GTID -> finishCurrent();
             default -> {
                 TransactionScriptBuilder currentBuilder = builder;
                 if (currentBuilder != null && currentBuilder.accept(event, formatDescription)) {
@@ -81,10 +77,9 @@ public final class TransactionScriptCollector {
             nextPageStart = Optional.of(BinlogCoordinates.binary(file, event.startPosition()));
             return false;
         }
-        Gtid gtid = gtid(event.body());
+        Gtid gtid = GtidEvents.mySql(event);
         if (remainingGtids.contains(gtid)) {
-            builder = new TransactionScriptBuilder(
-                    gtid, event.timestamp(), BinlogCoordinates.binary(file, event.startPosition()));
+            builder = new TransactionScriptBuilder(event, BinlogCoordinates.binary(file, event.startPosition()));
         }
         return true;
     }
@@ -102,13 +97,5 @@ public final class TransactionScriptCollector {
         bytesRead += completedBuilder.sizeInBytes();
         remainingGtids = remainingGtids.subtract(OracleGtidSet.of(script.gtid()));
         builder = null;
-    }
-
-    /** The event body holds flags, the source UUID and the transaction number. */
-    private static Gtid gtid(ByteBuffer body) {
-        body.get();
-        ByteBuffer id = body.slice().order(ByteOrder.BIG_ENDIAN);
-        UUID uuid = new UUID(id.getLong(), id.getLong());
-        return new Gtid(GtidSource.of(uuid), body.getLong(1 + 2 * Long.BYTES));
     }
 }

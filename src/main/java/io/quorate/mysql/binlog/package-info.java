@@ -1,8 +1,7 @@
 /**
- * Converts transactions in a binary log to statements that another server can execute. This package decodes the events;
- * {@link io.quorate.mysql.BinaryLogs#replay} fetches them.
- *
- * <p>Read {@link io.quorate.mysql.binlog.TransactionScriptCollector} first.
+ * Decodes the events that {@link io.quorate.mysql.BinaryLogs#replay} fetches.
+ * {@link io.quorate.mysql.binlog.BinlogCopy} saves transactions unchanged, and
+ * {@link io.quorate.mysql.binlog.TransactionScriptCollector} converts them to statements that another server can execute.
  */
 @NullMarked
 package io.quorate.mysql.binlog;
