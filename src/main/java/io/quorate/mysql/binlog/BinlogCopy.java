@@ -12,6 +12,7 @@ import java.nio.channels.FileChannel;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -35,6 +36,7 @@ public final class BinlogCopy {
     private final OutputStream out;
     private final boolean copiesEverything;
     private final Predicate<GtidSet> isWanted;
+    private final Map<GtidSet, String> otherXaParts;
     private final Consumer<GtidSet> onCopied;
     private final Map<String, GtidSet> preparedByXid = new HashMap<>();
     private final Set<GtidSet> xaEndsWithoutPrepare = new HashSet<>();
@@ -46,12 +48,17 @@ public final class BinlogCopy {
     private long sourcePosition;
 
     private BinlogCopy(
-            FileChannel channel, boolean copiesEverything, Predicate<GtidSet> isWanted, Consumer<GtidSet> onCopied)
+            FileChannel channel,
+            boolean copiesEverything,
+            Predicate<GtidSet> isWanted,
+            Map<GtidSet, String> otherXaParts,
+            Consumer<GtidSet> onCopied)
             throws IOException {
         this.channel = channel.truncate(0);
         this.out = new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 16);
         this.copiesEverything = copiesEverything;
         this.isWanted = isWanted;
+        this.otherXaParts = otherXaParts;
         this.onCopied = onCopied;
         out.write(MAGIC);
     }
@@ -60,16 +67,22 @@ public final class BinlogCopy {
      * Replaces the channel's content with whole transactions.
      *
      * @param isWanted gets the GTID of each transaction
+     * @param otherXaParts further transactions to copy, from {@link XaPairs#otherParts}
      * @param onCopied gets the GTID of each transaction whose last event was written
      */
     public static BinlogCopy ofTransactions(
-            FileChannel channel, Predicate<GtidSet> isWanted, Consumer<GtidSet> onCopied) throws IOException {
-        return new BinlogCopy(channel, false, isWanted, onCopied);
+            FileChannel channel,
+            Predicate<GtidSet> isWanted,
+            Map<GtidSet, String> otherXaParts,
+            Consumer<GtidSet> onCopied)
+            throws IOException {
+        return new BinlogCopy(channel, false, isWanted, otherXaParts, onCopied);
     }
 
     /** Like {@link #ofTransactions}, but also copies the events that belong to no whole transaction. */
-    public static BinlogCopy ofEverything(FileChannel channel, Consumer<GtidSet> onCopied) throws IOException {
-        return new BinlogCopy(channel, true, gtid -> true, onCopied);
+    public static BinlogCopy ofEverything(
+            FileChannel channel, Map<GtidSet, String> otherXaParts, Consumer<GtidSet> onCopied) throws IOException {
+        return new BinlogCopy(channel, true, gtid -> true, otherXaParts, onCopied);
     }
 
     /** @throws IOException also if an event that must be copied is corrupt */
@@ -102,7 +115,8 @@ public final class BinlogCopy {
         abandonCurrent();
         requireIntact(event);
         current = LoggedTransaction.startedBy(event)
-                .filter(transaction -> isWanted.test(transaction.gtid()))
+                .filter(transaction ->
+                        isWanted.test(transaction.gtid()) || otherXaParts.containsKey(transaction.gtid()))
                 .orElse(null);
         currentOffset = size;
         append(event);
@@ -121,7 +135,12 @@ public final class BinlogCopy {
             return;
         }
         current = null;
-        transaction.xaPart().ifPresent(part -> pair(transaction.gtid(), part));
+        // The prepared part of a compressed transaction cannot be recognized from its events.
+        transaction
+                .xaPart()
+                .or(() -> Optional.ofNullable(otherXaParts.get(transaction.gtid()))
+                        .map(xid -> new XaPart(XaPart.Kind.PREPARE, xid)))
+                .ifPresent(part -> pair(transaction.gtid(), part));
         onCopied.accept(transaction.gtid());
     }
 

@@ -1,6 +1,8 @@
 package io.quorate.mysql.binlog;
 
 import com.mysql.cj.NativeSession;
+import com.mysql.cj.conf.PropertyKey;
+import com.mysql.cj.conf.RuntimeProperty;
 import com.mysql.cj.exceptions.CJException;
 import com.mysql.cj.jdbc.JdbcConnection;
 import com.mysql.cj.jdbc.exceptions.SQLExceptionsMapping;
@@ -41,6 +43,11 @@ public final class BinlogDump {
         byte[] command = command(file, position);
         NativePacketPayload request = new NativePacketPayload(command);
         request.setPosition(command.length);
+        // The driver applies max_allowed_packet to what it reads, but an event can be larger than any statement.
+        RuntimeProperty<Integer> packetLimit =
+                protocol.getPropertySet().getIntegerProperty(PropertyKey.maxAllowedPacket);
+        int statementLimit = packetLimit.getValue();
+        packetLimit.setValue(Integer.MAX_VALUE);
         try {
             NativePacketPayload packet = protocol.sendCommand(request, false, 0);
             boolean hasChecksums = false;
@@ -59,6 +66,8 @@ public final class BinlogDump {
             }
         } catch (CJException e) {
             throw SQLExceptionsMapping.translateException(e);
+        } finally {
+            packetLimit.setValue(statementLimit);
         }
     }
 

@@ -6,6 +6,7 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.mysql.BinaryLogFile;
 import io.quorate.mysql.BinaryLogs;
+import io.quorate.mysql.BinlogEvent;
 import io.quorate.mysql.binlog.BinlogCopy;
 import io.quorate.mysql.binlog.RawEvent;
 import io.quorate.mysql.binlog.XaPairs;
@@ -16,7 +17,9 @@ import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -47,12 +50,16 @@ public record ErrantExport(InstanceKey server, BinaryLogs logs) {
         try (ExportFile file = new ExportFile(directory, server)) {
             ExportSelection selection = ExportSelection.of(wanted, elsewhere);
             String first = firstFileNeeded(files, wanted, selection);
-            BinlogCopy copy = copy(file, first, selection, Set.of());
-            Set<GtidSet> otherParts = findOtherXaParts(files, copy.unpairedXaParts());
-            if (!otherParts.isEmpty()) {
-                selection = ExportSelection.of(wanted, elsewhere);
-                first = files.get(0).name();
-                copy = copy(file, first, selection, otherParts);
+            BinlogCopy copy = copy(file, first, selection, Map.of());
+            Set<GtidSet> parts = copy.unpairedXaParts();
+            // The other parts are usually close by, so all files are read only if that is necessary.
+            for (String start : new LinkedHashSet<>(List.of(first, files.get(0).name()))) {
+                Map<GtidSet, String> otherParts =
+                        copy.unpairedXaParts().isEmpty() ? Map.of() : findOtherXaParts(start, parts);
+                if (!otherParts.isEmpty()) {
+                    selection = ExportSelection.of(wanted, elsewhere);
+                    copy = copy(file, start, selection, otherParts);
+                }
             }
             GtidSet missing = selection.missing(previousGtids(first)).union(copy.damaged());
             return new Result(file.publish(missing.isEmpty() ? ".binlog" : ".incomplete.binlog"), missing);
@@ -66,13 +73,19 @@ public record ErrantExport(InstanceKey server, BinaryLogs logs) {
     public Result saveAll(Path directory) throws IOException, ServerException {
         List<BinaryLogFile> files = listFiles();
         BinaryLogFile last = files.get(files.size() - 1);
-        GtidSet purged = previousGtids(files.get(0).name());
+        String first = files.get(0).name();
+        GtidSet purged = previousGtids(first);
         // On MySQL, later files also name transactions that were never logged, such as those of SET gtid_purged.
         ExportSelection named =
                 new ExportSelection.MySql(previousGtids(last.name()).fold(set -> set, state -> OracleGtidSet.empty()));
         try (ExportFile file = new ExportFile(directory, server)) {
-            BinlogCopy copy = BinlogCopy.ofEverything(file.channel(), named::markSaved);
-            fill(copy, files.get(0).name(), () -> false);
+            BinlogCopy copy = BinlogCopy.ofEverything(file.channel(), Map.of(), named::markSaved);
+            fill(copy, first, () -> false);
+            Map<GtidSet, String> otherParts = findOtherXaParts(first, copy.unpairedXaParts());
+            if (!otherParts.isEmpty()) {
+                copy = BinlogCopy.ofEverything(file.channel(), otherParts, named::markSaved);
+                fill(copy, first, () -> false);
+            }
             requireReadToEnd(copy.sourceCoordinates(), files);
             return new Result(
                     file.publish(".all.binlog"),
@@ -119,23 +132,23 @@ public record ErrantExport(InstanceKey server, BinaryLogs logs) {
         return files.get(index).name();
     }
 
-    private BinlogCopy copy(ExportFile file, String first, ExportSelection selection, Set<GtidSet> otherXaParts)
+    private BinlogCopy copy(ExportFile file, String first, ExportSelection selection, Map<GtidSet, String> otherXaParts)
             throws IOException, ServerException {
         BinlogCopy copy = BinlogCopy.ofTransactions(
-                file.channel(),
-                gtid -> otherXaParts.contains(gtid) || !selection.wantedOf(gtid).isEmpty(),
-                selection::markSaved);
+                file.channel(), gtid -> !selection.wantedOf(gtid).isEmpty(), otherXaParts, selection::markSaved);
         fill(copy, first, () -> otherXaParts.isEmpty() && selection.isSatisfied());
         return copy;
     }
 
-    private Set<GtidSet> findOtherXaParts(List<BinaryLogFile> files, Set<GtidSet> parts)
+    private Map<GtidSet, String> findOtherXaParts(String first, Set<GtidSet> parts)
             throws IOException, ServerException {
         XaPairs pairs = new XaPairs(parts);
         if (!parts.isEmpty()) {
-            read(files.get(0).name(), pairs::accept);
+            read(first, pairs::accept);
         }
-        return pairs.otherParts();
+        // The server lists the GTID event, the compressed event, and then the events within it.
+        return pairs.otherParts(
+                start -> logs.events(start, "", 3).stream().skip(2).findFirst().map(BinlogEvent::text));
     }
 
     private void fill(BinlogCopy copy, String first, BooleanSupplier isDone) throws IOException, ServerException {

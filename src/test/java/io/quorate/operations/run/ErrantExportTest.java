@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -136,6 +137,26 @@ class ErrantExportTest {
             assertThatThrownBy(() -> export.saveAll(empty)).isInstanceOf(IOException.class);
             assertThat(empty).isEmptyDirectory();
         }
+    }
+
+    /** After that event, {@code mariadb-binlog} would take the decrypted events for encrypted ones. */
+    @Test
+    void omitsTheEventThatStartsMariaDbsEncryption() throws IOException, ServerException {
+        SimServer server = network.addServer("db1", Flavor.MARIADB);
+        server.commitErrantTransaction();
+        List<RawEvent> events = new ArrayList<>();
+        logs(server).replay(BinlogCoordinates.binary("binlog.000001", 4), events::add);
+        byte[] startEncryption = new byte[19];
+        startEncryption[4] = (byte) 164;
+        startEncryption[9] = 19;
+        events.add(2, new RawEvent(startEncryption, /* fileHasChecksums= */ false));
+
+        Path file = new ErrantExport(server.key(), sending(events, logs(server)))
+                .saveAll(directory)
+                .file();
+
+        assertThat(file)
+                .hasSameBinaryContentAs(export(server).saveAll(directory).file());
     }
 
     /** The same logs, except that every stream consists of these events. */
