@@ -3,10 +3,12 @@ package io.quorate.hooks;
 import io.quorate.model.Secret;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** One hook as written in the configuration. */
 public sealed interface HookDefinition {
@@ -44,6 +46,15 @@ public sealed interface HookDefinition {
             SortedMap<String, Secret> copy = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
             copy.putAll(headers);
             return copy;
+        }
+
+        /** The header values and parts of the URI to mask. Short ones, such as the path "/", are no secrets. */
+        public List<String> secretTexts() {
+            return Stream.concat(
+                            headers.values().stream().map(Secret::reveal),
+                            Stream.of(uri.getRawUserInfo(), uri.getRawQuery(), uri.getRawPath()))
+                    .filter(text -> text != null && text.length() >= Redaction.MIN_LENGTH)
+                    .toList();
         }
 
         @Override

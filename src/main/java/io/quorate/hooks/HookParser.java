@@ -1,6 +1,5 @@
 package io.quorate.hooks;
 
-import io.quorate.model.Secret;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -39,10 +38,7 @@ final class HookParser {
             return new Hook.Program(HookCommand.parse(point, position, command.text()), command.receivesEvent());
         }
         HookDefinition.Webhook webhook = (HookDefinition.Webhook) definition;
-        webhook.headers().values().stream().map(Secret::reveal).forEach(secrets::add);
-        Optional.ofNullable(webhook.uri().getRawUserInfo()).ifPresent(secrets::add);
-        Optional.ofNullable(webhook.uri().getRawQuery()).ifPresent(secrets::add);
-        secrets.add(webhook.uri().getRawPath());
+        secrets.addAll(webhook.secretTexts());
         return new WebhookTarget(webhook.uri(), webhook.headers(), sslContextSupplier(webhook.caFile()));
     }
 

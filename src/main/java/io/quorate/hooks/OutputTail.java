@@ -14,6 +14,7 @@ import java.time.Duration;
 final class OutputTail {
 
     static final int MAX_BYTES = 16 * 1024;
+    static final String CUT_MARKER = "…";
 
     private final byte[] ringBuffer = new byte[MAX_BYTES];
     private final Thread reader;
@@ -46,7 +47,7 @@ final class OutputTail {
         for (int i = 0; i < length; i++) {
             tailBytes[i] = ringBuffer[(int) ((totalBytesRead - length + i) % MAX_BYTES)];
         }
-        return (totalBytesRead > MAX_BYTES ? "…" : "") + new String(tailBytes, StandardCharsets.UTF_8);
+        return (totalBytesRead > MAX_BYTES ? CUT_MARKER : "") + new String(tailBytes, StandardCharsets.UTF_8);
     }
 
     private void read(InputStream output) {

@@ -1,11 +1,10 @@
 package io.quorate.config.mapping;
 
 import io.quorate.config.Configuration;
+import io.quorate.config.SecretSearch;
 import io.quorate.hooks.HookDefinition;
 import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookSettings;
-import io.quorate.model.Secret;
-import io.quorate.settings.Catalogue;
 import io.quorate.settings.HookKeys;
 import io.quorate.tls.TlsContexts;
 import java.util.EnumMap;
@@ -18,7 +17,7 @@ public final class HookSettingsMapper {
 
     private HookSettingsMapper() {}
 
-    /** @throws IllegalArgumentException with a message for the operator if a CA file cannot be used */
+    /** @throws IllegalArgumentException with a message for the operator if a CA file or a file of credentials cannot be used */
     public static HookSettings settings(Configuration config) {
         return settings(config, Map.of());
     }
@@ -26,7 +25,7 @@ public final class HookSettingsMapper {
     /**
      * The named hook sets. A list that a set omits defaults to the top-level list.
      *
-     * @throws IllegalArgumentException if a CA file cannot be used
+     * @throws IllegalArgumentException if a CA file or a file of credentials cannot be used
      */
     public static Map<String, HookSettings> settingsByHookSet(Configuration config) {
         Map<String, HookSettings> sets = new TreeMap<>();
@@ -43,15 +42,7 @@ public final class HookSettingsMapper {
                 definitions,
                 config.get(HookKeys.PROCESSES_SHELL_COMMAND),
                 config.duration(HookKeys.HOOK_TIMEOUT_SECONDS),
-                new HookSettings.ConfiguredSecrets(config.secretVariables(), secrets(config)),
+                new HookSettings.ConfiguredSecrets(config.secretVariables(), SecretSearch.textsOf(config)),
                 TlsContexts::trusting);
-    }
-
-    private static List<String> secrets(Configuration config) {
-        return Catalogue.keys().stream()
-                .filter(key -> key.isSecret() && key.aliasTarget().isEmpty())
-                .map(key -> (Secret) config.get(key))
-                .map(Secret::reveal)
-                .toList();
     }
 }
