@@ -25,6 +25,9 @@ public final class KeyValues {
     public static final int MAX_KEY_BYTES = 512;
     public static final int MAX_VALUE_BYTES = 512 * 1024;
 
+    /** Holds the ID by which external stores recognize this store. Only Quorate writes it. */
+    public static final String STORE_ID_KEY = "quorate/series";
+
     public static final KeyValues EMPTY = new KeyValues(TreePMap.empty(), 0, 0, RecentWrites.startingAfter(0));
 
     /**

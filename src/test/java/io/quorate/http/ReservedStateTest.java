@@ -123,4 +123,13 @@ class ReservedStateTest {
                         .status())
                 .isEqualTo(200);
     }
+
+    @Test
+    void theIdOfTheKeyValueStoreCannotBeWritten() {
+        assertRefused(HttpRequest.POST("/hraftd/key").withEntity("{\"a\":\"b\",\"quorate/series\":\"1\"}"));
+        assertRefused(HttpRequest.DELETE("/hraftd/key/quorate/series"));
+        assertThat(node.send(HttpRequest.POST("/hraftd/key").withEntity("{\"quorate/other\":\"1\"}"))
+                        .status())
+                .isEqualTo(200);
+    }
 }

@@ -161,6 +161,10 @@ final class KeyRoutes {
         if (change.isEmpty()) {
             return CompletableFuture.completedFuture(HraftdHandler.EMPTY_RESPONSE);
         }
+        if (keysOf(change.get()).contains(KeyValues.STORE_ID_KEY)) {
+            throw new BadRequest("Quorate sets the key " + KeyValues.STORE_ID_KEY
+                    + " itself; leave that key out. Nothing was changed");
+        }
         Optional<String> id = RequestIds.fromClient(request);
         CompletionStage<Outcome> outcome =
                 id.isPresent() ? log.propose(change.get(), id.get()) : log.propose(change.get());

@@ -22,7 +22,7 @@ import java.util.TreeSet;
 record StoredPrimaries(String prefix) {
 
     /** The key of the series ID, which uniquely identifies this key-value store; see {@link Stamp#series}. */
-    static final String STORE_ID_KEY = "quorate/series";
+    static final String STORE_ID_KEY = KeyValues.STORE_ID_KEY;
 
     /**
      * The publications of all clusters. Empty while the store has no series ID, because stamps cannot be compared

@@ -8,6 +8,7 @@ import io.quorate.model.Maintenance;
 import io.quorate.model.PromotionRule;
 import io.quorate.statemachine.FleetChange;
 import io.quorate.statemachine.KeyValueChange;
+import io.quorate.statemachine.KeyValues;
 import io.quorate.statemachine.MetadataChange;
 import io.quorate.statemachine.RegistrationChange;
 import io.quorate.statemachine.Registrations;
@@ -29,7 +30,7 @@ record MetadataRestore(RestorePlan plan) {
      * Keys that belong to this installation and are never restored or removed. {@code quorate/series} holds the ID by
      * which external stores recognize this key-value store, and {@code raft/cluster} describes its Raft cluster.
      */
-    private static final Set<String> INSTALLATION_KEYS = Set.of("quorate/series", "raft/cluster");
+    private static final Set<String> INSTALLATION_KEYS = Set.of(KeyValues.STORE_ID_KEY, "raft/cluster");
 
     void addServerMetadata() {
         ServerMetadata savedMetadata = plan.savedState.metadata();
