@@ -20,6 +20,7 @@ final class CopyFindings {
             FindingCode.SERVER_UNREACHABLE,
             FindingCode.REPLICATION_STOPPED,
             FindingCode.SERVER_LEFT_BEHIND,
+            FindingCode.SERVER_REPLACED,
             FindingCode.ERRANT_TRANSACTIONS);
 
     private CopyFindings() {}

@@ -33,6 +33,7 @@ enum FindingCode {
     PROXY_FAILING(WARNING, "A proxy does not answer, or refuses Quorate's commands."),
     FENCE_UNCONFIRMED(WARNING, "A former primary has not been seen read-only since the failover."),
     DURABILITY_AT_RISK(WARNING, "A setting or an unknown semi-sync client could lose a commit of a lossless cluster."),
+    SERVER_REPLACED(WARNING, "Another server answers at the address of a former primary or lost replica."),
     SERVER_LEFT_BEHIND(WARNING, "A former primary or lost replica has not rejoined its cluster."),
     ERRANT_TRANSACTIONS(WARNING, "A server has transactions that its source or the current primary lacks."),
     COPY_FAILED(WARNING, "An `add-replica` or `rebuild` failed, and the server's data may be incomplete."),
@@ -100,7 +101,7 @@ enum FindingCode {
     String incidentName() {
         return switch (this) {
             case PRIMARY_UNREACHABLE, FAILOVER_BLOCKED, FAILOVER_RUNNING -> "primary_down";
-            case FENCED_SERVER_WRITABLE, FENCE_UNCONFIRMED, SERVER_LEFT_BEHIND -> "left_behind";
+            case FENCED_SERVER_WRITABLE, FENCE_UNCONFIRMED, SERVER_REPLACED, SERVER_LEFT_BEHIND -> "left_behind";
             default -> apiName();
         };
     }

@@ -16,7 +16,8 @@ final class LeftBehindRules {
     private LeftBehindRules() {}
 
     static List<DraftFinding> evaluate(ClusterFacts facts, LeftBehindServers.Server server) {
-        Optional<DraftFinding> errant = ServerRules.errantTransactions(facts, server.member());
+        Optional<DraftFinding> errant =
+                ServerRules.errantTransactions(facts, server.member()).filter(finding -> !server.isReplaced());
         DraftFinding state = state(facts, server);
         // A server with errant transactions cannot rejoin, so the suggestion to rejoin is left out.
         boolean isStateRelevant = errant.isEmpty() || state.code() == FindingCode.FENCED_SERVER_WRITABLE;
@@ -38,6 +39,14 @@ final class LeftBehindRules {
                     member,
                     name + " accepts writes, although " + fence.get().primary() + " has replaced it",
                     Actions.setReadOnly(member.key()));
+        }
+        if (server.isReplaced()) {
+            return facts.finding(
+                    FindingCode.SERVER_REPLACED,
+                    member,
+                    "The server at " + member.key() + " is not the one that the recovery left behind",
+                    Actions.showServer("Find out which server this is. If it belongs elsewhere, run release-fence and"
+                            + " forget. If it is meant for this cluster, rebuild it."));
         }
         if (fence.filter(status -> status.state() == ServerStatus.State.FENCE_PENDING)
                 .isPresent()) {

@@ -11,8 +11,11 @@ import java.util.TreeMap;
  *
  * @param uid the same for every attempt of one copy
  * @param maxBandwidth in MiB per second; 0 for no limit
+ * @param targetServerId with {@code targetGtids}, what the hook must find on the target just before it deletes anything
  */
-public record DataCopy(String uid, InstanceKey target, InstanceKey donor, int maxBandwidth) implements HookValues {
+public record DataCopy(
+        String uid, InstanceKey target, InstanceKey donor, int maxBandwidth, long targetServerId, String targetGtids)
+        implements HookValues {
 
     @Override
     public Optional<String> value(Placeholder placeholder) {
@@ -25,6 +28,8 @@ public record DataCopy(String uid, InstanceKey target, InstanceKey donor, int ma
                 "QUORATE_COPY_ID", uid,
                 "QUORATE_TARGET_HOST", target.host(),
                 "QUORATE_TARGET_PORT", String.valueOf(target.port()),
+                "QUORATE_TARGET_SERVER_ID", String.valueOf(targetServerId),
+                "QUORATE_TARGET_GTIDS", targetGtids,
                 "QUORATE_DONOR_HOST", donor.host(),
                 "QUORATE_DONOR_PORT", String.valueOf(donor.port()),
                 "QUORATE_BANDWIDTH", String.valueOf(maxBandwidth)));

@@ -32,7 +32,7 @@ public record SampleEvent(InstanceKey failedServer, InstanceKey successor, Strin
     public HookValues values(HookPoint point) {
         if (point == HookPoint.COPY) {
             // Never the servers that the user named, because this hook erases its target.
-            return new DataCopy(UID, DEFAULT.failedServer(), DEFAULT.successor(), 0);
+            return new DataCopy(UID, DEFAULT.failedServer(), DEFAULT.successor(), 0, 0, "");
         }
         if (point == HookPoint.RESTART) {
             // Never a server that the user named, because this hook stops its target.

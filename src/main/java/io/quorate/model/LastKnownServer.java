@@ -205,6 +205,22 @@ public record LastKnownServer(
                 || executedGtids.isEmpty() != storedRecord.executedGtids.isEmpty();
     }
 
+    /**
+     * Whether the probe shows this very server, and not another one at its address. Without a UUID, the server must
+     * also have the recorded transactions, because unrelated servers often share a {@code server_id}.
+     */
+    public boolean isSameServer(Instance probed) {
+        ServerIdentity identity = identity();
+        return identity.id().equals(ServerIdentity.of(probed).id())
+                && (!profile.serverUuid().isEmpty()
+                        || identity.missingFrom(probed).isEmpty());
+    }
+
+    /** Whether the probe shows neither this server nor one with its recorded transactions. */
+    public boolean isReplacedBy(Instance probed) {
+        return !isSameServer(probed) && !identity().matches(probed);
+    }
+
     public ServerIdentity identity() {
         return new ServerIdentity(
                 ServerIdentity.id(profile.serverUuid(), profile.serverId()),

@@ -152,6 +152,10 @@ public final class LostTransactions {
         return observedGtids.or(() -> reusedGtidsFromTag(formerPrimary));
     }
 
+    public static boolean isTaggedWithReusedGtids(Member server) {
+        return server.annotations().tags().containsKey(REUSED_TAG);
+    }
+
     private static Optional<GtidSet> reusedGtidsFromTag(Member server) {
         return Optional.ofNullable(server.annotations().tags().get(REUSED_TAG))
                 .flatMap(text ->

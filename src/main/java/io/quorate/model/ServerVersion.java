@@ -64,6 +64,10 @@ public record ServerVersion(ServerFlavor flavor, int major, int minor, int patch
         return flavor == ServerFlavor.MARIADB;
     }
 
+    public boolean hasClonePlugin() {
+        return !isMariaDb() && isAtLeast(8, 0, 17);
+    }
+
     /** Whether the server only relays binary logs and has no data of its own. */
     public boolean isBinlogServer() {
         return flavor == ServerFlavor.MAXSCALE;

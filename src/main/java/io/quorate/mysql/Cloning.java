@@ -1,6 +1,7 @@
 package io.quorate.mysql;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.sql.ServerException;
 import java.util.List;
 import java.util.Optional;
@@ -37,10 +38,12 @@ public interface Cloning {
      * statement is never retried. The clone continues if the connection breaks, so use {@link #status} to learn its
      * outcome.
      *
+     * @param serverUuid with {@code executed}, what the statement's own connection must find. Otherwise nothing is
+     *     deleted, and the call throws.
      * @return true if the server restarts automatically; false if it has shut down and an operator must start it
      * @throws ServerException also if the connection breaks for any reason
      */
-    boolean cloneFrom(InstanceKey donor) throws ServerException;
+    boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed) throws ServerException;
 
     /**
      * The status of the running or most recent clone onto this server; empty if there is none or the server does not

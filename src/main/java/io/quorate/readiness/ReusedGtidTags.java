@@ -32,7 +32,7 @@ final class ReusedGtidTags {
                 addChanges(diagnosis, changes);
             }
             for (Member member : cluster.topology().members()) {
-                if (isTagged(member) && isObsolete(member, cluster, history)) {
+                if (LostTransactions.isTaggedWithReusedGtids(member) && isObsolete(member, cluster, history)) {
                     changes.add(new MetadataChange.DeleteTag(member.key(), LostTransactions.REUSED_TAG));
                 }
             }
@@ -40,7 +40,8 @@ final class ReusedGtidTags {
         for (ServerStatus status : history.serverStatuses().all()) {
             if (status.isFenced()) {
                 fleet.member(status.key())
-                        .filter(member -> member.isLastCheckValid() && !isTagged(member))
+                        .filter(member ->
+                                member.isLastCheckValid() && !LostTransactions.isTaggedWithReusedGtids(member))
                         .flatMap(member -> gtidsReusedByFencedServer(member, status, fleet))
                         .ifPresent(reusedGtids -> changes.add(putReusedGtidsTag(status.key(), reusedGtids)));
             }
@@ -54,7 +55,7 @@ final class ReusedGtidTags {
             changes.add(new MetadataChange.PutTag(
                     member.key(), ReplicationGap.TAG, ReplicationGap.diverged().tagValue()));
         }
-        if (!isTagged(member)) {
+        if (!LostTransactions.isTaggedWithReusedGtids(member)) {
             diagnosis
                     .facts()
                     .reusedGtids()
@@ -83,10 +84,6 @@ final class ReusedGtidTags {
                 && !history.serverStatuses().isFenced(server.key())
                 && history.running().isEmpty()
                 && (hasReplicatingReplicas || (server.isReplicating() && !server.isCoPrimary()));
-    }
-
-    private static boolean isTagged(Member server) {
-        return server.annotations().tags().containsKey(LostTransactions.REUSED_TAG);
     }
 
     private static MetadataChange putReusedGtidsTag(InstanceKey server, GtidSet reusedGtids) {

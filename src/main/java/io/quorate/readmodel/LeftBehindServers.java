@@ -2,6 +2,7 @@ package io.quorate.readmodel;
 
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LastKnownServer;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
@@ -24,8 +25,14 @@ public final class LeftBehindServers {
      *
      * @param status empty for a replica that stayed below such a server, and after a fence was released
      * @param since when the recovery left the server behind; empty if that is not known
+     * @param isReplaced whether another server now answers at its address
      */
-    public record Server(Member member, Optional<ServerStatus> status, boolean wasPrimary, Optional<Instant> since) {}
+    public record Server(
+            Member member,
+            Optional<ServerStatus> status,
+            boolean wasPrimary,
+            Optional<Instant> since,
+            boolean isReplaced) {}
 
     private LeftBehindServers() {}
 
@@ -99,6 +106,11 @@ public final class LeftBehindServers {
         boolean wasPrimary = status.filter(found ->
                         found.role() == ServerStatus.Role.PRIMARY || found.role() == ServerStatus.Role.CO_PRIMARY)
                 .isPresent();
-        return new Server(member, status, wasPrimary, since);
+        LastKnownServer recorded = view.state().fleet().lastKnown().get(member.key());
+        boolean isReplaced = status.isPresent()
+                && recorded != null
+                && member.isLastCheckValid()
+                && member.instance().filter(recorded::isReplacedBy).isPresent();
+        return new Server(member, status, wasPrimary, since, isReplaced);
     }
 }

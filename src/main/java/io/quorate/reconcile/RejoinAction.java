@@ -2,12 +2,14 @@ package io.quorate.reconcile;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerStatus;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.move.CopyOptions;
 import io.quorate.operations.plan.move.Rebuild;
 import io.quorate.operations.plan.move.Rejoin;
+import io.quorate.operations.plan.move.RejoinByClone;
 import io.quorate.operations.plan.server.StopReplica;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationRequest;
@@ -114,11 +116,16 @@ final class RejoinAction {
         if (report instanceof OperationReport.Refused refused
                 && REFUSALS_FIXED_BY_CLONE.contains(refused.refusal().code())
                 && copy.isPresent()) {
-            announceClone(copy.get(), refused.refusal());
-            if (!now().isBefore(repair.deadline())) {
-                return;
+            // The dry run keeps the timeline from announcing an erasure that the gate refuses.
+            report = operationRunner.apply(
+                    new OperationRequest(copy.get(), LOCK_OWNER, /* isDryRun= */ true, Optional.empty()));
+            if (report instanceof OperationReport.Previewed) {
+                announceClone(copy.get(), refused.refusal());
+                if (!now().isBefore(repair.deadline())) {
+                    return;
+                }
+                report = runOperation(copy.get());
             }
-            report = runOperation(copy.get());
         }
         handleReport(report);
     }
@@ -130,12 +137,18 @@ final class RejoinAction {
     private Optional<Operation> allowedCopy() {
         return switch (policy().recovery().lostServers().rejoinMode()) {
             case NEVER, ATTACH -> Optional.empty();
-            case CLONE -> Optional.of(new Rejoin(key, status.primary(), /* isCloned= */ true));
-            case REBUILD ->
-                Optional.of(new Rebuild(
-                        key,
-                        status.primary(),
-                        CopyOptions.automatic(policy().values().get(RecoveryKeys.AUTOMATIC_REBUILD_BANDWIDTH))));
+            case CLONE -> {
+                // This policy accepts the loss of errant transactions only if there is no place to save them.
+                boolean isExportOptional = policy().values()
+                        .get(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY)
+                        .isEmpty();
+                yield Optional.of(new RejoinByClone(key, status.primary(), CopyOptions.automatic(isExportOptional, 0)));
+            }
+            case REBUILD -> {
+                int bandwidth = policy().values().get(RecoveryKeys.AUTOMATIC_REBUILD_BANDWIDTH);
+                yield Optional.of(new Rebuild(
+                        key, status.primary(), CopyOptions.automatic(/* isExportOptional= */ false, bandwidth)));
+            }
         };
     }
 
@@ -163,7 +176,7 @@ final class RejoinAction {
 
     private void handleReport(OperationReport report) {
         if (report instanceof OperationReport.Refused refused) {
-            if (isTemporary(refused.refusal().code())) {
+            if (isTemporary(refused.refusal())) {
                 LOG.info("{} cannot rejoin yet: {}", key, refused.refusal().message());
             } else {
                 storeOutcome(List.of(), Optional.of(refused.refusal().message()));
@@ -179,12 +192,17 @@ final class RejoinAction {
         }
     }
 
-    private boolean isTemporary(RefusalCode code) {
+    private boolean isTemporary(Refusal refusal) {
+        RefusalCode code = refusal.code();
         boolean isStarting = now().isBefore(nodeStartedAt.plus(STARTUP_PERIOD));
         // Managed durability restarts I/O threads, so the only other replica may have been stopped for a moment.
         boolean mayBeReconnecting = policy().recovery().durability().isManaged()
                 && now().isBefore(status.since().plus(RECONNECT_PERIOD));
+        // A primary that was stalled still lists its former replicas for a while.
+        boolean mayListFormerReplicas = now().isBefore(status.since().plus(RECONNECT_PERIOD))
+                && refusal.causes().stream().anyMatch(detail -> detail.cause() == Cause.HAS_REPLICAS);
         return TEMPORARY_REFUSALS.contains(code)
+                || mayListFormerReplicas
                 || (code == RefusalCode.NO_SUITABLE_SERVER && (isStarting || mayBeReconnecting));
     }
 

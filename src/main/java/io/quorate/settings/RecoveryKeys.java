@@ -170,15 +170,15 @@ public final class RecoveryKeys {
             .doc("What to do when a replaced primary or a lost replica returns. With `\"never\"`, Quorate"
                     + " waits for an operator. With `\"attach\"`, Quorate makes the server a replica if the"
                     + " server has no errant transactions. With `\"clone\"`, Quorate attaches the server if"
-                    + " possible. If that is not possible, Quorate DELETES ALL DATA on the server, including its"
-                    + " errant transactions, and copies the new primary's data with MySQL's clone plugin."
-                    + " With `\"rebuild\"`, Quorate first exports the errant transactions, and then"
+                    + " possible. If that is not possible for an old primary, Quorate [DELETES ALL ITS DATA](erasure.md#automatic-erasure)"
+                    + " and copies the cluster's data with MySQL's clone plugin. Its errant transactions are lost unless"
+                    + " `ErrantTransactionsDirectory` is set. With `\"rebuild\"`, Quorate always exports them first, and then"
                     + " [rebuilds](replicas.md) the server with a clone or with `CopyProcesses`.");
     public static final Key<String> ERRANT_TRANSACTIONS_DIRECTORY = AREA.text("ErrantTransactionsDirectory")
             .from(Origin.QUORATE)
             .doc("Directory in which the leader saves a server's errant transactions before a"
                     + " [rebuild](../operations/replicas.md). If it is not set, a server with errant transactions"
-                    + " is rebuilt only with `--discard-errant`.");
+                    + " is rebuilt only with `--discard-errant`, and `rejoin --clone` discards them.");
     public static final Key<Integer> AUTOMATIC_REBUILD_BANDWIDTH = AREA.nonNegativeInteger(
                     "AutomaticRebuildBandwidth", 0)
             .from(Origin.QUORATE)

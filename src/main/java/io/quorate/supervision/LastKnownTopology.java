@@ -7,6 +7,7 @@ import io.quorate.model.LastKnownServer;
 import io.quorate.model.Observation;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.Restarts;
+import io.quorate.model.ServerStatus;
 import io.quorate.statemachine.FleetChange;
 import io.quorate.statemachine.FleetState;
 import io.quorate.statemachine.Formats;
@@ -21,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -83,7 +85,11 @@ public final class LastKnownTopology {
                     || currentRecord.differsFrom(storedRecord)
                     || predatesRestart(storedRecord, observation);
             boolean mustKeepRecord = storedRecord != null && updateRoleTag(storedRecord, isRecordOutdated, observation);
-            if (isRecordOutdated && !mustKeepRecord && log.leadership().isLeader() && log.supports(Formats.V2)) {
+            if (isRecordOutdated
+                    && !mustKeepRecord
+                    && log.leadership().isLeader()
+                    && log.supports(Formats.V2)
+                    && !isUnprovenSubstitute(storedRecord, server)) {
                 pendingRecords.put(observation.key(), currentRecord);
                 writeNextBatch();
             } else {
@@ -91,6 +97,20 @@ public final class LastKnownTopology {
             }
         }
         return observation;
+    }
+
+    /**
+     * The record of a server that a recovery left behind is the only evidence of which server failed. Until that server
+     * has rejoined or been released, no other server at its address may replace the record, or supply a missing one.
+     */
+    private boolean isUnprovenSubstitute(@Nullable LastKnownServer storedRecord, Instance server) {
+        return log.state()
+                        .recoveries()
+                        .serverStatuses()
+                        .of(server.key())
+                        .filter(ServerStatus::isUnresolved)
+                        .isPresent()
+                && (storedRecord == null || !storedRecord.isSameServer(server));
     }
 
     /**

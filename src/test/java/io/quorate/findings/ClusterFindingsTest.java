@@ -7,8 +7,12 @@ import io.quorate.api.v2.PendingFailoverDocument;
 import io.quorate.api.v2.PendingFailoverDocument.FailoverObstacle;
 import io.quorate.log.Leadership;
 import io.quorate.model.ClusterDowntime;
+import io.quorate.model.Instance;
+import io.quorate.model.LastKnownServer;
+import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.Thresholds;
+import io.quorate.model.Topologies;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingAction.Failover;
@@ -17,12 +21,14 @@ import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.findings.FindingsReport;
 import io.quorate.readmodel.PastRecoveries;
 import io.quorate.statemachine.ClusterChange;
+import io.quorate.statemachine.FleetChange;
 import io.quorate.statemachine.MetadataChange;
 import io.quorate.statemachine.RecoveryChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -148,6 +154,25 @@ class ClusterFindingsTest {
 
         fleet.observe("db1 writable gtid=1-905");
         assertThat(finding("fenced_server_writable").severity()).isEqualTo(FindingSeverity.CRITICAL);
+    }
+
+    @Test
+    void anotherServerAtTheFormerPrimarysAddressIsOfferedNoRejoin() {
+        Instance failed = Topologies.parse("db1 gtid=1-900")
+                .primary()
+                .flatMap(Member::instance)
+                .orElseThrow();
+        String uid = fleet.failOver();
+        fleet.apply(new FleetChange.Discover(new TreeSet<>(List.of(failed.key()))));
+        fleet.apply(
+                new FleetChange.RecordServers(List.of(LastKnownServer.of(failed, fleet.now(), List.of(), List.of()))));
+        fleet.acknowledgeAll();
+        String stranger = "99999999-9999-9999-9999-999999999999";
+
+        fleet.returnFormerPrimary(uid, "read-only uuid=" + stranger + " gtid=" + stranger + ":1-7");
+
+        assertThat(codes()).containsExactly("server_replaced");
+        assertThat(findings().get(0).action().command()).isEmpty();
     }
 
     @Test

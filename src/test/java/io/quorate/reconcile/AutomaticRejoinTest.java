@@ -16,6 +16,7 @@ import io.quorate.model.Topology;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.Prediction;
+import io.quorate.operations.plan.Preview;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.run.FakeServers;
 import io.quorate.operations.run.OperationReport;
@@ -53,6 +54,8 @@ class AutomaticRejoinTest {
     private final String uid = new PastRecoveries(log).addCompleted("db1", "db2", "db3");
     private final List<String> requestedOperations = new ArrayList<>();
     private Function<OperationRequest, OperationReport> operationResult = AutomaticRejoinTest::successReport;
+    private Function<OperationRequest, OperationReport> dryRunResult = request -> new OperationReport.Previewed(
+            request.operation(), new Preview("id", "", List.of(), "", Map.of(), List.of()));
     private Instant now = Topologies.NOW.plusSeconds(60);
     private Topology topology = Topologies.parse(OLD_PRIMARY_RETURNED, now);
     private final Reconciler reconciler = newReconciler(RejoinMode.ATTACH);
@@ -76,6 +79,9 @@ class AutomaticRejoinTest {
                 new RecoveryActivity((phase, duration) -> {}),
                 failure -> Optional.empty());
         return Reconcilers.of(services, key -> Optional.of(topology), request -> {
+            if (request.isDryRun()) {
+                return CompletableFuture.completedFuture(dryRunResult.apply(request));
+            }
             requestedOperations.add(request.operation().describe());
             return CompletableFuture.completedFuture(operationResult.apply(request));
         });
@@ -277,6 +283,17 @@ class AutomaticRejoinTest {
                 .asString()
                 .startsWith("All data on db1:3306 will be replaced by a clone, because it has errant GTIDs. ");
         assertThat(timeline()).last().isEqualTo("db1:3306 rejoined: it replicates from db2:3306");
+    }
+
+    @Test
+    void aCloneThatTheGateRefusesIsNeitherAnnouncedNorStarted() {
+        operationResult = request -> new OperationReport.Refused(
+                request.operation(), Refusal.of(RefusalCode.ERRANT_TRANSACTIONS, "it has errant GTIDs"));
+        dryRunResult = request ->
+                new OperationReport.Refused(request.operation(), Refusal.of(RefusalCode.WRONG_STATE, "doubt"));
+        observe(newReconciler(RejoinMode.CLONE), "db1");
+        assertThat(requestedOperations).hasSize(1);
+        assertThat(timeline()).singleElement().asString().endsWith("doubt");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.quorate.hooks.DataCopy;
 import io.quorate.hooks.HookOutcome;
 import io.quorate.hooks.HookPoint;
 import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.move.ErasePermit;
 import io.quorate.operations.plan.move.Provisioning;
 import io.quorate.operations.run.CopyHooks;
 import io.quorate.readmodel.ReadModel;
@@ -32,9 +33,14 @@ record ConfiguredCopyHooks(RecoveryServices services, LiveConfiguration configur
     }
 
     @Override
-    public Optional<String> run(Provisioning operation, InstanceKey donor, String copyId) {
+    public Optional<String> run(Provisioning operation, ErasePermit target, InstanceKey donor, String copyId) {
         DataCopy copy = new DataCopy(
-                copyId, operation.server(), donor, operation.options().maxBandwidth());
+                copyId,
+                operation.server(),
+                donor,
+                operation.options().maxBandwidth(),
+                target.serverId(),
+                target.gtids());
         List<HookOutcome> outcomes = services.hooks()
                 .forHookSet(hookSet(operation))
                 .run(HookPoint.COPY, copy, event -> LOG.info("{}", event.describe()))

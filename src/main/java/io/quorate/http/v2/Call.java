@@ -168,6 +168,7 @@ public final class Call implements Requester {
         return caller.permissions();
     }
 
+    @Override
     public Caller caller() {
         return caller;
     }

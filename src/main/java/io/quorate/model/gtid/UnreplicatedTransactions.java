@@ -1,9 +1,21 @@
 package io.quorate.model.gtid;
 
+import java.util.Set;
+
 /** Finds the transactions that one server has executed and that may be missing on another server. */
 public final class UnreplicatedTransactions {
 
     private UnreplicatedTransactions() {}
+
+    /** The transactions that originated on a server. MySQL identifies that server by its UUID, and MariaDB by its ID. */
+    public static GtidSet writtenBy(GtidSet gtids, String serverUuid, long serverId) {
+        return gtids.fold(
+                oracleSet -> oracleSet.onlyUuids(
+                        GtidSource.parseUuid(serverUuid).map(Set::of).orElseGet(Set::of)),
+                mariaDbSet -> MariaDbGtidSet.of(mariaDbSet.lastGtids().stream()
+                        .filter(gtid -> gtid.server() == serverId)
+                        .toList()));
+    }
 
     /**
      * Returns the transactions of {@code executed} that may be missing from {@code otherExecuted}. The result is

@@ -1,5 +1,6 @@
 package io.quorate.mysql.binlog;
 
+import io.quorate.model.gtid.MariaDbGtid;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -7,6 +8,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.Optional;
 import java.util.zip.CRC32;
 
 /**
@@ -80,7 +82,13 @@ public final class RawEvent {
         return bytes[TYPE_OFFSET] & 0xff;
     }
 
-    Instant timestamp() {
+    /** Present if this event starts a transaction on MariaDB. */
+    public Optional<MariaDbGtid> mariaDbGtid() {
+        return type() == EventType.MARIADB_GTID ? Optional.of(GtidEvents.mariaDb(this)) : Optional.empty();
+    }
+
+    /** When the original server wrote the event, in whole seconds. */
+    public Instant timestamp() {
         return Instant.ofEpochSecond(Integer.toUnsignedLong(buffer().getInt(0)));
     }
 

@@ -1,6 +1,8 @@
 package io.quorate.mysql.jdbc;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.mysql.Accounts;
 import io.quorate.mysql.Cloning;
 import io.quorate.mysql.sql.Row;
@@ -32,6 +34,8 @@ final class JdbcCloning implements Cloning {
     private static final String CLONE_STATUS = "SELECT begin_time AS begun, state, error_message AS error,"
             + " begin_time < NOW() - INTERVAL (SELECT variable_value FROM performance_schema.global_status"
             + " WHERE variable_name = 'Uptime') SECOND AS is_older_than_server FROM performance_schema.clone_status";
+
+    private static final String IDENTITY = "SELECT @@server_uuid AS uuid, @@global.gtid_executed AS executed";
 
     /** NULL until the server has an estimate. */
     private static final String PERCENT_COPIED =
@@ -146,8 +150,9 @@ final class JdbcCloning implements Cloning {
     }
 
     @Override
-    public boolean cloneFrom(InstanceKey donor) throws ServerException {
+    public boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed) throws ServerException {
         return nonRetryingCalls.call(session -> {
+            requireUnchanged(session, serverUuid, executed);
             // Clear super_read_only first. With it set, the clone fails after the server's data has already been
             // deleted.
             session.query("SET GLOBAL super_read_only = 0");
@@ -162,6 +167,18 @@ final class JdbcCloning implements Cloning {
                 return false;
             }
         });
+    }
+
+    /** The clone runs on a new connection, which could reach another server than the one that was checked. */
+    private static void requireUnchanged(Session session, String serverUuid, GtidSet executed) throws SQLException {
+        boolean isUnchanged = session.query(IDENTITY).stream()
+                .anyMatch(row -> row.textOrEmpty("uuid").equalsIgnoreCase(serverUuid)
+                        && OracleGtidSet.tryParse(row.textOrEmpty("executed"))
+                                .filter(executed::equals)
+                                .isPresent());
+        if (!isUnchanged) {
+            throw new SQLException("the server's UUID or GTID set has just changed, so the clone was not started");
+        }
     }
 
     /** Tries the next account only if the donor denies access to the previous one. */

@@ -2,12 +2,14 @@ package io.quorate.operations.executor;
 
 import io.quorate.concurrent.Deadline;
 import io.quorate.concurrent.Tasks;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.Cloning;
 import io.quorate.mysql.Cloning.CloneStatus;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
-import io.quorate.text.ShellWord;
+import io.quorate.operations.plan.Checked;
+import io.quorate.operations.plan.PlanningResult.Refusal;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -67,8 +69,13 @@ final class CloneRunner {
                 };
     }
 
-    /** Returns what went wrong; empty if the clone is complete and the server is read-only. */
-    Optional<String> cloneFrom(InstanceKey donor, Duration limit) throws ServerException {
+    /**
+     * Returns what went wrong; empty if the clone is complete and the server is read-only.
+     *
+     * @param gate admits the erasure, and returns the server as it has just been seen
+     */
+    Optional<String> cloneFrom(InstanceKey donor, Duration limit, Supplier<Checked<Instance>> gate)
+            throws ServerException {
         Deadline deadline = tasks.deadline(limit);
         try {
             cloning.prepareRecipient();
@@ -76,9 +83,15 @@ final class CloneRunner {
             return Optional.of(messageWithRemedy(e));
         }
         String previousBeginTime = cloning.status().map(CloneStatus::beginTime).orElse("");
+        Checked<Instance> admitted = gate.get();
+        Instance server = admitted.value().orElse(null);
+        if (server == null) {
+            return admitted.refusal().map(Refusal::message);
+        }
         String startFailure = "the clone did not start";
         try {
-            if (!cloning.cloneFrom(donor)) {
+            if (!cloning.cloneFrom(
+                    donor, server.serverUuid(), server.gtid().executed().orElseThrow())) {
                 LOG.warn(
                         "{} has cloned {} and shut down, and no supervisor process restarts it; start"
                                 + " it within {} min",
@@ -117,7 +130,7 @@ final class CloneRunner {
             }
             tasks.sleep(POLL_INTERVAL);
         }
-        return Optional.of("the clone is still running; when it finishes, run set-read-only and rejoin on the server");
+        return Optional.of("the clone is still running; Quorate attaches the server when it finishes");
     }
 
     private Optional<String> failureOf(CloneStatus cloneStatus) {
@@ -130,8 +143,6 @@ final class CloneRunner {
 
     private String notRestartedMessage(ServerException lastError) {
         return "it has not restarted: mysqld restarts after CLONE only under a supervisor process (error 3707)."
-                + " Start it, run set-read-only " + ShellWord.of(connection.key()) + ", then rejoin "
-                + ShellWord.of(connection.key())
-                + " unless it is replicating; last error: " + lastError.getMessage();
+                + " Start it, and Quorate attaches it; last error: " + lastError.getMessage();
     }
 }

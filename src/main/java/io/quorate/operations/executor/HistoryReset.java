@@ -1,14 +1,18 @@
 package io.quorate.operations.executor;
 
 import io.quorate.concurrent.Tasks;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.TransactionHistory;
 import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.plan.Checked;
+import io.quorate.operations.plan.PlanningResult.Refusal;
+import io.quorate.operations.plan.RefusalCode;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Replaces a server's {@code gtid_executed} by resetting its binary logs and then setting {@code gtid_purged}. Between
@@ -44,36 +48,59 @@ final class HistoryReset {
         this.stateStore = stateStore;
     }
 
-    /** Removes these GTIDs from {@code gtid_executed} and keeps all others. */
-    Optional<String> remove(GtidSet errant) throws ServerException {
-        ReplicationStatus currentStatus = status.read();
-        Optional<GtidSet> executed = currentStatus.executed();
+    /**
+     * Removes these GTIDs from {@code gtid_executed} and keeps all others.
+     *
+     * @param gate admits the deletion of the binary logs, and returns the server as it has just been seen
+     */
+    Optional<String> remove(GtidSet errant, Supplier<Checked<Instance>> gate) throws ServerException {
+        Optional<GtidSet> executed = status.read().executed();
         if (executed.isEmpty()) {
             return Optional.of("its gtid_executed is unknown");
-        }
-        if (isReplicating(currentStatus)) {
-            return Optional.of("replication is running");
         }
         GtidSet retainedGtids = executed.get().subtract(errant);
         if (retainedGtids.equals(executed.get())) {
             return Optional.empty();
         }
         Optional<String> storeFailure = stateStore.storeGtidsToRestore(key, retainedGtids);
-        return storeFailure.isPresent()
-                ? storeFailure.map(reason -> "failed to store the GTID set to restore: " + reason)
-                : resetAndRestore(retainedGtids);
-    }
-
-    private static boolean isReplicating(ReplicationStatus status) {
-        return status.channels().stream()
-                .anyMatch(c -> c.ioThread() != ThreadState.STOPPED || c.sqlThread() != ThreadState.STOPPED);
-    }
-
-    private Optional<String> resetAndRestore(GtidSet retainedGtids) {
-        return runWithRetries(() -> transactionHistory.reset())
-                .map(reason -> "its binary logs could not be reset: " + reason + "; if they were reset anyway, "
-                        + manualRemedy(retainedGtids))
+        return storeFailure
+                .map(reason -> "failed to store the GTID set to restore: " + reason)
+                .or(() -> reset(executed.get(), retainedGtids, gate))
                 .or(() -> restoreOrDescribeFailure(retainedGtids));
+    }
+
+    /** Each attempt passes the gate. An attempt whose reply was lost has succeeded if no GTID is left. */
+    private Optional<String> reset(GtidSet executed, GtidSet retainedGtids, Supplier<Checked<Instance>> gate) {
+        String failure = "";
+        for (int i = 0; i < ATTEMPTS; i++) {
+            try {
+                if (i > 0) {
+                    tasks.sleep(RETRY_DELAY);
+                    if (status.read().executed().filter(GtidSet::isEmpty).isPresent()) {
+                        return Optional.empty();
+                    }
+                }
+                Optional<Refusal> refusal = gate.get()
+                        .check(server -> server.gtid().executed().equals(Optional.of(executed))
+                                ? Optional.empty()
+                                : Optional.of(Refusal.of(RefusalCode.WRONG_STATE, "its GTID set has just changed")))
+                        .refusal();
+                if (refusal.isPresent()) {
+                    failure = refusal.get().message();
+                    if (i == 0) {
+                        stateStore.markGtidsRestored(key);
+                        return Optional.of(failure + "; its replication stays stopped");
+                    }
+                    break;
+                }
+                transactionHistory.reset();
+                return Optional.empty();
+            } catch (ServerException e) {
+                failure = String.valueOf(e.getMessage());
+            }
+        }
+        return Optional.of("its binary logs could not be reset: " + failure + "; if they were reset anyway, "
+                + manualRemedy(retainedGtids));
     }
 
     private Optional<String> restoreOrDescribeFailure(GtidSet retainedGtids) {

@@ -50,13 +50,13 @@ public final class PlanExecutor {
      * @param listener receives each step as it ends, on any thread; must not block or throw
      */
     public PlanReport run(Plan plan, StepGuard guard, Consumer<StepReport> listener) {
-        return run(plan, guard, listener, HookCopier.NONE);
+        return run(plan, guard, listener, Eraser.NONE);
     }
 
-    /** Runs a plan that may replace a server's data with hooks. */
-    public PlanReport run(Plan plan, StepGuard guard, Consumer<StepReport> listener, HookCopier hookCopier) {
+    /** Runs a plan that may delete a server's data or binary logs. */
+    public PlanReport run(Plan plan, StepGuard guard, Consumer<StepReport> listener, Eraser eraser) {
         ServerStepsRun.Context context = new ServerStepsRun.Context(
-                connections, tasks, timeouts, guard, listener, results.forNextPlan(), stateStore, hookCopier);
+                connections, tasks, timeouts, guard, listener, results.forNextPlan(), stateStore, eraser);
         PlanReport report = runStages(plan, context);
         List<ServerSteps> remainingSteps = plan.finallySteps().stream()
                 .filter(steps -> !haveAllStepsSucceeded(steps, report))

@@ -42,7 +42,7 @@ final class ServerStepsRun {
             Consumer<StepReport> listener,
             StepResults results,
             StepStateStore stateStore,
-            HookCopier hookCopier) {}
+            Eraser eraser) {}
 
     ServerStepsRun(ServerSteps serverSteps, Context context) {
         this.serverSteps = serverSteps;

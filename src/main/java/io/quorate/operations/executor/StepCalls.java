@@ -4,6 +4,7 @@ import io.quorate.concurrent.Deadline;
 import io.quorate.concurrent.Tasks;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ClusterScope;
+import io.quorate.model.Instance;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.ChannelSettings;
@@ -16,10 +17,13 @@ import io.quorate.mysql.SourceChange.Positioning;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.BinlogStep;
 import io.quorate.operations.plan.ChannelStep;
+import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.ClientStep;
 import io.quorate.operations.plan.CloneStep;
 import io.quorate.operations.plan.Correlate;
+import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.Position;
+import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.ReturnToSource;
 import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Step;
@@ -40,7 +44,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     private final Tasks tasks;
     private final StepResults results;
     private final StepStateStore stateStore;
-    private final HookCopier hookCopier;
+    private final Eraser eraser;
     private final Supplier<Optional<String>> guard;
     private final Supplier<Optional<String>> reasonToStopWaiting;
     private final Supplier<Optional<String>> reasonNotToSetReadOnly;
@@ -64,7 +68,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
         this.tasks = context.tasks();
         this.results = context.results();
         this.stateStore = context.stateStore();
-        this.hookCopier = context.hookCopier();
+        this.eraser = context.eraser();
     }
 
     /** Whether the guard stopped the call. */
@@ -423,7 +427,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
 
     @Override
     public Call removeErrantGtids(BinlogStep.RemoveErrantGtids step) {
-        return () -> historyReset().remove(step.errant());
+        return () -> historyReset().remove(step.errant(), this::admitErasure);
     }
 
     private HistoryReset historyReset() {
@@ -446,7 +450,10 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
 
     @Override
     public Call purge(BinlogStep.PurgeBinaryLogs step) {
-        return () -> BinlogPurge.run(connection.binaryLogs(), step);
+        return () -> {
+            Optional<Refusal> refusal = admitErasure().refusal();
+            return refusal.isPresent() ? refusal.map(Refusal::message) : BinlogPurge.run(connection.binaryLogs(), step);
+        };
     }
 
     @Override
@@ -477,7 +484,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     @Override
     public Call cloneInstance(CloneStep.CloneInstance step) {
         return () -> new CloneRunner(connection, tasks, CloneRunner.RESTART_TIMEOUT, this::rejectionAfterClone)
-                .cloneFrom(step.donor(), step.timeout());
+                .cloneFrom(step.donor(), step.timeout(), this::admitErasure);
     }
 
     /** Asks {@code guard} first, because only that call waits for a temporary rejection to end. */
@@ -489,7 +496,21 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
 
     @Override
     public Call runCopyHooks(CloneStep.RunCopyHooks step) {
-        return () -> hookCopier.copy(step.donor());
+        return () -> {
+            Checked<Instance> server = admitErasure();
+            return server.value().isPresent()
+                    ? eraser.runCopyHooks(server.value().get())
+                    : server.refusal().map(Refusal::message);
+        };
+    }
+
+    /** Call just before a destructive statement. Asks the guard again, because the gate's reading can take seconds. */
+    private Checked<Instance> admitErasure() {
+        return eraser.admit().check(server -> {
+            Optional<String> rejection = guard.get();
+            wasRejectedByGuard = rejection.isPresent();
+            return rejection.map(reason -> Refusal.of(RefusalCode.NOT_LEADER, reason));
+        });
     }
 
     @Override

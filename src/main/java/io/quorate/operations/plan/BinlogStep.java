@@ -28,7 +28,8 @@ public sealed interface BinlogStep extends Step {
      * @param maxReaders the maximum number of connections that may be reading the binary log, or empty for no limit.
      *     If the limit is exceeded, the step fails without deleting anything.
      */
-    record PurgeBinaryLogs(InstanceKey key, String file, OptionalInt maxReaders) implements BinlogStep {
+    record PurgeBinaryLogs(InstanceKey key, String file, OptionalInt maxReaders)
+            implements BinlogStep, DestructiveStep {
         @Override
         public String describe() {
             return "delete its binary logs before " + file
@@ -60,7 +61,7 @@ public sealed interface BinlogStep extends Step {
      * Deletes all binary logs and removes the errant GTIDs from {@code gtid_executed}. Replication must be stopped. The
      * GTIDs to keep are saved first, because {@code gtid_executed} is empty between the reset and the restore.
      */
-    record RemoveErrantGtids(InstanceKey key, GtidSet errant) implements BinlogStep {
+    record RemoveErrantGtids(InstanceKey key, GtidSet errant) implements BinlogStep, DestructiveStep {
         @Override
         public String describe() {
             return "reset its binary logs and remove " + errant.toLine() + " from gtid_executed";

@@ -24,7 +24,7 @@ public sealed interface CloneStep extends Step {
     }
 
     /** The step that deletes the server's data. */
-    sealed interface ReplaceData extends CloneStep {
+    sealed interface ReplaceData extends CloneStep, DestructiveStep {
 
         InstanceKey donor();
 

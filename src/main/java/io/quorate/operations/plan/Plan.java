@@ -90,6 +90,14 @@ public record Plan(List<Stage> stages, List<ServerSteps> finallySteps) {
                 .toList();
     }
 
+    /** The steps of all stages, without rollbacks. */
+    public List<Step> steps() {
+        return stages.stream()
+                .flatMap(stage -> stage.stepsPerServer().stream())
+                .flatMap(serverSteps -> serverSteps.steps().stream())
+                .toList();
+    }
+
     public Set<InstanceKey> servers() {
         Set<InstanceKey> servers = new TreeSet<>();
         stages.forEach(stage -> stage.stepsPerServer().forEach(serverSteps -> servers.add(serverSteps.key())));

@@ -1,6 +1,7 @@
 package io.quorate.operations.run;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.move.ErasePermit;
 import io.quorate.operations.plan.move.Provisioning;
 import java.util.Optional;
 
@@ -14,7 +15,7 @@ public interface CopyHooks {
         }
 
         @Override
-        public Optional<String> run(Provisioning operation, InstanceKey donor, String copyId) {
+        public Optional<String> run(Provisioning operation, ErasePermit target, InstanceKey donor, String copyId) {
             return Optional.of("CopyProcesses is empty");
         }
     };
@@ -24,7 +25,8 @@ public interface CopyHooks {
     /**
      * Blocks until the hooks have ended. Returns why they failed; empty on success.
      *
+     * @param target the server as the erasure gate has just seen it
      * @param copyId the same for every attempt of one copy
      */
-    Optional<String> run(Provisioning operation, InstanceKey donor, String copyId);
+    Optional<String> run(Provisioning operation, ErasePermit target, InstanceKey donor, String copyId);
 }

@@ -1,5 +1,7 @@
 package io.quorate.operations.run;
 
+import io.quorate.model.IncompleteData;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.Cloning.CloneStatus;
 import io.quorate.mysql.ServerGateway;
@@ -53,6 +55,9 @@ final class CopyTracker {
     /** Whether an earlier copy may have deleted the server's data. */
     private volatile boolean hadRecord;
 
+    /** Present once the gate's last check has refused this attempt, which has therefore deleted nothing. */
+    private volatile Optional<Refusal> erasureRefusal = Optional.empty();
+
     private boolean isStopped;
 
     CopyTracker(Operation operation, OperationServices services, StepGuard ownership) {
@@ -71,7 +76,11 @@ final class CopyTracker {
     }
 
     private Map<String, String> storedTags() {
-        return services.log().state().metadata().tags().getOrDefault(server(), new TreeMap<>());
+        return tagsOf(server());
+    }
+
+    private Map<String, String> tagsOf(InstanceKey key) {
+        return services.log().state().metadata().tags().getOrDefault(key, new TreeMap<>());
     }
 
     /** Blocks until the record is committed. Returns why it is not, in which case no data may be deleted. */
@@ -104,10 +113,10 @@ final class CopyTracker {
             finish(copy.withError(Phase.FAILED, objection.get()));
             return Optional.of(Refusal.of(RefusalCode.WRONG_STATE, objection.get()));
         }
-        if (!(operation instanceof AttachAfterCopy) || copy.phase() == Phase.ATTACHING) {
+        if (!(operation instanceof AttachAfterCopy)) {
             return Optional.empty();
         }
-        PendingCopy observed = observeClone(copy);
+        PendingCopy observed = copy.phase() == Phase.ATTACHING ? observeRecipient(copy) : observeClone(copy);
         if (observed.phase() == Phase.ATTACHING) {
             update(observed);
             return Optional.empty();
@@ -120,6 +129,12 @@ final class CopyTracker {
         if (copy.attempt() >= PendingCopy.MAX_ATTEMPTS) {
             return Optional.of("the copy was interrupted or failed " + copy.attempt() + " times");
         }
+        Optional<String> denial = services.rights()
+                .denialOnClusterOf(
+                        copy.request().principal(), operation.namedServers().get(1));
+        if (denial.isPresent()) {
+            return Optional.of("the copy is not started again, because " + denial.get());
+        }
         return services.tasks().instant().isAfter(copy.request().startedAt().plus(CONFIRMATION_PERIOD))
                 ? Optional.of("the copy was requested more than " + CONFIRMATION_PERIOD.toDays() + " days ago")
                 : Optional.empty();
@@ -131,6 +146,11 @@ final class CopyTracker {
             Optional<CloneStatus> status = gateway.cloning()
                     .status()
                     .filter(clone -> !clone.beginTime().equals(copy.baseline()));
+            boolean isRunning = status.filter(clone -> clone.state() == CloneStatus.State.RUNNING)
+                    .isPresent();
+            if (!isRunning && isAnotherServer(copy, gateway.probe())) {
+                return replaced(copy);
+            }
             if (status.isEmpty()) {
                 return copy.with(Phase.RETRYING, 0);
             }
@@ -143,6 +163,35 @@ final class CopyTracker {
         } catch (ServerException e) {
             return copy.with(Phase.RESTARTING, copy.percent());
         }
+    }
+
+    /** The record of a complete copy, unless another server has taken the recipient's address. Blocks. */
+    private PendingCopy observeRecipient(PendingCopy copy) {
+        try (ServerGateway gateway = services.gateways().forOperations(server())) {
+            return isAnotherServer(copy, gateway.probe()) ? replaced(copy) : copy;
+        } catch (ServerException e) {
+            // The planner refuses an unreachable server.
+            return copy;
+        }
+    }
+
+    /** A clone keeps the recipient's UUID. Hooks may change it, and have made the copy if its baseline is there. */
+    private static boolean isAnotherServer(PendingCopy copy, Instance server) {
+        return copy.request()
+                .permit()
+                .filter(permit -> server.version().hasClonePlugin()
+                        ? !permit.isFor(server)
+                        : permit.serverId() != server.serverId()
+                                || server.gtid()
+                                        .executed()
+                                        .filter(copy::hasDonorsTransactions)
+                                        .isEmpty())
+                .isPresent();
+    }
+
+    /** The tag stays, because the recipient may return to its address with incomplete data. */
+    private static PendingCopy replaced(PendingCopy copy) {
+        return copy.withError(Phase.FAILED, "another server now answers at the recipient's address");
     }
 
     /** No operator is waiting for an automatic rebuild, so it is tried again. */
@@ -167,6 +216,10 @@ final class CopyTracker {
 
     private static boolean isCloning(PendingCopy copy) {
         return copy.phase() == Phase.CLONING || copy.phase() == Phase.RESTARTING;
+    }
+
+    void onErasureRefused(Refusal refusal) {
+        erasureRefusal = Optional.of(refusal);
     }
 
     /** Does not block. */
@@ -224,12 +277,15 @@ final class CopyTracker {
         String reason = failure.map(StepReport::describe).orElse("");
         if (run.isDone()) {
             if (mayWrite(copy)
+                    && inheritDoubt(copy)
                     && await(put(PendingCopy.FINISHED_TAG, copy.with(Phase.DONE, 100)))
                             .isEmpty()) {
                 removeRecord();
             }
         } else if (run.report().guardRejection().isPresent()) {
             finish(copy);
+        } else if (erasureRefusal.isPresent()) {
+            recordRefusedErasure(copy, erasureRefusal.get());
         } else if (copy.phase() == Phase.ATTACHING) {
             finish(afterFailedAttachment(copy, reason));
         } else if (failure.filter(step -> step.step() instanceof CloneStep.CloneInstance)
@@ -240,6 +296,26 @@ final class CopyTracker {
             finish(afterFailedCopy(copy, reason));
         } else {
             recordFailureBeforeDeletion(copy, reason);
+        }
+    }
+
+    /**
+     * A donor can turn out to be incomplete after it was chosen. Its copy is then incomplete too. Returns false if that
+     * could not be recorded.
+     */
+    private boolean inheritDoubt(PendingCopy copy) {
+        String doubt = tagsOf(copy.donor()).get(IncompleteData.TAG);
+        return doubt == null
+                || await(propose(new MetadataChange.PutTag(server(), IncompleteData.TAG, doubt)))
+                        .isEmpty();
+    }
+
+    /** A permit that has lapsed is never used again. */
+    private void recordRefusedErasure(PendingCopy copy, Refusal refusal) {
+        if (hadRecord && !TEMPORARY_REFUSALS.contains(refusal.code())) {
+            finish(copy.withError(Phase.FAILED, refusal.message()));
+        } else {
+            recordFailureBeforeDeletion(copy, refusal.message());
         }
     }
 

@@ -37,12 +37,8 @@ final class DataChecks {
     }
 
     Optional<Refusal> refusal(Plan plan) {
-        List<Step> steps = plan.stages().stream()
-                .flatMap(stage -> stage.stepsPerServer().stream())
-                .flatMap(serverSteps -> serverSteps.steps().stream())
-                .toList();
         Map<InstanceKey, InstanceKey> donors = new HashMap<>();
-        for (Step step : steps) {
+        for (Step step : plan.steps()) {
             Optional<Refusal> refusal = Optional.empty();
             if (step instanceof CloneStep.ReplaceData copy) {
                 donors.put(step.key(), copy.donor());

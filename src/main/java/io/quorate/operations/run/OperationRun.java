@@ -8,7 +8,7 @@ import io.quorate.model.Maintenance;
 import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
-import io.quorate.operations.executor.HookCopier;
+import io.quorate.operations.executor.Eraser;
 import io.quorate.operations.executor.LeaderLease;
 import io.quorate.operations.executor.PlanExecutor;
 import io.quorate.operations.executor.PlanReport;
@@ -16,6 +16,7 @@ import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.executor.StepGuard;
 import io.quorate.operations.executor.StepReport;
 import io.quorate.operations.plan.AccountCheck;
+import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.OperationScope;
 import io.quorate.operations.plan.PlanContext;
@@ -23,8 +24,8 @@ import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.SingleServerPlans;
+import io.quorate.operations.plan.erase.Erasure;
 import io.quorate.operations.plan.move.Compatibility;
-import io.quorate.operations.plan.move.Provisioning;
 import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
 import java.time.Instant;
@@ -128,12 +129,8 @@ final class OperationRun {
                 return refused(resumptionRefusal.get());
             }
             Topology probedTopology = probe(knownTopology, scope);
-            OperationReport report = plan(probedTopology, scope)
-                    .fold(
-                            ready -> request.isDryRun()
-                                    ? preview(ready, probedTopology, scope)
-                                    : execute(ready, probedTopology, scope),
-                            this::refused);
+            OperationReport report =
+                    plan(probedTopology, scope).fold(ready -> checkAndRun(ready, probedTopology, scope), this::refused);
             copyTracker.recordOutcome(report);
             return report;
         } catch (RuntimeException e) {
@@ -188,18 +185,20 @@ final class OperationRun {
     }
 
     private PlanningResult plan(Topology probedTopology, OperationScope scope) {
-        PlanContext context = new PlanContext(
+        return operation
+                .plan(contextOf(probedTopology))
+                .<PlanningResult>fold(ready -> AccountCheck.check(ready, probedTopology), refusal -> refusal)
+                .fold(ready -> checkLocks(ready, scope), refusal -> refusal);
+    }
+
+    private PlanContext contextOf(Topology probedTopology) {
+        return new PlanContext(
                 probedTopology,
                 services.policy(),
                 tasks.instant(),
                 services.equivalences(),
                 rejoiningServersInOfflineMode(),
                 failoverStartTime());
-        return operation
-                .plan(context)
-                .<PlanningResult>fold(ready -> AccountCheck.check(ready, probedTopology), refusal -> refusal)
-                .<PlanningResult>fold(ready -> checkLocks(ready, scope), refusal -> refusal)
-                .fold(ready -> checkData(ready, probedTopology), refusal -> refusal);
     }
 
     private Optional<Instant> failoverStartTime() {
@@ -232,31 +231,29 @@ final class OperationRun {
                         "retry the operation");
     }
 
-    private PlanningResult checkData(PlanningResult.Ready ready, Topology probedTopology) {
-        Optional<Refusal> refusal = copyPreparation(ready, probedTopology)
-                .flatMap(CopyPreparation::check)
+    /** Makes the checks that need more than probes, and then runs or previews the plan. */
+    private OperationReport checkAndRun(PlanningResult.Ready ready, Topology probedTopology, OperationScope scope) {
+        Optional<Checked<ErasureRun>> checked = Erasure.in(operation, ready.plan())
+                .map(erasure -> new ErasureReader(erasure, services, connections, this::contextOf))
+                .map(reader -> ErasureRun.plan(reader, copyTracker, request.principal()));
+        Optional<Refusal> refusal = checked.flatMap(Checked::refusal)
                 .or(() -> new DataChecks(probedTopology, connections, tasks).refusal(ready.plan()));
-        return refusal.isPresent() ? refusal.get() : ready;
+        if (refusal.isPresent()) {
+            return refused(refusal.get());
+        }
+        Optional<ErasureRun> erasure = checked.flatMap(Checked::value);
+        return request.isDryRun()
+                ? preview(ready, erasure, probedTopology, scope)
+                : execute(ready, erasure, probedTopology, scope);
     }
 
-    private Optional<CopyPreparation> copyPreparation(PlanningResult.Ready ready, Topology probedTopology) {
-        return operation instanceof Provisioning provisioning
-                ? Optional.of(new CopyPreparation(
-                        provisioning,
-                        CopyPreparation.copyStep(ready.plan()),
-                        probedTopology,
-                        new DataProtection(provisioning, probedTopology, failoverStartTime(), services, connections),
-                        services,
-                        connections,
-                        copyTracker))
-                : Optional.empty();
-    }
-
-    private OperationReport preview(PlanningResult.Ready ready, Topology probedTopology, OperationScope scope) {
+    private OperationReport preview(
+            PlanningResult.Ready ready, Optional<ErasureRun> erasure, Topology probedTopology, OperationScope scope) {
         Previews.PreviewWithStates previewWithStates = shared.previews()
                 .create(
                         operation,
                         SingleServerPlans.withRisks(ready, conflictWarnings(probedTopology, scope)),
+                        erasure.map(ErasureRun::preview),
                         probedTopology,
                         scope);
         shared.previews().store(previewWithStates);
@@ -277,9 +274,11 @@ final class OperationRun {
                 .toList();
     }
 
-    private OperationReport execute(PlanningResult.Ready ready, Topology probedTopology, OperationScope scope) {
+    private OperationReport execute(
+            PlanningResult.Ready ready, Optional<ErasureRun> erasure, Topology probedTopology, OperationScope scope) {
         if (request.planId().isPresent()) {
-            Previews.PreviewWithStates current = shared.previews().create(operation, ready, probedTopology, scope);
+            Previews.PreviewWithStates current =
+                    shared.previews().create(operation, ready, erasure.map(ErasureRun::preview), probedTopology, scope);
             String previewedPlanId = request.planId().get();
             if (!current.preview().planId().equals(previewedPlanId)) {
                 return refused(new Refusal(
@@ -288,8 +287,7 @@ final class OperationRun {
                         "repeat the dry run"));
             }
         }
-        Optional<CopyPreparation> copy = copyPreparation(ready, probedTopology);
-        Optional<Refusal> unprepared = copy.flatMap(CopyPreparation::run);
+        Optional<Refusal> unprepared = erasure.flatMap(ErasureRun::prepare);
         if (unprepared.isPresent()) {
             return refused(unprepared.get());
         }
@@ -299,7 +297,7 @@ final class OperationRun {
         ReturnToService returnToService = new ReturnToService(services.log(), tasks);
         returnToService.releaseFences(ready.plan(), operation);
         PlanReport report = new PlanExecutor(connections, tasks, new TagStateStore(services, probedTopology))
-                .run(ready.plan(), guard, this::onStep, copy.isPresent() ? copy.get()::runHooks : HookCopier.NONE);
+                .run(ready.plan(), guard, this::onStep, erasure.isPresent() ? erasure.get() : Eraser.NONE);
         OperationReport.FinishedRun finishedRun =
                 new OperationReport.FinishedRun(operation, ready.prediction(), report);
         new ClusterAliasMover(services).moveAliasIfJoined(finishedRun);

@@ -10,10 +10,12 @@ import io.quorate.operations.plan.OperationScope;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PredictedTree;
 import io.quorate.operations.plan.Preview;
+import io.quorate.operations.plan.erase.ErasurePreview;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Creates the previews of dry runs, and checks a later request against the previewed plan. A plan ID is a hash of the
@@ -32,15 +34,22 @@ final class Previews {
     record PreviewWithStates(Preview preview, List<String> serverStates) {}
 
     PreviewWithStates create(
-            Operation operation, PlanningResult.Ready ready, Topology topology, OperationScope operationScope) {
+            Operation operation,
+            PlanningResult.Ready ready,
+            Optional<ErasurePreview> erasure,
+            Topology topology,
+            OperationScope operationScope) {
         List<String> serverStates = serverStates(topology, operationScope);
+        erasure.map(ErasurePreview::state).ifPresent(serverStates::add);
+        List<String> risks = new ArrayList<>(erasure.map(ErasurePreview::risks).orElse(List.of()));
+        risks.addAll(ready.prediction().risks());
         Preview preview = new Preview(
                 computePlanId(operation, ready, serverStates),
                 operation.describe(),
                 PlanPreview.lines(ready.plan(), topology),
                 PredictedTree.draw(topology, ready.prediction()),
                 ready.prediction().skipped(),
-                ready.prediction().risks());
+                risks);
         return new PreviewWithStates(preview, serverStates);
     }
 

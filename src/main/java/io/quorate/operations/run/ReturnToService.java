@@ -24,9 +24,7 @@ record ReturnToService(ReplicatedLog log, Tasks tasks) {
      * releases its fence.
      */
     private List<ServerStatus> fencesReleasedBy(Plan plan) {
-        return plan.stages().stream()
-                .flatMap(stage -> stage.stepsPerServer().stream())
-                .flatMap(serverSteps -> serverSteps.steps().stream())
+        return plan.steps().stream()
                 .filter(step -> step instanceof Step.SetReadOnly setReadOnly && !setReadOnly.readOnly())
                 .flatMap(step -> log.state().recoveries().serverStatuses().fenceOf(step.key()).stream())
                 .distinct()

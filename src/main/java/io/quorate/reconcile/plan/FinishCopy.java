@@ -6,6 +6,7 @@ import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.Operation;
+import io.quorate.operations.plan.move.CopyOptions;
 import io.quorate.operations.plan.move.PendingCopy;
 import io.quorate.operations.plan.move.ResumedCopy.AttachAfterCopy;
 import io.quorate.operations.plan.move.ResumedCopy.RepeatCopy;
@@ -52,12 +53,15 @@ final class FinishCopy {
     }
 
     private static boolean mayEraseAgain(ServerFacts facts, PendingCopy copy, InstanceKey source) {
+        CopyOptions options = copy.request().options();
         return !facts.areRecoveriesDisabled()
-                && (!copy.request().options().isAutomatic()
+                && (!options.isAutomatic()
                         || facts.clusters()
                                 .topologyOf(source)
-                                .filter(cluster ->
-                                        facts.policy(cluster).lostServers().rejoinMode() == RejoinMode.REBUILD)
+                                .map(cluster ->
+                                        facts.policy(cluster).lostServers().rejoinMode())
+                                .filter(mode -> mode == RejoinMode.CLONE
+                                        || (mode == RejoinMode.REBUILD && !options.isExportOptional()))
                                 .isPresent());
     }
 

@@ -2,6 +2,7 @@ package io.quorate.reconcile.plan;
 
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LastKnownServer;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
@@ -78,6 +79,7 @@ final class RejoinRules {
         Optional<Member> primary =
                 facts.clusters().topologyOf(status.primary()).flatMap(cluster -> cluster.member(status.primary()));
         if (!isUnchangedSinceRecovery(status, failedPrimary, server)
+                || isAnotherServer(facts, server)
                 || facts.isDowntimedByOperator()
                 || primary.filter(member -> acceptsReplicas(member, facts.now()))
                         .isEmpty()) {
@@ -85,6 +87,12 @@ final class RejoinRules {
         }
         return Optional.of(new ServerRepair.RejoinServer(
                 status, replicatesFromFailedPrimary, recoveryEndedAt.plus(facts.failedPrimaryWaitPeriod())));
+    }
+
+    /** A former primary that was restored with all its recorded transactions may be attached, though never erased. */
+    private static boolean isAnotherServer(ServerFacts facts, Instance server) {
+        LastKnownServer recorded = facts.state().fleet().lastKnown().get(facts.key());
+        return recorded != null && recorded.isReplacedBy(server);
     }
 
     /**

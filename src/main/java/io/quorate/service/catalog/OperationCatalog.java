@@ -38,6 +38,7 @@ import io.quorate.operations.plan.move.Regroup;
 import io.quorate.operations.plan.move.RegroupBinlogServers;
 import io.quorate.operations.plan.move.RegroupByMatching;
 import io.quorate.operations.plan.move.Rejoin;
+import io.quorate.operations.plan.move.RejoinByClone;
 import io.quorate.operations.plan.move.Relocate;
 import io.quorate.operations.plan.move.RelocateReplicas;
 import io.quorate.operations.plan.move.Rematch;
@@ -110,7 +111,9 @@ public final class OperationCatalog {
             kind(
                             "rejoin server below",
                             "Makes a former primary that is back online replicate from its successor",
-                            args -> new Rejoin(args.key(), args.target(), args.get(CLONED)),
+                            args -> args.get(CLONED)
+                                    ? RejoinByClone.requested(args.key(), args.target())
+                                    : new Rejoin(args.key(), args.target()),
                             CLONED)
                     .destructiveIf(CLONED)
                     .withV1Command("rejoin", "Instance %s rejoined below %s")

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.Accounts;
 import io.quorate.mysql.Cloning;
 import io.quorate.mysql.Cloning.CloneStatus.State;
@@ -21,8 +22,11 @@ import org.junit.jupiter.api.Test;
 class JdbcCloningTest {
 
     private static final InstanceKey DONOR = new InstanceKey("db3", 3306);
+    private static final String UUID = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
+    private static final GtidSet EXECUTED = GtidSet.parse(UUID + ":1-5");
 
-    private final FakeSession session = FakeSession.of("8.0.31");
+    private final FakeSession session = FakeSession.of("8.0.31")
+            .withRows("SELECT @@server_uuid", Row.of("uuid", UUID, "executed", EXECUTED.toString()));
     private final SessionRunner calls = new SessionRunner() {
         @Override
         public <T> T call(SessionCallback<T> call) throws ServerException {
@@ -42,18 +46,28 @@ class JdbcCloningTest {
 
     @Test
     void disablesSuperReadOnlyBeforeCloning() throws ServerException {
-        assertThat(cloning.cloneFrom(DONOR)).isTrue();
+        assertThat(cloning.cloneFrom(DONOR, UUID, EXECUTED)).isTrue();
         assertThat(sentStatements())
                 .containsExactly(
+                        "SELECT @@server_uuid AS uuid, @@global.gtid_executed AS executed",
                         "SET GLOBAL super_read_only = 0",
                         "SET GLOBAL clone_valid_donor_list = 'db3:3306'",
                         "CLONE INSTANCE FROM 'quorate'@'db3':3306 IDENTIFIED BY 'it''s'");
     }
 
     @Test
+    void changesNothingOnAnotherServerOrAfterACommit() {
+        assertThatThrownBy(() -> cloning.cloneFrom(DONOR, UUID.replace('3', '4'), EXECUTED))
+                .isInstanceOf(ServerException.class);
+        assertThatThrownBy(() -> cloning.cloneFrom(DONOR, UUID, GtidSet.parse(UUID + ":1-4")))
+                .isInstanceOf(ServerException.class);
+        assertThat(sentStatements()).allMatch(statement -> statement.startsWith("SELECT"));
+    }
+
+    @Test
     void aCloneSucceedsWithoutARestartIfMysqldHasNoSupervisorProcess() throws ServerException {
         session.withError("CLONE", 3707);
-        assertThat(cloning.cloneFrom(DONOR)).isFalse();
+        assertThat(cloning.cloneFrom(DONOR, UUID, EXECUTED)).isFalse();
     }
 
     @Test

@@ -2,12 +2,17 @@ package io.quorate.operations.executor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Topologies;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.Cloning;
 import io.quorate.mysql.Cloning.CloneStatus.State;
 import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.plan.Checked;
+import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.run.FakeServers;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -25,6 +30,10 @@ class CloneRunnerTest {
     private final FakeServers servers = FakeServers.of(Topologies.parse("db1 gtid=1-900"));
     private final Deque<Optional<Cloning.CloneStatus>> scriptedStatuses = new ArrayDeque<>();
     private final ScriptedCloning cloning = new ScriptedCloning();
+    private Checked<Instance> admission = Checked.of(Topologies.parse("db1 gtid=1-900")
+            .primary()
+            .flatMap(Member::instance)
+            .orElseThrow());
 
     private static Optional<Cloning.CloneStatus> status(String beginTime, State state, String error) {
         return Optional.of(new Cloning.CloneStatus(beginTime, state, error));
@@ -37,7 +46,17 @@ class CloneRunnerTest {
                         new ManualTasks(),
                         restartTimeout,
                         Optional::empty)
-                .cloneFrom(DONOR, Duration.ofMinutes(1));
+                .cloneFrom(DONOR, Duration.ofMinutes(1), () -> admission);
+    }
+
+    @Test
+    void startsNoCloneThatTheGateRefuses() throws ServerException {
+        admission = Checked.refused(RefusalCode.WRONG_STATE, "refused");
+        cloning.cloneFailure = Optional.of(serverError(1227));
+        scriptedStatuses.add(PREVIOUS_CLONE_STATUS);
+
+        assertThat(runClone(Duration.ofMinutes(1))).contains("refused");
+        assertThat(servers.server("db1").isWritable()).isTrue();
     }
 
     @Test
@@ -81,10 +100,7 @@ class CloneRunnerTest {
     void asksForAManualStartIfTheServerDoesNotRestart() throws ServerException {
         scriptedStatuses.addAll(List.of(Optional.empty(), Optional.empty()));
         cloning.failingStatusCallIndex = 1;
-        assertThat(runClone(Duration.ZERO))
-                .get()
-                .asString()
-                .contains("it has not restarted", "error 3707", "Start it, run set-read-only db1:3306");
+        assertThat(runClone(Duration.ZERO)).get().asString().contains("it has not restarted", "error 3707", "Start it");
     }
 
     private static ServerException serverError(int errorNumber) {
@@ -128,7 +144,7 @@ class CloneRunnerTest {
         public void prepareRecipient() {}
 
         @Override
-        public boolean cloneFrom(InstanceKey donor) throws ServerException {
+        public boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed) throws ServerException {
             assertThat(donor).isEqualTo(DONOR);
             if (cloneFailure.isPresent()) {
                 throw cloneFailure.get();

@@ -3,8 +3,11 @@ package io.quorate.operations.executor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.Topologies;
 import io.quorate.model.gtid.Gtid;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
@@ -12,6 +15,8 @@ import io.quorate.mysql.FailingTransaction;
 import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.TransactionHistory;
 import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.plan.Checked;
+import io.quorate.operations.plan.RefusalCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,9 +51,34 @@ class HistoryResetTest {
         });
     }
 
+    private Checked<Instance> admit() {
+        return Checked.of(Topologies.parse("db2 gtid=" + server.executed.toLine())
+                .primary()
+                .flatMap(Member::instance)
+                .orElseThrow());
+    }
+
+    @Test
+    void deletesNothingThatTheGateRefuses() throws ServerException {
+        assertThat(newHistoryReset().remove(ERRANT_GTIDS, () -> Checked.refused(RefusalCode.WRONG_STATE, "in use")))
+                .isPresent();
+        assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP.union(ERRANT_GTIDS));
+    }
+
+    @Test
+    void keepsATransactionThatArrivesWhileTheGtidsAreBeingStored() throws ServerException {
+        GtidSet later = server.executed.union(GtidSet.parse(SOURCE_UUID + ":11"));
+        Optional<String> failure = newHistoryReset().remove(ERRANT_GTIDS, () -> {
+            server.executed = later;
+            return admit();
+        });
+        assertThat(failure).isPresent();
+        assertThat(server.executed).isEqualTo(later);
+    }
+
     @Test
     void storesTheGtidsToKeepBeforeTheReset() throws ServerException {
-        assertThat(newHistoryReset().remove(ERRANT_GTIDS)).isEmpty();
+        assertThat(newHistoryReset().remove(ERRANT_GTIDS, this::admit)).isEmpty();
         assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP);
         assertThat(storeCalls)
                 .containsExactly(
@@ -60,14 +90,17 @@ class HistoryResetTest {
     @Test
     void doesNotResetIfTheGtidsToKeepCannotBeStored() throws ServerException {
         storeFailure = Optional.of("no majority");
-        assertThat(newHistoryReset().remove(ERRANT_GTIDS)).get().asString().contains("no majority");
+        assertThat(newHistoryReset().remove(ERRANT_GTIDS, this::admit))
+                .get()
+                .asString()
+                .contains("no majority");
         assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP.union(ERRANT_GTIDS));
     }
 
     @Test
     void theErrorMessageListsTheGtidsToRestore() throws ServerException {
         server.setPurgedFailuresLeft = 99;
-        assertThat(newHistoryReset().remove(ERRANT_GTIDS))
+        assertThat(newHistoryReset().remove(ERRANT_GTIDS, this::admit))
                 .get()
                 .asString()
                 .contains("SET GLOBAL gtid_purged = '" + GTIDS_TO_KEEP.toLine() + "'");
@@ -82,7 +115,7 @@ class HistoryResetTest {
     @Test
     void retriesWhenSettingGtidPurgedFails() throws ServerException {
         server.setPurgedFailuresLeft = 4;
-        assertThat(newHistoryReset().remove(ERRANT_GTIDS)).isEmpty();
+        assertThat(newHistoryReset().remove(ERRANT_GTIDS, this::admit)).isEmpty();
         assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP);
     }
 
@@ -94,7 +127,7 @@ class HistoryResetTest {
 
     @Test
     void doesNothingIfTheGtidsAreAlreadyRemoved() throws ServerException {
-        assertThat(newHistoryReset().remove(GtidSet.parse(REPLICA_UUID + ":99")))
+        assertThat(newHistoryReset().remove(GtidSet.parse(REPLICA_UUID + ":99"), this::admit))
                 .isEmpty();
         assertThat(storeCalls).isEmpty();
     }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 
 /** Encodes a simulated binary log as events without checksums, and reads an export of such events back. */
 public final class SimBinlogEvents {
@@ -102,7 +103,9 @@ public final class SimBinlogEvents {
                     0,
                     body(QUERY_HEADER_BYTES + begin.length).put(QUERY_HEADER_BYTES, begin)));
         } else {
-            events.add(event(MARIADB_GTID, serverId, gtidEnd, 0, gtid.putLong(id.sequence())));
+            int loggedAt =
+                    (int) TimeUnit.NANOSECONDS.toSeconds(entry.transaction().loggedAt());
+            events.add(event(loggedAt, MARIADB_GTID, serverId, gtidEnd, 0, gtid.putLong(id.sequence())));
         }
         Write write = entry.transaction().write();
         if (write != null) {
@@ -117,11 +120,15 @@ public final class SimBinlogEvents {
     }
 
     private static RawEvent event(int type, int serverId, long endPosition, int flags, ByteBuffer body) {
+        return event(0, type, serverId, endPosition, flags, body);
+    }
+
+    private static RawEvent event(int timestamp, int type, int serverId, long endPosition, int flags, ByteBuffer body) {
         int size = HEADER_BYTES + body.capacity();
         byte[] event = new byte[size];
         ByteBuffer.wrap(event)
                 .order(ByteOrder.LITTLE_ENDIAN)
-                .putInt(0)
+                .putInt(timestamp)
                 .put((byte) type)
                 .putInt(serverId)
                 .putInt(size)

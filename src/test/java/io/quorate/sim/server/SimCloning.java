@@ -1,6 +1,8 @@
 package io.quorate.sim.server;
 
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.Cloning;
 import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
@@ -69,8 +71,13 @@ public final class SimCloning implements Cloning {
     }
 
     @Override
-    public boolean cloneFrom(InstanceKey donor) throws ServerException {
+    public boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed) throws ServerException {
         connection.change(Statement.Kind.CHANGE_HISTORY, "CLONE INSTANCE FROM " + donor, server -> {
+            Instance current = new ServerView(server).instance(Optional.empty());
+            if (!current.serverUuid().equals(serverUuid)
+                    || !current.gtid().executed().equals(Optional.of(executed))) {
+                throw server.error(0, "the server's UUID or GTID set has just changed");
+            }
             SimServer donorServer = server.network.server(donor);
             if (!donorServer.isUp()) {
                 throw server.error(3862, "Clone Donor Error: Connect failed");

@@ -7,7 +7,6 @@ import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.operations.plan.BinlogStep;
-import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.OperationScope;
 import io.quorate.operations.plan.PlanContext;
@@ -19,10 +18,8 @@ import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.Threads;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 
 /**
  * Removes a replica's errant transactions from {@code gtid_executed} by resetting its binary logs. The data that they
@@ -81,7 +78,6 @@ public record ForgetErrant(InstanceKey key) implements Operation {
     private PlanningResult planReset(PlanContext planContext) {
         return ErrantTransactions.of(planContext, key)
                 .check(errantTransactions -> checkNotGroupMember(errantTransactions.instance()))
-                .check(errantTransactions -> checkNoReplicas(errantTransactions.instance(), planContext))
                 .check(errantTransactions -> checkOtherChannelsStopped(errantTransactions.instance()))
                 .then(errantTransactions ->
                         Replica.of(errantTransactions.instance()).map(replica -> reset(replica, errantTransactions)))
@@ -94,19 +90,6 @@ public record ForgetErrant(InstanceKey key) implements Operation {
                         RefusalCode.GROUP_MEMBER,
                         key + " is a member of a replication group, so its GTID history must not be reset"))
                 : Optional.empty();
-    }
-
-    /** Refuses if the server has replicas. Resetting its binary logs would make them miss or repeat transactions. */
-    private Optional<Refusal> checkNoReplicas(Instance instance, PlanContext planContext) {
-        Collection<InstanceKey> replicas = new TreeSet<>(instance.replicas());
-        planContext.replicasOf(key).forEach(replica -> replicas.add(replica.key()));
-        return replicas.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Refusal(
-                                RefusalCode.WRONG_STATE,
-                                key + " has replicas, which need its binary logs: " + replicas,
-                                "move them to another source first")
-                        .because(Cause.HAS_REPLICAS.of(key, replicas.size())));
     }
 
     /**

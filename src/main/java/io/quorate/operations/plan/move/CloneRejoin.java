@@ -1,15 +1,10 @@
 package io.quorate.operations.plan.move;
 
-import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.ServerVersion;
-import io.quorate.model.gtid.GtidSet;
-import io.quorate.model.gtid.UnreplicatedTransactions;
-import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.CloneStep;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.PlanContext;
@@ -30,38 +25,18 @@ import java.util.Optional;
 
 /**
  * Plans a {@link Rejoin} that first replaces all data of the rejoining server with a copy of a {@link DonorChoice donor}.
- * The successor is the rejoining server's new source. Everything that can be checked is checked before the copy, because
- * a copy cannot be undone.
- *
- * @param options present for a {@link Provisioning}
+ * The successor is the rejoining server's new source. Everything that the copy and the rejoin need is checked before the
+ * copy, because a copy cannot be undone.
  */
-record CloneRejoin(Rejoin rejoin, Optional<CopyOptions> options) {
-
-    private static final String RESTORE_REMEDY = "restore it from a backup";
+record CloneRejoin(Rejoin rejoin) {
 
     private static final Duration READ_ONLY_TIMEOUT = Duration.ofSeconds(5);
-
-    /** Whether hooks copy the data, because the server has no clone plugin. */
-    private boolean usesHooks(RejoinServers pair) {
-        ServerVersion version = pair.rejoiningServer().version();
-        return options.isPresent() && (version.isMariaDb() || !version.isAtLeast(8, 0, 17));
-    }
 
     /** A physical backup can be restored only to the same release series. */
     private static Optional<String> seriesMismatch(ServerVersion recipient, ServerVersion donor) {
         return recipient.series().equals(donor.series())
                 ? Optional.empty()
                 : Optional.of(recipient + " cannot use a backup of " + donor + ", which is another release series");
-    }
-
-    private Checked<Instance> donor(RejoinServers pair, PlanContext planContext) {
-        ServerVersion version = pair.rejoiningServer().version();
-        return new DonorChoice(
-                        pair.rejoiningServer(),
-                        pair.successor(),
-                        planContext,
-                        other -> usesHooks(pair) ? seriesMismatch(version, other) : versionMismatch(version, other))
-                .choose(options.flatMap(CopyOptions::donor));
     }
 
     /**
@@ -82,16 +57,24 @@ record CloneRejoin(Rejoin rejoin, Optional<CopyOptions> options) {
                                 + ": MySQL 8.0.36 and older need identical versions, and newer versions need the same release series");
     }
 
-    PlanningResult plan(Checked<RejoinServers> pair, PlanContext planContext) {
-        return pair.check(servers -> usesHooks(servers) ? Optional.empty() : checkCloneSupported(servers))
-                .check(this::checkReadOnly)
-                .check(this::checkRelayLogs)
-                .check(servers -> checkNoReplicas(planContext))
-                .check(servers -> checkSingleSource(servers, planContext))
+    /** @param mayUseHooks whether hooks may copy the data if the server has no clone plugin */
+    PlanningResult plan(CopyOptions options, boolean mayUseHooks, PlanContext planContext) {
+        String remedy = "if its data is wrong, run stop-replica " + rejoin.server() + " and then rebuild it";
+        return rejoin.checkServers(planContext, remedy)
+                .check(pair -> mayUseHooks ? Optional.empty() : checkCloneSupported(pair))
                 .check(this::checkSuccessorUpToDate)
-                .plan(servers -> donor(servers, planContext)
-                        .check(donor -> checkReplicationAccountKnown(servers, planContext))
-                        .plan(donor -> buildPlan(servers, donor, planContext)));
+                .plan(pair -> {
+                    ServerVersion version = pair.rejoiningServer().version();
+                    boolean usesHooks = mayUseHooks && !version.hasClonePlugin();
+                    return new DonorChoice(
+                                    new DonorRules(pair.rejoiningServer(), pair.successor(), planContext),
+                                    other -> usesHooks
+                                            ? seriesMismatch(version, other)
+                                            : versionMismatch(version, other))
+                            .choose(options.donor())
+                            .check(donor -> checkReplicationAccountKnown(pair, planContext))
+                            .plan(donor -> buildPlan(pair, donor, usesHooks, planContext));
+                });
     }
 
     /**
@@ -119,7 +102,7 @@ record CloneRejoin(Rejoin rejoin, Optional<CopyOptions> options) {
                         RefusalCode.CANNOT_REPLICATE,
                         pair.rejoiningServer().key() + " is "
                                 + pair.rejoiningServer().version() + ", which has no clone plugin",
-                        "use rebuild with a CopyProcesses hook, or " + RESTORE_REMEDY));
+                        "use rebuild with a CopyProcesses hook, or restore it from a backup"));
     }
 
     private static boolean isReceivingFromSuccessor(RejoinServers pair) {
@@ -130,42 +113,6 @@ record CloneRejoin(Rejoin rejoin, Optional<CopyOptions> options) {
                 .isPresent();
     }
 
-    /** An export reads only binary logs, so it cannot save transactions that are only in the relay logs. */
-    private Optional<Refusal> checkRelayLogs(RejoinServers pair) {
-        if (options.filter(given -> !given.isExportOptional()).isEmpty() || isReceivingFromSuccessor(pair)) {
-            return Optional.empty();
-        }
-        Instance server = pair.rejoiningServer();
-        return server.channel()
-                .flatMap(ReplicationChannel::retrievedGtids)
-                .flatMap(received -> server.gtid().executed().map(received::subtract))
-                .flatMap(unapplied -> notOnSuccessor(unapplied, pair))
-                .map(missing -> new Refusal(
-                        RefusalCode.ERRANT_TRANSACTIONS,
-                        "the relay logs of " + server.key() + " hold transactions that " + rejoin.below()
-                                + " lacks, and relay logs cannot be exported: " + missing.toLine(),
-                        "save them with mysqlbinlog, then repeat the command with --discard-errant"));
-    }
-
-    private static Optional<GtidSet> notOnSuccessor(GtidSet gtids, RejoinServers pair) {
-        return pair.successor()
-                .gtid()
-                .executed()
-                .map(executed -> UnreplicatedTransactions.of(gtids, executed))
-                .filter(missing -> !missing.isEmpty());
-    }
-
-    /** A server that must be empty may be writable, as a new installation is. */
-    private Optional<Refusal> checkReadOnly(RejoinServers pair) {
-        return pair.rejoiningServer().isReadOnly()
-                        || options.filter(given -> !given.mayErase()).isPresent()
-                ? Optional.empty()
-                : Optional.of(new Refusal(
-                        RefusalCode.WRONG_STATE,
-                        rejoin.server() + " is writable, and all its data would be deleted",
-                        "check that it is the right server, then run set-read-only " + rejoin.server()));
-    }
-
     private Optional<Refusal> checkNoReplicas(PlanContext planContext) {
         List<InstanceKey> replicas = planContext.replicasOf(rejoin.server()).stream()
                 .map(Member::key)
@@ -174,23 +121,8 @@ record CloneRejoin(Rejoin rejoin, Optional<CopyOptions> options) {
                 ? Optional.empty()
                 : Optional.of(new Refusal(
                         RefusalCode.WRONG_STATE,
-                        replicas + " replicate from " + rejoin.server() + " and would lose their source",
+                        replicas + " replicate from " + rejoin.server() + ", so it has been put to another use",
                         "relocate them first"));
-    }
-
-    private Optional<Refusal> checkSingleSource(RejoinServers pair, PlanContext planContext) {
-        boolean hasOtherSources = ClusterScope.isMultiSource(pair.rejoiningServer())
-                || planContext
-                        .member(rejoin.server())
-                        .filter(member -> !member.observation().otherChannels().isEmpty())
-                        .isPresent();
-        return hasOtherSources
-                ? Optional.of(new Refusal(
-                        RefusalCode.WRONG_STATE,
-                        rejoin.server()
-                                + " replicates from several sources, and a clone would erase the other sources' data",
-                        "remove its other channels first, or " + RESTORE_REMEDY))
-                : Optional.empty();
     }
 
     /** Refuses if the successor is neither writable nor replicating, because its data may then be stale. */
@@ -219,10 +151,10 @@ record CloneRejoin(Rejoin rejoin, Optional<CopyOptions> options) {
                         "set ReplicationCredentialsQuery"));
     }
 
-    private PlanningResult buildPlan(RejoinServers pair, Instance donor, PlanContext planContext) {
+    private PlanningResult buildPlan(RejoinServers pair, Instance donor, boolean usesHooks, PlanContext planContext) {
         InstanceKey server = rejoin.server();
         List<Step> steps = new ArrayList<>();
-        if (!usesHooks(pair)) {
+        if (!usesHooks) {
             steps.add(new CloneStep.PrepareCloneDonor(server, donor.key()));
         }
         if (!pair.rejoiningServer().isReadOnly()) {
@@ -231,14 +163,15 @@ record CloneRejoin(Rejoin rejoin, Optional<CopyOptions> options) {
         }
         Replica.of(pair.rejoiningServer()).value().map(Replica::stopStep).ifPresent(steps::add);
         steps.add(
-                usesHooks(pair)
+                usesHooks
                         ? new CloneStep.RunCopyHooks(server, donor.key())
                         : new CloneStep.CloneInstance(server, donor.key()));
         List<Stage> stages = new ArrayList<>();
         stages.add(Stage.of("Replace all data of " + server, new ServerSteps(server, FailurePolicy.ABORT, steps)));
         stages.addAll(attachStages(pair, donor, planContext));
         return new PlanningResult.Ready(
-                new Plan(stages), Prediction.of(server, rejoin.below()).withRisks(risks(pair, donor)));
+                new Plan(stages),
+                Prediction.of(server, rejoin.below()).withRisks(risks(pair, donor, usesHooks, planContext)));
     }
 
     private List<Stage> attachStages(RejoinServers pair, Instance donor, PlanContext planContext) {
@@ -251,52 +184,33 @@ record CloneRejoin(Rejoin rejoin, Optional<CopyOptions> options) {
                 .map(replica -> replica.channel().name())
                 .orElse("");
         RejoinServers afterClone = new RejoinServers(pair.successor(), pair.successor(), pair.positioning());
-        return rejoin.stages(afterClone, channel, accountSource, planContext);
+        return rejoin.stages(afterClone, channel, accountSource, /* isCloned= */ true, planContext);
     }
 
-    private List<String> risks(RejoinServers pair, Instance donor) {
+    /** The risks of the copy. The erasure gate adds what the server would lose. */
+    private List<String> risks(RejoinServers pair, Instance donor, boolean usesHooks, PlanContext planContext) {
         InstanceKey server = rejoin.server();
         List<String> risks = new ArrayList<>();
         risks.add("ALL DATA on " + server + " is permanently deleted");
-        Optional<GtidSet> serverExecuted = pair.rejoiningServer().gtid().executed();
-        Optional<GtidSet> successorExecuted = pair.successor().gtid().executed();
-        if (options.isPresent()) {
-            risks.addAll(provisioningRisks(pair, donor, options.get()));
-        } else if (serverExecuted.isPresent() && successorExecuted.isPresent()) {
-            GtidSet errant = UnreplicatedTransactions.of(serverExecuted.get(), successorExecuted.get());
-            risks.add(
-                    errant.isEmpty()
-                            ? "it has no errant transactions; rejoin without --clone may be enough"
-                            : "no other server has its transactions " + errant.toLine() + "; export-transactions "
-                                    + server + " saves them");
-        }
-        if (!usesHooks(pair)) {
-            risks.add("if mysqld has no supervisor process, start " + server + " manually after the clone");
-        }
-        risks.add("it restarts writable unless its configuration file sets read_only = ON, and is set read-only as"
-                + " soon as it is reachable");
-        return risks;
-    }
-
-    private static List<String> provisioningRisks(RejoinServers pair, Instance donor, CopyOptions options) {
-        List<String> risks = new ArrayList<>();
-        if (options.mayErase()) {
-            pair.rejoiningServer()
-                    .gtid()
-                    .executed()
-                    .flatMap(executed -> notOnSuccessor(executed, pair))
-                    .ifPresent(errant -> risks.add("its errant transactions " + errant.toLine()
-                            + " are first exported to ErrantTransactionsDirectory on the leader"
-                            + (options.isExportOptional() ? ", and are LOST if that fails" : "")));
-        } else {
-            risks.add("it has no databases; its accounts are replaced by the donor's");
-        }
         if (!donor.isReadOnly()) {
             risks.add("the donor " + donor.key() + " accepts writes, and the copy can slow them down");
+        }
+        if (donor.isReplica()
+                && planContext
+                        .member(donor.key())
+                        .filter(member -> DonorRules.isNeverPromoted(member, planContext))
+                        .isPresent()) {
+            risks.add("the donor " + donor.key()
+                    + " is excluded from promotion; if its data differs on purpose, exclude " + server + " too");
         }
         if (pair.rejoiningServer().semiSync().replicaActive()) {
             risks.add("it stops acknowledging commits, which then wait if too few semi-sync replicas remain");
         }
+        if (!usesHooks) {
+            risks.add("if mysqld has no supervisor process, start " + server + " manually after the clone");
+        }
+        risks.add("it restarts writable unless its configuration file sets read_only = ON, and is set read-only as"
+                + " soon as it is reachable");
         return risks;
     }
 }

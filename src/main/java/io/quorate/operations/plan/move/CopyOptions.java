@@ -29,11 +29,11 @@ public record CopyOptions(
         }
     }
 
-    /** The options of {@code onReturn=rebuild}, which never accepts the loss of errant transactions. */
-    public static CopyOptions automatic(int maxBandwidth) {
+    /** The options of a copy that the cluster's policy asks for. */
+    public static CopyOptions automatic(boolean isExportOptional, int maxBandwidth) {
         return new CopyOptions(
                 /* mayErase= */ true,
-                /* isExportOptional= */ false,
+                isExportOptional,
                 Math.min(maxBandwidth, MAX_BANDWIDTH),
                 Optional.empty(),
                 /* isAutomatic= */ true);

@@ -1,6 +1,9 @@
 package io.quorate.operations.plan.move;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.gtid.OracleGtidSet;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -42,9 +45,25 @@ public record PendingCopy(
 
     private static final int MAX_ERROR_LENGTH = 500;
 
-    /** @param followsPrimary whether {@code below} was the primary, so that its successor takes its place */
+    /**
+     * @param followsPrimary whether {@code below} was the primary, so that its successor takes its place
+     * @param permit empty in a record that an earlier release wrote. Such a copy may be finished, but not started again.
+     * @param principal whose rights a further attempt needs; empty if Quorate itself asked for the copy
+     */
     public record Request(
-            String id, Instant startedAt, InstanceKey below, boolean followsPrimary, CopyOptions options) {}
+            String id,
+            Instant startedAt,
+            InstanceKey below,
+            boolean followsPrimary,
+            CopyOptions options,
+            Optional<ErasePermit> permit,
+            String principal) {
+
+        /** A request as earlier releases stored it. */
+        public Request(String id, Instant startedAt, InstanceKey below, boolean followsPrimary, CopyOptions options) {
+            this(id, startedAt, below, followsPrimary, options, Optional.empty(), "");
+        }
+    }
 
     /** The lower-case names are stored. */
     public enum Phase {
@@ -83,6 +102,20 @@ public record PendingCopy(
         return new PendingCopy(request, donor, attempt + 1, baseline, export, phase, percent, error);
     }
 
+    /** Whether the donor may still be sending its data. */
+    public boolean isTransferring() {
+        return phase == Phase.CLONING || phase == Phase.HOOKS;
+    }
+
+    /** For a copy by hooks: whether this GTID set includes what the donor had before the first attempt. */
+    public boolean hasDonorsTransactions(GtidSet executed) {
+        return OracleGtidSet.tryParse(baseline)
+                .<GtidSet>map(set -> set)
+                .or(() -> MariaDbGtidSet.tryParse(baseline))
+                .filter(executed::contains)
+                .isPresent();
+    }
+
     /** What is happening to the server. Leaves out the error, which can quote a hook's output. */
     public String describe(InstanceKey server) {
         String copy = "copy of " + donor;
@@ -98,7 +131,7 @@ public record PendingCopy(
         };
     }
 
-    /** The value of the tag. It is stored, so its form must not change. */
+    /** The value of the tag. It is stored, so fields may be added but not changed. */
     public String toTag() {
         CopyOptions options = request.options();
         Map<String, Object> fields = new LinkedHashMap<>();
@@ -118,6 +151,12 @@ public record PendingCopy(
         fields.put("bandwidth", options.maxBandwidth());
         fields.put("namedDonor", options.donor().isPresent());
         fields.put("automatic", options.isAutomatic());
+        request.permit().ifPresent(permit -> {
+            fields.put("serverId", permit.serverId());
+            fields.put("serverUuid", permit.serverUuid());
+            fields.put("gtids", permit.gtids());
+        });
+        fields.put("principal", request.principal());
         return fields.entrySet().stream()
                 .filter(field ->
                         !field.getValue().equals("") && !field.getValue().equals(false))
@@ -161,7 +200,13 @@ public record PendingCopy(
                         Instant.parse(fields.getOrDefault("started", "")),
                         key(fields.getOrDefault("below", "")),
                         Boolean.parseBoolean(fields.get("followsPrimary")),
-                        options),
+                        options,
+                        Optional.ofNullable(fields.get("serverId"))
+                                .map(serverId -> new ErasePermit(
+                                        Long.parseLong(serverId),
+                                        fields.getOrDefault("serverUuid", ""),
+                                        fields.getOrDefault("gtids", ""))),
+                        fields.getOrDefault("principal", "")),
                 donor,
                 Integer.parseInt(fields.getOrDefault("attempt", "")),
                 fields.getOrDefault("baseline", ""),

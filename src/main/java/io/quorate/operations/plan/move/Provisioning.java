@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Fills a server with a copy of a donor and makes it a replica. Unlike a {@link Rejoin} with a clone, this erases data only
- * with {@link CopyOptions#mayErase}, and only after the server's errant transactions have been exported.
+ * Fills a server with a copy of a donor and makes it a replica. The planner decides how; the erasure gate decides whether
+ * the server's data may be deleted.
  */
-public sealed interface Provisioning extends Operation permits AddReplica, Rebuild, ResumedCopy.RepeatCopy {
+public sealed interface Provisioning extends Operation
+        permits AddReplica, Rebuild, RejoinByClone, ResumedCopy.RepeatCopy {
 
     InstanceKey server();
 
@@ -39,13 +40,10 @@ public sealed interface Provisioning extends Operation permits AddReplica, Rebui
 
     @Override
     default PlanningResult plan(PlanContext planContext) {
-        Rejoin rejoin = rejoin();
-        String remedy = "if its data is wrong, run stop-replica " + server() + " and then rebuild it";
-        return new CloneRejoin(rejoin, Optional.of(options()))
-                .plan(rejoin.checkServers(planContext, remedy), planContext);
+        return new CloneRejoin(rejoin()).plan(options(), !(this instanceof RejoinByClone), planContext);
     }
 
     private Rejoin rejoin() {
-        return new Rejoin(server(), below(), /* isCloned= */ true);
+        return new Rejoin(server(), below());
     }
 }

@@ -47,17 +47,12 @@ import java.util.Set;
  * has all of those GTIDs, because its errant transactions would spread to all servers after a later promotion. The
  * former primary keeps its own replicas. If a recovery enabled {@code offline_mode} on it, the mode is disabled once it
  * replicates.
+ *
  * @param below the successor, which becomes the server's source
- * @param isCloned whether to replace all the server's data with a clone first; see {@link CloneRejoin}
  */
-public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) implements Operation {
+public record Rejoin(InstanceKey server, InstanceKey below) implements Operation {
 
     private static final Duration READ_ONLY_TIMEOUT = Duration.ofSeconds(5);
-
-    /** Creates a rejoin without a clone. */
-    public Rejoin(InstanceKey server, InstanceKey target) {
-        this(server, target, false);
-    }
 
     @Override
     public String name() {
@@ -66,8 +61,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
 
     @Override
     public String describe() {
-        return (isCloned ? "replace ALL DATA of " + server + " with a clone, and let it" : "let " + server)
-                + " rejoin below " + below;
+        return "let " + server + " rejoin below " + below;
     }
 
     @Override
@@ -96,9 +90,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
     @Override
     public PlanningResult plan(PlanContext planContext) {
         Checked<RejoinServers> pair = checkServers(planContext, "use relocate to move a running replica");
-        return isCloned
-                ? new CloneRejoin(this, Optional.empty()).plan(pair, planContext)
-                : planWithoutClone(pair, planContext);
+        return planWithoutClone(pair, planContext);
     }
 
     /** The checks that apply with and without a clone. */
@@ -270,7 +262,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
                 .map(replica -> replica.channel().name())
                 .orElse("");
         return new PlanningResult.Ready(
-                new Plan(stages(pair, channel, replicaWithAccount, planContext)),
+                new Plan(stages(pair, channel, replicaWithAccount, /* isCloned= */ false, planContext)),
                 Prediction.of(server, below).withRisks(risks(pair, replicaWithAccount, planContext)));
     }
 
@@ -279,9 +271,14 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
      *
      * @param replicaWithAccount the replica to copy the replication account from; if empty, the server's own
      *     credentials are used
+     * @param isCloned whether a copy has replaced the server's data since it was probed
      */
     List<Stage> stages(
-            RejoinServers pair, String channel, Optional<Replica> replicaWithAccount, PlanContext planContext) {
+            RejoinServers pair,
+            String channel,
+            Optional<Replica> replicaWithAccount,
+            boolean isCloned,
+            PlanContext planContext) {
         List<Step> steps = new ArrayList<>();
         steps.add(new Step.SetReadOnly(
                 server, true, planContext.policy().useSuperReadOnly(), READ_ONLY_TIMEOUT, /* isForced= */ true));
@@ -310,7 +307,9 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
             // A replica must be recorded before it acknowledges, or a failover could overlook it. The reconciler does
             // both.
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.REPLICA, false));
-        } else if (becomesSemiSyncReplica(pair, planContext)) {
+        } else if (!isCloned && becomesSemiSyncReplica(pair, planContext)) {
+            // A clone restarts the server and replaces its plugin table, so its probed semi-sync state no longer
+            // applies.
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.REPLICA, true));
         }
         steps.add(Step.ChangeSource.byGtid(server, channel, below, pair.positioning()));
@@ -378,10 +377,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         boolean isExcludedByPriority = successorSemiSync.priority() > 0 && serverSemiSync.priority() == 0;
         boolean hasEnoughReplicas =
                 planContext.policy().semiSync() == SemiSyncRule.EXACT && !successorSemiSync.hasTooFewReplicas();
-        // Semi-sync is not enabled after a clone. The clone restarts the server and replaces its plugin table, so the
-        // probed semi-sync state no longer applies.
-        return !isCloned
-                && successorSemiSync.sourceEnabled()
+        return successorSemiSync.sourceEnabled()
                 && serverSemiSync.isAvailable()
                 && !serverSemiSync.replicaEnabled()
                 && !isExcludedByPriority

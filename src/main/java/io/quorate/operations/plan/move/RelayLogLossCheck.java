@@ -57,6 +57,8 @@ public final class RelayLogLossCheck {
                 }
                 isIoRunning |= start.threads() != Threads.SQL;
                 isSqlRunning |= start.threads() != Threads.IO;
+            } else if (step instanceof Step.ResetReplication) {
+                return Optional.of("resetting replication on ");
             } else if (areBothStopped && changesSourceOptions(step)) {
                 return Optional.of("changing the replication settings with both threads stopped on ");
             }

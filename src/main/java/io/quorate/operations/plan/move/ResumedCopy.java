@@ -70,11 +70,11 @@ public interface ResumedCopy extends Operation {
 
         @Override
         public PlanningResult plan(PlanContext planContext) {
-            return new CloneRejoin(rejoin(), Optional.empty()).planAttachOnly(planContext);
+            return new CloneRejoin(rejoin()).planAttachOnly(planContext);
         }
 
         private Rejoin rejoin() {
-            return new Rejoin(server, below, /* isCloned= */ true);
+            return new Rejoin(server, below);
         }
     }
 }

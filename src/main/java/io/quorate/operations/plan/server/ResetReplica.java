@@ -11,6 +11,7 @@ import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
+import io.quorate.operations.plan.move.RelayLogLossCheck;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,7 +41,7 @@ public record ResetReplica(InstanceKey key) implements Operation {
         return planContext
                 .requireReachable(key)
                 .check(this::checkNotGroupSecondary)
-                .plan(this::reset);
+                .plan(instance -> reset(instance, planContext));
     }
 
     private Optional<Refusal> checkNotGroupSecondary(Instance instance) {
@@ -52,13 +53,13 @@ public record ResetReplica(InstanceKey key) implements Operation {
     }
 
     /** A server without a source needs no reset. */
-    private PlanningResult reset(Instance instance) {
+    private PlanningResult reset(Instance instance, PlanContext planContext) {
         return instance.channel()
-                .<PlanningResult>map(channel -> reset(new Replica(instance, channel)))
+                .<PlanningResult>map(channel -> reset(new Replica(instance, channel), planContext))
                 .orElseGet(SingleServerPlans::noChange);
     }
 
-    private PlanningResult reset(Replica replica) {
+    private PlanningResult reset(Replica replica, PlanContext planContext) {
         PlanningResult.Ready ready = SingleServerPlans.ready(
                 "Reset replication on " + key,
                 key,
@@ -71,7 +72,11 @@ public record ResetReplica(InstanceKey key) implements Operation {
                 .withRisks(List.of("The account" + quotedUser(replica)
                         + " and the TLS settings with which " + key + " replicated from " + replica.source()
                         + " will be deleted"));
-        return new PlanningResult.Ready(ready.plan(), prediction);
+        return RelayLogLossCheck.refuseIfDataLoss(
+                planContext.topology(),
+                replica,
+                ready.plan().steps(),
+                new PlanningResult.Ready(ready.plan(), prediction));
     }
 
     private static String quotedUser(Replica replica) {

@@ -72,13 +72,6 @@ class GtidOperationsTest {
     }
 
     @Test
-    void refusesToResetTheBinaryLogsOfAServerWithReplicas() {
-        PlanningResult planningResult = plan(ERRANT_TOPOLOGY + "\n  + db3 gtid=1-900", new ForgetErrant(key("db2")));
-        assertThat(refusalCode(planningResult)).isEqualTo(RefusalCode.WRONG_STATE);
-        assertThat(steps(planningResult).get(0)).contains("[db3:3306]");
-    }
-
-    @Test
     void refusesToResetAMultiSourceReplica() {
         PlanningResult planningResult = plan(ERRANT_TOPOLOGY + " also-from=db9", new ForgetErrant(key("db2")));
         assertThat(refusalCode(planningResult)).isEqualTo(RefusalCode.WRONG_STATE);

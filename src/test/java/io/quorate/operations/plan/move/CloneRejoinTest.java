@@ -2,7 +2,6 @@ package io.quorate.operations.plan.move;
 
 import static io.quorate.operations.plan.move.PlanFixtures.key;
 import static io.quorate.operations.plan.move.PlanFixtures.planText;
-import static io.quorate.operations.plan.move.PlanFixtures.readyPlan;
 import static io.quorate.operations.plan.move.PlanFixtures.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,7 +19,7 @@ class CloneRejoinTest {
             db1 gtid=1-907 read-only
             """;
 
-    private final Rejoin cloneRejoin = new Rejoin(key("db1"), key("db2"), /* isCloned= */ true);
+    private final RejoinByClone cloneRejoin = RejoinByClone.requested(key("db1"), key("db2"));
 
     @Test
     void clonesAReplicaOfTheSuccessorAndThenRejoins() {
@@ -53,17 +52,6 @@ class CloneRejoinTest {
     }
 
     @Test
-    void warnsOfTheDataThatWillBeLost() {
-        assertThat(readyPlan(cloneRejoin, TOPOLOGY).prediction().risks())
-                .contains("ALL DATA on db1:3306 is permanently deleted")
-                .anySatisfy(risk -> assertThat(risk).contains(":906-907", "export-transactions db1:3306"));
-        assertThat(readyPlan(cloneRejoin, TOPOLOGY.replace("1-907", "1-900"))
-                        .prediction()
-                        .risks())
-                .contains("it has no errant transactions; rejoin without --clone may be enough");
-    }
-
-    @Test
     void skipsDelayedStoppedAndIncompatibleDonors() {
         assertThat(planText(cloneRejoin, TOPOLOGY.replace("+ db3", "+ db3 delay=1h")))
                 .contains("clone db4:3306");
@@ -87,20 +75,8 @@ class CloneRejoinTest {
     }
 
     @Test
-    void refusesAWritableServer() {
-        assertThat(refusal(cloneRejoin, TOPOLOGY.replace(" read-only", "")))
-                .isEqualTo("wrong-state: db1:3306 is writable, and all its data would be deleted");
-    }
-
-    @Test
-    void refusesAServerWithReplicas() {
-        assertThat(refusal(cloneRejoin, TOPOLOGY + "+ db5 gtid=1-907\n"))
-                .isEqualTo("wrong-state: [db5:3306] replicate from db1:3306 and would lose their source");
-    }
-
-    @Test
     void refusesAServerThatReplicates() {
-        assertThat(refusal(new Rejoin(key("db3"), key("db2"), /* isCloned= */ true), TOPOLOGY))
+        assertThat(refusal(RejoinByClone.requested(key("db3"), key("db2")), TOPOLOGY))
                 .isEqualTo("wrong-state: db3:3306 replicates from db2:3306");
     }
 

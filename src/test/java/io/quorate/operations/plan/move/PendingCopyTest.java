@@ -38,6 +38,30 @@ class PendingCopyTest {
     }
 
     @Test
+    void storesThePermitAndWhoAskedForTheCopy() {
+        PendingCopy.Request released = COPY.request();
+        PendingCopy copy = new PendingCopy(
+                new PendingCopy.Request(
+                        released.id(),
+                        released.startedAt(),
+                        released.below(),
+                        true,
+                        released.options(),
+                        Optional.of(new ErasePermit(7, "", "0-1-5,0-7-6")),
+                        "user:alice"),
+                DONOR,
+                2,
+                "",
+                "",
+                Phase.CLONING,
+                40,
+                "");
+
+        assertThat(copy.toTag()).isEqualTo(STORED + ";serverId:7;gtids:0-1-5,0-7-6;principal:user:alice");
+        assertThat(PendingCopy.parse(copy.toTag())).contains(copy);
+    }
+
+    @Test
     void aHooksOutputCannotAddAConfirmation() {
         PendingCopy failed = COPY.withError(Phase.FAILED, "100%3B;erase:true;discardErrant:true\n" + "x".repeat(900));
 

@@ -60,7 +60,14 @@ class ProvisioningTest {
                 "errant=1-2",
                 "gtid=1-899",
                 "version=8.4.0",
-                "tag=copy-pending"
+                "tag=copy-pending",
+                "tag=incomplete-data=filtered",
+                "tag=incomplete-data=diverged",
+                "tag=incomplete-data",
+                "binlog-filter=app",
+                "no-log-updates",
+                "set=replica_skip_errors:1062",
+                "semi-sync-active semi-sync-timeout=1d"
             })
     void anUnsuitableReplicaIsNeverTheDonor(String defect) {
         assertThat(steps(REBUILD, topology("", defect, "", ""))).contains(cloneOf("db3"));
@@ -69,7 +76,7 @@ class ProvisioningTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"maintenance", "downtime", "lag=600s", "dc=far"})
+    @ValueSource(strings = {"maintenance", "downtime", "lag=600s", "dc=far", "rule=must_not"})
     void aLessSuitableReplicaIsTheDonorOnlyOnRequest(String drawback) {
         assertThat(steps(REBUILD, topology("", drawback, "", ""))).contains(cloneOf("db3"));
         assertThat(steps(rebuild(false, Optional.of(key("db2"))), topology("", drawback, "", "")))
@@ -90,30 +97,42 @@ class ProvisioningTest {
     }
 
     @Test
-    void aServerThatIsInUseIsNotErasedEvenWithAllOverrides() {
+    void aReplicatingServerOrThePrimaryIsNotErasedEvenWithAllOverrides() {
         Rebuild forced = rebuild(true, Optional.empty());
 
-        assertThat(refusalCode(forced, topology("", "", "", "writable"))).contains(RefusalCode.WRONG_STATE);
         assertThat(refusalCode(forced, topology("", "", "", "").replace("stopped", "")))
                 .contains(RefusalCode.WRONG_STATE);
-        assertThat(refusalCode(forced, topology("", "", "", "") + "  + db5")).contains(RefusalCode.WRONG_STATE);
         assertThat(refusalCode(
                         new Rebuild(key("db1"), key("db2"), forced.options()), topology("read-only", "", "", "")))
                 .contains(RefusalCode.REPLICATION_CYCLE);
     }
 
     @Test
-    void relayLogsThatOnlyThisServerHasNeedTheOverride() {
-        String topology = topology("", "", "", "retrieved=1-907");
-
-        assertThat(refusalCode(REBUILD, topology)).contains(RefusalCode.ERRANT_TRANSACTIONS);
-        assertThat(refusalCode(rebuild(true, Optional.empty()), topology)).isEmpty();
+    void onlyThePrimaryIsTheDonorAfterItHasReusedGtids() {
+        assertThat(steps(REBUILD, topology("tag=reused-gtids=0-1-900", "", "", "")))
+                .contains(cloneOf("db1"));
     }
 
     @Test
-    void aConnectedReplicaMayHaveReceivedMoreThanItsSourcesProbeShows() {
-        assertThat(refusalCode(REBUILD, topology("", "", "", "retrieved=1-907").replace("stopped", "sql-error")))
-                .isEmpty();
+    void anIncompletePrimaryIsNoDonorEither() {
+        assertThat(refusalCode(REBUILD, topology("tag=incomplete-data", "stopped", "stopped", "")))
+                .contains(RefusalCode.NO_SUITABLE_SERVER);
+    }
+
+    /** The primary still counts a replica that has just stopped, and also the recipient. */
+    @ParameterizedTest
+    @CsvSource({
+        "semi-sync-timeout=1d clients=0, stopped, false",
+        "semi-sync-timeout=1d clients=3, stopped, false",
+        "semi-sync-timeout=1d clients=4, stopped, true",
+        "semi-sync-timeout=1d clients=1, sql-stopped semi-sync-replica, true",
+        "semi-sync-timeout=1d clients=2 wait=2, sql-stopped semi-sync-replica, false",
+        "semi-sync-timeout=1d clients=0 no-wait-without-replicas, stopped, true",
+        "semi-sync-timeout=10s clients=0, stopped, true"
+    })
+    void aPrimaryIsTheDonorOnlyIfItsCommitsCompleteWithoutTheRecipient(String primary, String db2, boolean isDonor) {
+        assertThat(refusalCode(REBUILD, topology("semi-sync-active " + primary, db2, "stopped", "semi-sync-replica")))
+                .isEqualTo(isDonor ? Optional.empty() : Optional.of(RefusalCode.NO_SUITABLE_SERVER));
     }
 
     @ParameterizedTest

@@ -1,0 +1,53 @@
+package io.quorate.operations.plan.erase;
+
+import io.quorate.operations.plan.PlanningResult.Refusal;
+import io.quorate.operations.plan.move.ErasePermit;
+import java.util.Optional;
+
+/**
+ * The only check that admits a {@link io.quorate.operations.plan.DestructiveStep}. It runs twice: when the operation is
+ * planned, and on a new reading just before the destructive statement or hook.
+ *
+ * @param planned the reading from which the request got its permit, unless it has one from an earlier attempt
+ */
+public record ErasureGate(Erasure erasure, ErasureFacts planned) {
+
+    /** The server and state that the request covers. Empty for an interrupted copy that recorded none. */
+    public Optional<ErasePermit> permit() {
+        return erasure.earlierAttempt().isPresent()
+                ? erasure.earlierAttempt().get().request().permit()
+                : Optional.of(ErasePermit.of(planned.server()));
+    }
+
+    /** The first check. The plan has yet to stop replication, and to set an empty server read-only. */
+    public Optional<Refusal> checkPlan() {
+        return check(planned, /* isLastCheck= */ false);
+    }
+
+    /** The last check. The transactions that only the server had at the first check have been exported or discarded. */
+    public Optional<Refusal> checkBeforeErasing(ErasureFacts current) {
+        return check(current, /* isLastCheck= */ true);
+    }
+
+    /** Each line is one check. The simulation removes the lines one by one, and must notice each removal. */
+    private Optional<Refusal> check(ErasureFacts facts, boolean isLastCheck) {
+        PermitRules permit = new PermitRules(erasure, permit(), planned, facts);
+        UsageRules usage = new UsageRules(erasure, facts, isLastCheck);
+        AutomaticErasureRules automatic = new AutomaticErasureRules(erasure, facts);
+        DataLossRules loss = new DataLossRules(erasure, planned, facts);
+        return Optional.<Refusal>empty()
+                .or(permit::checkSameServer)
+                .or(permit::checkSameGtids)
+                .or(automatic::checkIsFailedServer)
+                .or(automatic::checkRecoverySucceeded)
+                .or(usage::checkNotReplicating)
+                .or(usage::checkNotWritable)
+                .or(usage::checkNoReplicas)
+                .or(usage::checkNotDonor)
+                .or(usage::checkSingleSource)
+                .or(permit::checkEmptyUnlessConfirmed)
+                .or(loss::checkRelayLogs)
+                .or(loss::checkExported)
+                .or(loss::checkDonor);
+    }
+}

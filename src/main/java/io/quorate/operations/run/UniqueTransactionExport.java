@@ -1,0 +1,74 @@
+package io.quorate.operations.run;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.executor.ServerConnections;
+import io.quorate.operations.plan.Checked;
+import io.quorate.operations.plan.erase.DataLossRules;
+import io.quorate.operations.plan.erase.Erasure;
+import io.quorate.operations.plan.erase.ErasureFacts;
+import io.quorate.operations.plan.erase.UniqueTransactions;
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Saves the transactions that only the server has, before an erasure. Blocks. */
+record UniqueTransactionExport(
+        Erasure erasure, ErasureFacts facts, OperationServices services, ServerConnections connections) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(UniqueTransactionExport.class);
+
+    /** The value names the file and the node, and is empty if no file was written. */
+    Checked<String> run() {
+        UniqueTransactions unique = UniqueTransactions.of(facts).orElse(null);
+        if (erasure.needsEmptyServer() || unique == null || unique.isEmpty()) {
+            return Checked.of("");
+        }
+        String directory = services.exportDirectory().get();
+        try {
+            return directory.isEmpty()
+                    ? failed("ErrantTransactionsDirectory is not set", "")
+                    : save(Path.of(directory), unique);
+        } catch (IOException | InvalidPathException e) {
+            return failed("no file can be written in " + directory + ": " + e, "");
+        } catch (ServerException e) {
+            return failed(String.valueOf(e.getMessage()), "");
+        }
+    }
+
+    private Checked<String> save(Path directory, UniqueTransactions unique) throws IOException, ServerException {
+        InstanceKey server = erasure.server();
+        GtidSet elsewhere =
+                facts.source().flatMap(source -> source.gtid().executed()).orElseThrow();
+        ErrantExport export = new ErrantExport(server, connections.to(server).binaryLogs());
+        ErrantExport.Result result =
+                unique.hasDiverged() ? export.saveAll(directory) : export.save(directory, unique.gtids(), elsewhere);
+        GtidSet missing = unique.hasDiverged() ? uniqueAmong(result.missing(), unique, elsewhere) : result.missing();
+        String location = result.file().toAbsolutePath() + " on " + services.node();
+        if (!missing.isEmpty()) {
+            return failed(missing.toLine() + " are not in its binary logs; " + location + " has the others", location);
+        }
+        LOG.warn("Exported the errant transactions of {} to {}", server, result.file());
+        return Checked.of(location);
+    }
+
+    /** Every server has purged old transactions, which the source has too. */
+    private static GtidSet uniqueAmong(GtidSet purged, UniqueTransactions unique, GtidSet elsewhere) {
+        return purged instanceof OracleGtidSet one && unique.gtids() instanceof OracleGtidSet other
+                ? one.intersect(other)
+                : UnreplicatedTransactions.of(purged, elsewhere);
+    }
+
+    private Checked<String> failed(String reason, String location) {
+        if (erasure.needsExport()) {
+            return Checked.refused(DataLossRules.exportRefusal(erasure.server(), reason));
+        }
+        LOG.warn("Erasing {} without a complete export: {}", erasure.server(), reason);
+        return Checked.of(location.isEmpty() ? "" : location + " (incomplete)");
+    }
+}
