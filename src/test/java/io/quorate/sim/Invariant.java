@@ -1,7 +1,7 @@
 package io.quorate.sim;
 
 /**
- * The invariants that every simulation checks. The exemptions stated here are known limitations, documented under
+ * The invariants that the simulations check. The exemptions stated here are known limitations, documented under
  * {@code docs/reference/recovery}. A server is <em>impaired</em> while it is down, hung or cut off from a node, and
  * when a statement sent to it is lost or fails.
  */
@@ -92,5 +92,39 @@ public enum Invariant {
      * not checked at all once a primary has restarted writable without its last transactions.
      * A replica whose source lost its last transactions may still have those rows.
      */
-    TABLES_AGREE
+    TABLES_AGREE,
+
+    /**
+     * No row that only one server has, in its table or its relay log, is erased unless an export file holds the row or
+     * the row was explicitly discarded. {@code --discard-errant} and {@code rejoin --clone} discard the rows that the
+     * server had at the time of the request. {@code --erase} discards those among them that have no GTID, and {@code
+     * gtid-errant-reset-master} the errant ones. {@code onReturn=clone} discards the rows of the primary that failed.
+     */
+    UNIQUE_ROWS_SAVED,
+
+    /**
+     * A server's data or binary logs are erased only if an operator has asked for that on this very server, and a
+     * server with rows needs {@code --erase}. A policy permits only the erasure of the primary that a successful
+     * recovery replaced. A permission ends with its copy, and a restore does not revive it. An operator's permission
+     * also ends when the request is refused, or when the server commits a write of its own.
+     */
+    ERASURE_PERMITTED,
+
+    /**
+     * An erased server has no replica, whether Quorate monitors that replica or not. Unless only its binary logs are
+     * reset, the server is also read-only, does not replicate, has no second source, and is not being cloned.
+     */
+    ERASED_SERVER_UNUSED,
+
+    /**
+     * No server is erased for a donor whose commits wait for semi-sync replicas that are not connected, or for an
+     * unrelated server that has taken over the donor's address.
+     */
+    COPY_CAN_FINISH,
+
+    /**
+     * An erased server that has no copy yet, or a copy of a server that lacks rows, always has the tag {@code
+     * copy-pending} or {@code incomplete-data}, and is never made writable.
+     */
+    COPY_COMPLETE
 }

@@ -35,6 +35,7 @@ final class Invariants {
     private final FinalStateChecks finalStateChecks;
     private Optional<ReadinessCheck> readinessCheck = Optional.empty();
     private long lastSingleWriterNanos;
+    private boolean checksFailovers = true;
 
     Invariants(Simulation simulation, EventLoop loop) {
         this.simulation = simulation;
@@ -47,7 +48,19 @@ final class Invariants {
         loop.environmentTasks().every(CHECK_INTERVAL, this::checkSingleWritableServer);
     }
 
+    /**
+     * Leaves out the invariants of failovers and fences. They assume that one recovery runs at a time, that an address
+     * keeps its server, and that only Quorate makes a replica writable.
+     */
+    void skipFailoverChecks() {
+        checksFailovers = false;
+        simulation.raft().removeListener(promotionChecks);
+    }
+
     void checkBeforeStatement(Statement statement, StatementOutcome outcome) {
+        if (!checksFailovers) {
+            return;
+        }
         statementChecks.check(statement);
         if (outcome == StatementOutcome.EXECUTE || outcome == StatementOutcome.LOSE_REPLY) {
             promotionChecks.checkBeforeStatement(statement);
@@ -60,6 +73,9 @@ final class Invariants {
     }
 
     private void checkSingleWritableServer() {
+        if (!checksFailovers) {
+            return;
+        }
         Faults faults = simulation.faults();
         List<String> writableHosts = simulation.servers().stream()
                 .filter(server ->

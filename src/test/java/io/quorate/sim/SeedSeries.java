@@ -10,41 +10,69 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
-/** Runs the {@link Scenario scenarios} of consecutive seeds, and saves the trace of each seed that fails. */
+/** Runs the scenarios of consecutive seeds, and saves the trace of each seed that fails. */
 public final class SeedSeries {
+
+    /** The scenario that a seed generates. */
+    public enum Kind {
+        FAILURE(Scenario::run, "", "SimulationTest#invariantsHold -Dsimulation.seeds=1"),
+        ERASURE(ErasureScenario::run, "erasure-", "ErasureSeedsTest -Derasure.seeds=1");
+
+        @SuppressWarnings("ImmutableEnumChecker") // A reference to a static method.
+        private final LongFunction<Simulation.Result> scenario;
+
+        private final String tracePrefix;
+        private final String replayTest;
+
+        Kind(LongFunction<Simulation.Result> scenario, String tracePrefix, String replayTest) {
+            this.scenario = scenario;
+            this.tracePrefix = tracePrefix;
+            this.replayTest = replayTest;
+        }
+
+        private Path traceFile(long seed) {
+            return TRACE_DIRECTORY.resolve(tracePrefix + seed + ".txt");
+        }
+
+        private String replayHint(long seed) {
+            return "Replay with: mvn test -Dtest=" + replayTest + " -Dquorate.seed=" + seed;
+        }
+    }
 
     private static final int MAX_LINE_LENGTH = 300;
 
     private static final Path TRACE_DIRECTORY = Path.of("target", "simulation");
 
+    private final Kind kind;
     private final long firstSeed;
     private final int seedCount;
     private final SortedMap<Long, String> failures = new TreeMap<>();
-    private final Map<Coverage, Long> coverage = new EnumMap<>(Coverage.class);
+    private final Map<Enum<?>, Long> coverage = new TreeMap<>(Comparator.<Enum<?>, String>comparing(Enum::name));
     private Duration elapsed = Duration.ZERO;
 
-    private SeedSeries(long firstSeed, int seedCount) {
+    private SeedSeries(Kind kind, long firstSeed, int seedCount) {
+        this.kind = kind;
         this.firstSeed = firstSeed;
         this.seedCount = seedCount;
     }
 
     /** Prints each failure as it happens. */
-    public static SeedSeries run(long firstSeed, int seedCount, int threadCount) {
-        SeedSeries series = new SeedSeries(firstSeed, seedCount);
+    public static SeedSeries run(Kind kind, long firstSeed, int seedCount, int threadCount) {
+        SeedSeries series = new SeedSeries(kind, firstSeed, seedCount);
         series.runInParallel(threadCount);
         return series;
     }
@@ -57,7 +85,7 @@ public final class SeedSeries {
             workers.add(CompletableFuture.runAsync(
                     () -> {
                         for (long n = nextOffset.getAndIncrement(); n < seedCount; n = nextOffset.getAndIncrement()) {
-                            recordResult(Scenario.run(firstSeed + n));
+                            recordResult(kind.scenario.apply(firstSeed + n));
                         }
                     },
                     task -> new Thread(task, "simulation").start()));
@@ -67,7 +95,7 @@ public final class SeedSeries {
     }
 
     private synchronized void recordResult(Simulation.Result result) {
-        result.coverage().keySet().forEach(event -> coverage.merge(event, 1L, Long::sum));
+        result.coverage().forEach(event -> coverage.merge(event, 1L, Long::sum));
         result.failure().ifPresent(failure -> {
             String line = failure.toString().lines().findFirst().orElseThrow();
             line = line.replace(InvariantViolation.class.getName() + ": ", "");
@@ -78,22 +106,18 @@ public final class SeedSeries {
         });
     }
 
-    private static void saveTrace(Simulation.Result result) {
+    private void saveTrace(Simulation.Result result) {
         try {
             Files.createDirectories(TRACE_DIRECTORY);
-            Files.writeString(traceFile(result.seed()), describe(result));
+            Files.writeString(kind.traceFile(result.seed()), describe(kind, result));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static Path traceFile(long seed) {
-        return TRACE_DIRECTORY.resolve(seed + ".txt");
-    }
-
-    /** The events that happened in at least one seed. */
-    Set<Coverage> coveredEvents() {
-        return coverage.keySet();
+    /** The number of seeds in which the event happened. */
+    long seedsWith(Enum<?> event) {
+        return coverage.getOrDefault(event, 0L);
     }
 
     /** One line for each failed seed, and how to examine the first. Empty if all seeds passed. */
@@ -102,26 +126,23 @@ public final class SeedSeries {
             return Optional.empty();
         }
         long first = failures.firstKey();
-        return Optional.of(failures.size() + " of " + seedCount + " seeds failed. " + replayHint(first)
-                + "\nThe trace of that seed is in " + traceFile(first) + "\n" + String.join("\n", failures.values()));
-    }
-
-    private static String replayHint(long seed) {
-        return "Replay with: mvn test -Dtest=SimulationTest#invariantsHold -Dsimulation.seeds=1 -Dquorate.seed=" + seed;
+        return Optional.of(failures.size() + " of " + seedCount + " seeds failed. " + kind.replayHint(first)
+                + "\nThe trace of that seed is in " + kind.traceFile(first) + "\n"
+                + String.join("\n", failures.values()));
     }
 
     /** The seed's trace, followed by its failure. */
-    static String trace(long seed) {
-        return describe(Scenario.run(seed));
+    static String trace(Kind kind, long seed) {
+        return describe(kind, kind.scenario.apply(seed));
     }
 
-    private static String describe(Simulation.Result result) {
+    private static String describe(Kind kind, Simulation.Result result) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);
         result.trace().lines().forEach(out::println);
         result.failure().ifPresent(failure -> {
             failure.printStackTrace(out);
-            out.println(replayHint(result.seed()));
+            out.println(kind.replayHint(result.seed()));
         });
         return text.toString();
     }
@@ -156,12 +177,13 @@ public final class SeedSeries {
     public static void main(String[] args) {
         long first = Long.parseLong(args[1]);
         switch (args[0]) {
-            case "trace" -> Stream.of(args).skip(1).forEach(seed -> System.out.println(trace(Long.parseLong(seed))));
+            case "trace" ->
+                Stream.of(args).skip(1).forEach(seed -> System.out.println(trace(Kind.FAILURE, Long.parseLong(seed))));
             case "fingerprint" -> fingerprints(first, Integer.parseInt(args[2])).forEach(System.out::println);
             case "run" -> {
                 int threadCount = Integer.getInteger(
                         "simulation.threads", Runtime.getRuntime().availableProcessors());
-                SeedSeries series = run(first, Integer.parseInt(args[2]), threadCount);
+                SeedSeries series = run(Kind.FAILURE, first, Integer.parseInt(args[2]), threadCount);
                 System.out.println(series);
                 System.exit(series.failures.isEmpty() ? 0 : 1);
             }

@@ -117,6 +117,10 @@ final class SimRaft {
         return connectedCount > nodeCount / 2;
     }
 
+    void removeListener(Listener listener) {
+        listeners.remove(listener);
+    }
+
     void notifyProposed(String node, Change change) {
         listeners.forEach(listener -> listener.proposed(node, change));
     }

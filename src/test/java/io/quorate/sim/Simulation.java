@@ -29,10 +29,12 @@ import io.quorate.statemachine.ReplicatedState;
 import io.quorate.supervision.Supervisors;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -69,7 +71,7 @@ public final class Simulation {
      *
      * @param failure a violated invariant, or an exception of the script
      */
-    record Result(long seed, Optional<Throwable> failure, Trace trace, Map<Coverage, Long> coverage) {
+    record Result(long seed, Optional<Throwable> failure, Trace trace, Set<Enum<?>> coverage) {
         String describeFailure() {
             return "Seed " + seed + " failed: " + failure.orElseThrow() + "\n" + String.join("\n", trace.lines());
         }
@@ -86,7 +88,8 @@ public final class Simulation {
     private final Map<String, SimNode> nodes = new TreeMap<>();
     private final Map<String, String> separateClusters = new TreeMap<>();
     private final List<SimClient> clients = new ArrayList<>();
-    private final Map<Coverage, Long> coverage = new EnumMap<>(Coverage.class);
+    private final Set<Enum<?>> coverage = new HashSet<>();
+    private final List<Consumer<Statement>> statementWatchers = new ArrayList<>();
     private Configuration configuration = CONFIGURATION;
     private Flavor flavor = Flavor.MYSQL;
     private int awaitedRecoveryCount;
@@ -142,6 +145,7 @@ public final class Simulation {
         }
         StatementOutcome statementOutcome = faults.applyStatementTriggers(statement);
         loop.trace().add(statement.node(), () -> statement.server().name() + "> " + statement.text());
+        statementWatchers.forEach(watcher -> watcher.accept(statement));
         invariants.checkBeforeStatement(statement, statementOutcome);
         return statementOutcome;
     }
@@ -227,6 +231,27 @@ public final class Simulation {
         Outcome outcome = loop.environmentTasks().await(awaitLeader().log().propose(change));
         sleep(POLL_INTERVAL);
         return outcome;
+    }
+
+    /** Repeats the proposal until a leader has answered it. The change must be idempotent. */
+    void commitPersistently(Change change) {
+        boolean isAnswered = false;
+        while (!isAnswered) {
+            CompletableFuture<Outcome> outcome =
+                    awaitLeader().log().propose(change).toCompletableFuture();
+            isAnswered = clock().waitFor(outcome, Duration.ofSeconds(1)) && !outcome.isCompletedExceptionally();
+            sleep(POLL_INTERVAL);
+        }
+    }
+
+    /** Runs a second script beside the caller. That script may sleep and wait too. */
+    CompletableFuture<Void> fork(String name, Runnable script) {
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        loop.newProcess(name).execute(() -> {
+            script.run();
+            end.complete(null);
+        });
+        return end;
     }
 
     public void setPromotionRule(String host, PromotionRule rule) {
@@ -393,6 +418,11 @@ public final class Simulation {
         return raft.state();
     }
 
+    /** The server's committed tags. */
+    Map<String, String> tags(String host) {
+        return state().metadata().tags().getOrDefault(key(host), Collections.emptySortedMap());
+    }
+
     public List<RecoveryRecord> recoveries() {
         return state().recoveries().recoveries();
     }
@@ -430,7 +460,18 @@ public final class Simulation {
         loop.trace().add("setup", text);
     }
 
-    void recordCoverage(Coverage event) {
-        coverage.merge(event, 1L, Long::sum);
+    /** The watcher is called before each statement takes effect, and must not block. */
+    void watchStatements(Consumer<Statement> watcher) {
+        statementWatchers.add(watcher);
+    }
+
+    /** Ends the simulation at the script's next wait. */
+    void fail(InvariantViolation violation) {
+        loop.fail(violation);
+    }
+
+    /** @param event a {@link Coverage} or an {@link ErasureCoverage} */
+    void recordCoverage(Enum<?> event) {
+        coverage.add(event);
     }
 }

@@ -36,16 +36,16 @@ class SimulationTest {
         long firstSeed = TestSeed.get();
         int seedCount = Integer.getInteger("simulation.seeds", FIXED_SEED_COUNT);
         if (seedCount == 1) {
-            System.out.println(SeedSeries.trace(firstSeed));
+            System.out.println(SeedSeries.trace(SeedSeries.Kind.FAILURE, firstSeed));
         }
 
-        SeedSeries series = SeedSeries.run(firstSeed, seedCount, threadCount());
+        SeedSeries series = SeedSeries.run(SeedSeries.Kind.FAILURE, firstSeed, seedCount, threadCount());
 
         System.out.println("Simulation: " + series);
         series.failureReport().ifPresent(Assertions::fail);
         if (firstSeed == FIXED_FIRST_SEED && seedCount >= FIXED_SEED_COUNT) {
             Set<Coverage> missedEvents = EnumSet.allOf(Coverage.class);
-            missedEvents.removeAll(series.coveredEvents());
+            missedEvents.removeIf(event -> series.seedsWith(event) > 0);
             assertThat(missedEvents)
                     .as("events that no seed reaches; make them likelier in Scenario")
                     .isSubsetOf(RARE_EVENTS);

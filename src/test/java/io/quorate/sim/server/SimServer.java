@@ -7,6 +7,7 @@ import io.quorate.model.PromotionRule;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.mysql.Cloning.CloneStatus;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.SourceChange;
 import io.quorate.mysql.sql.ServerException;
@@ -93,6 +94,7 @@ public final class SimServer {
     private boolean startsAsSemiSyncReplica;
     private boolean startsReplication = true;
     private boolean isRetired;
+    private boolean isNewAtAddress;
 
     SimServer(SimNetwork network, InstanceKey key, int serverId, Flavor flavor) {
         this.network = network;
@@ -554,10 +556,12 @@ public final class SimServer {
         return storage.hasDeletedRows;
     }
 
-    /** Whether the other server has a row that this server lacks, although this server has executed the row's GTID. */
-    public boolean hasSkippedRowsOf(SimServer other) {
+    /** The IDs of the writes that the other server has and this server lacks, although it has executed their GTIDs. */
+    public List<Long> skippedWritesOf(SimServer other) {
         return network.writes().stream()
-                .anyMatch(write -> other.hasRowOf(write) && !hasRowOf(write) && write.hasGtidIn(storage));
+                .filter(write -> other.hasRowOf(write) && !hasRowOf(write) && write.hasGtidIn(storage))
+                .map(Write::id)
+                .toList();
     }
 
     /** The replicas that are connected to this server. */
@@ -577,6 +581,18 @@ public final class SimServer {
     public boolean isUnableToCommit() {
         network.eventQueue.advance();
         return commits.lacksSemiSyncReplicas();
+    }
+
+    public boolean isReceivingClone() {
+        network.eventQueue.advance();
+        return storage.lastClone
+                .filter(clone -> clone.state() == CloneStatus.State.RUNNING && clone.incarnation() == incarnation)
+                .isPresent();
+    }
+
+    /** Whether this server has taken over another server's address. */
+    public boolean isNewAtAddress() {
+        return isNewAtAddress;
     }
 
     /** Whether another server has taken over this server's address. */
@@ -614,6 +630,7 @@ public final class SimServer {
         isRetired = true;
         SimServer newServer = new SimServer(network, key, newServerId, flavor);
         newServer.incarnation = incarnation + 1;
+        newServer.isNewAtAddress = true;
         return newServer;
     }
 

@@ -1,0 +1,227 @@
+package io.quorate.sim;
+
+import io.quorate.model.ReplicationGap;
+import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.sim.server.Erasure;
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.SimBinlogEvents;
+import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.Write;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.MetadataChange;
+import io.quorate.statemachine.Transition;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.stream.Stream;
+
+/**
+ * Judges each erasure from the state of the simulated servers and from the export files: {@link
+ * Invariant#UNIQUE_ROWS_SAVED}, {@link Invariant#ERASURE_PERMITTED}, {@link Invariant#ERASED_SERVER_UNUSED}, {@link
+ * Invariant#COPY_CAN_FINISH} and {@link Invariant#COPY_COMPLETE}.
+ */
+final class ErasureChecks implements Erasure.Listener, SimRaft.Listener {
+
+    /** A copy from its erasure until its record is removed. */
+    private record Copy(ErasureCoverage command, long epoch) {}
+
+    private final Simulation sim;
+    private final ErasurePermissions permissions;
+    private final Path exportDirectory;
+    private final Map<SimServer, Copy> copies = new LinkedHashMap<>();
+    private final Map<SimServer, SimServer> latestDonors = new HashMap<>();
+    /** Maps each erased server that lacks rows to the reason. */
+    private final Map<SimServer, String> incompleteCopies = new LinkedHashMap<>();
+    /** Writes that an operator has removed from the GTID history. No export can find them afterwards. */
+    private final Set<Long> forgottenWrites = new HashSet<>();
+
+    private final Set<SimServer> stoppedMonitoredReplicas = new HashSet<>();
+
+    ErasureChecks(Simulation sim, ErasurePermissions permissions, Path exportDirectory) {
+        this.sim = sim;
+        this.permissions = permissions;
+        this.exportDirectory = exportDirectory;
+        sim.network().onErasure(this);
+        sim.raft().listen(this);
+        sim.watchStatements(this::checkPromotion);
+    }
+
+    /** Declares that Quorate has probed the replica since its source was set, so the replica counts while stopped. */
+    void recordStoppedReplica(SimServer replica) {
+        stoppedMonitoredReplicas.add(replica);
+    }
+
+    @Override
+    public void beforeErasure(Erasure erasure) {
+        SimServer server = erasure.server();
+        List<ErasurePermission> granted = permissions.use(erasure);
+        if (granted.isEmpty()) {
+            fail(Invariant.ERASURE_PERMITTED, server, "was erased, but no request or policy allows that now");
+            return;
+        }
+        checkNoReplicas(server);
+        if (erasure.donor().isEmpty()) {
+            server.heldWrites().stream().filter(id -> isDiscarded(id, granted)).forEach(forgottenWrites::add);
+            sim.recordCoverage(ErasureCoverage.BINARY_LOG_RESET);
+            return;
+        }
+        SimServer donor = erasure.donor().get();
+        // A repeated attempt may delete what an earlier attempt has copied.
+        if (!server.rows().isEmpty()
+                && !copies.containsKey(server)
+                && granted.stream().noneMatch(ErasurePermission::allowsRows)) {
+            fail(Invariant.ERASURE_PERMITTED, server, "has rows, and was erased without --erase");
+        }
+        checkUniqueRowsSaved(server, granted);
+        checkUnchanged(server, granted);
+        checkNotInUse(server);
+        if (donor.isUnableToCommit()) {
+            fail(Invariant.COPY_CAN_FINISH, server, "was erased although its donor " + donor + " cannot commit");
+        } else if (donor.isNewAtAddress() && donor.source().isEmpty()) {
+            fail(Invariant.COPY_CAN_FINISH, server, "was erased for " + donor + ", which is not in the cluster");
+        }
+        latestDonors.put(server, donor);
+        copies.putIfAbsent(
+                server,
+                new Copy(granted.get(granted.size() - 1).command(), sim.raft().epoch()));
+        incompleteCopies.put(server, "is erased and has received no copy");
+    }
+
+    private static boolean isDiscarded(long write, List<ErasurePermission> granted) {
+        return granted.stream()
+                .anyMatch(permission -> permission.discardedWrites().test(write));
+    }
+
+    private void checkUniqueRowsSaved(SimServer server, List<ErasurePermission> granted) {
+        SortedSet<Long> unique = server.heldWrites();
+        sim.servers().stream().filter(other -> other != server).forEach(other -> unique.removeAll(other.heldWrites()));
+        unique.removeAll(forgottenWrites);
+        if (!unique.isEmpty() && unique.removeAll(exportedWrites())) {
+            sim.recordCoverage(ErasureCoverage.EXPORTED_ROWS);
+        }
+        if (unique.removeIf(id -> isDiscarded(id, granted))) {
+            sim.recordCoverage(ErasureCoverage.DISCARDED_ROWS);
+        }
+        if (!unique.isEmpty()) {
+            fail(
+                    Invariant.UNIQUE_ROWS_SAVED,
+                    server,
+                    "was erased with the only copy of the writes " + unique + ", which no export holds");
+        }
+    }
+
+    /** A policy is older than the writes that it is meant for, so this applies only to requests. */
+    private void checkUnchanged(SimServer server, List<ErasurePermission> granted) {
+        List<Write> writes = sim.network().writes();
+        boolean isCovered = granted.stream()
+                .anyMatch(permission -> permission.isAutomatic()
+                        || writes.stream()
+                                .skip(permission.earlierWriteCount())
+                                .noneMatch(write -> write.server() == server && server.hasRowOf(write)));
+        if (!isCovered) {
+            fail(Invariant.ERASURE_PERMITTED, server, "was erased although it has committed since the request");
+        }
+    }
+
+    private Set<Long> exportedWrites() {
+        if (!Files.isDirectory(exportDirectory)) {
+            return Set.of();
+        }
+        try (Stream<Path> files = Files.list(exportDirectory)) {
+            Set<Long> writes = new HashSet<>();
+            for (Path file :
+                    files.filter(path -> path.toString().endsWith(".binlog")).toList()) {
+                SimBinlogEvents.readExport(file)
+                        .forEach(transaction -> transaction.writeId().ifPresent(writes::add));
+            }
+            return writes;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void checkNoReplicas(SimServer server) {
+        List<SimServer> replicas = sim.servers().stream()
+                .filter(other -> server.connectedReplicas().contains(other)
+                        || (stoppedMonitoredReplicas.contains(other)
+                                && other.source().equals(Optional.of(server.key()))))
+                .toList();
+        if (!replicas.isEmpty()) {
+            fail(Invariant.ERASED_SERVER_UNUSED, server, "was erased although it is the source of " + replicas);
+        }
+    }
+
+    private void checkNotInUse(SimServer server) {
+        if (server.isWritable()) {
+            fail(Invariant.ERASED_SERVER_UNUSED, server, "was erased while it accepted writes");
+        } else if (server.isReplicating()) {
+            fail(Invariant.ERASED_SERVER_UNUSED, server, "was erased while it replicated");
+        } else if (server.secondSource().isPresent()) {
+            fail(Invariant.ERASED_SERVER_UNUSED, server, "was erased although it has a second source");
+        } else if (sim.servers().stream()
+                .anyMatch(other -> other.isReceivingClone() && latestDonors.get(other) == server)) {
+            fail(Invariant.ERASED_SERVER_UNUSED, server, "was erased while it was the donor of a clone");
+        }
+    }
+
+    @Override
+    public void onCopied(SimServer server, SimServer donor) {
+        boolean isDiverged = donor.source()
+                .flatMap(sim.network()::find)
+                .filter(source -> !forgottenWrites.containsAll(donor.skippedWritesOf(source)))
+                .isPresent();
+        if (isDiverged || donor.hasDeletedRows() || incompleteCopies.containsKey(donor)) {
+            incompleteCopies.put(server, "is a copy of " + donor + ", which lacks rows");
+        } else {
+            incompleteCopies.remove(server);
+        }
+    }
+
+    @Override
+    public void committed(String node, Change change, Transition transition) {
+        incompleteCopies.forEach((server, reason) -> {
+            Map<String, String> tags = sim.tags(server.name());
+            if (!server.isRetired() && !tags.containsKey(PendingCopy.TAG) && !tags.containsKey(ReplicationGap.TAG)) {
+                fail(Invariant.COPY_COMPLETE, server, reason + ", but no tag says so");
+            }
+        });
+        if (change instanceof MetadataChange.DeleteTag tag && tag.name().equals(PendingCopy.TAG)) {
+            SimServer server = sim.network().server(tag.key());
+            Copy copy = copies.remove(server);
+            if (copy != null && server.isReplicating()) {
+                countFinished(server, copy);
+            }
+        }
+    }
+
+    private void countFinished(SimServer server, Copy copy) {
+        sim.recordCoverage(ErasureCoverage.FINISHED_COPY);
+        sim.recordCoverage(copy.command());
+        sim.recordCoverage(
+                server.flavor() == Flavor.MYSQL ? ErasureCoverage.FINISHED_CLONE : ErasureCoverage.FINISHED_HOOK);
+        if (copy.epoch() != sim.raft().epoch()) {
+            sim.recordCoverage(ErasureCoverage.RESUMED_COPY);
+        }
+    }
+
+    private void checkPromotion(Statement statement) {
+        String reason = incompleteCopies.get(statement.server());
+        if (reason != null && statement.kind() == Statement.Kind.MAKE_WRITABLE) {
+            fail(Invariant.COPY_COMPLETE, statement.server(), reason + ", and was made writable");
+        }
+    }
+
+    private void fail(Invariant invariant, SimServer server, String detail) {
+        sim.fail(new InvariantViolation(invariant, server + " " + detail));
+    }
+}

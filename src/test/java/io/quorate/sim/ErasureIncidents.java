@@ -1,0 +1,326 @@
+package io.quorate.sim;
+
+import io.quorate.model.LostTransactions;
+import io.quorate.mysql.ReplicationThreads;
+import io.quorate.sim.ErasureOperator.Consent;
+import io.quorate.sim.Faults.Outage;
+import io.quorate.sim.server.SimServer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The random incidents of one cluster, each of which may end with an erasure. The methods block. */
+final class ErasureIncidents {
+
+    /** How long Quorate gets to notice a change, or to begin an automatic copy. */
+    private static final Duration REACTION_TIME = Duration.ofMillis(2_500);
+
+    private final Simulation sim;
+    private final Faults faults;
+    private final Dice dice;
+    private final ErasureCluster cluster;
+    private final ErasureCluster neighbor;
+    private final ErasureOperator operator;
+    private final ErasureSteps steps;
+
+    ErasureIncidents(
+            Simulation sim,
+            Dice dice,
+            ErasureCluster cluster,
+            ErasureCluster neighbor,
+            ErasureOperator operator,
+            ErasureSteps steps) {
+        this.sim = sim;
+        this.faults = sim.faults();
+        this.dice = dice;
+        this.cluster = cluster;
+        this.neighbor = neighbor;
+        this.operator = operator;
+        this.steps = steps;
+    }
+
+    void run() {
+        for (int left = dice.oneIn(4) ? 2 : 1; left > 0; left--) {
+            sim.sleep(dice.millis(0, 1_000));
+            if (cluster.hasStrangers()
+                    || !cluster.primary().isUp()
+                    || cluster.replicas().isEmpty()) {
+                return;
+            }
+            SimServer replica = dice.pick(cluster.replicas());
+            switch (dice.between(1, 13)) {
+                case 1, 2 -> addReplica();
+                case 3, 4, 5 -> rebuildReplica(replica);
+                case 6, 7, 8, 9 -> failOver();
+                case 10 -> reuseGtids();
+                case 11, 12 -> keepRowsInRelayLog(replica);
+                default -> resetErrantGtids(replica);
+            }
+        }
+    }
+
+    // Incidents
+
+    private void addReplica() {
+        maybeSpoilDonor();
+        SimServer server = cluster.addMonitoredServer(newServer -> {
+            switch (dice.between(1, 6)) {
+                case 1 -> newServer.commitErrantTransaction();
+                case 2 -> newServer.insertUnloggedRow();
+                default -> {}
+            }
+            newServer.setReadOnly(!dice.oneIn(3));
+        });
+        maybePutToUse(server);
+        Consent consent = dice.pick(List.of(Consent.NONE, Consent.NONE, Consent.ERASE, Consent.DISCARD));
+        Runnable request =
+                () -> operator.addReplica(server.name(), cluster.primary().name(), consent);
+        if (dice.oneIn(4)) {
+            CompletableFuture<Void> end = sim.fork(server.name(), request);
+            sim.sleep(Duration.ofMillis(100));
+            rebuildDonor();
+            sim.clock().await(end);
+        } else {
+            disturb(server, request);
+        }
+    }
+
+    /** A second operator rebuilds a replica, which may be the donor of the first operator's copy. */
+    private void rebuildDonor() {
+        cluster.replicas().stream().findFirst().ifPresent(replica -> {
+            faults.stopReplica(replica.name());
+            rebuild(replica);
+        });
+    }
+
+    private void rebuildReplica(SimServer replica) {
+        maybeSpoilDonor();
+        if (replica.isUp() && !dice.oneIn(8)) {
+            faults.stopReplica(replica.name());
+        }
+        if (replica.isUp() && !dice.oneIn(3)) {
+            faults.writeErrantTransaction(replica.name());
+            if (dice.oneIn(4)) {
+                replica.purgeBinaryLogs();
+            }
+        }
+        sim.sleep(dice.millis(0, 500));
+        maybePutToUse(replica);
+        rebuild(replica);
+    }
+
+    private void resetErrantGtids(SimServer replica) {
+        faults.writeErrantTransaction(replica.name());
+        sim.sleep(dice.millis(0, 500));
+        if (dice.oneIn(3)) {
+            cluster.attachUnmonitoredReplica(replica);
+        }
+        disturb(replica, () -> operator.resetErrantGtids(replica.name()));
+    }
+
+    /** The primary fails with commits that no replica has. Then the primary, or another server, answers there. */
+    private void failOver() {
+        SimServer primary = cluster.primary();
+        List<SimServer> replicas = cluster.replicas();
+        if (dice.oneIn(6)) {
+            cluster.makeIncomplete(dice.pick(replicas));
+        }
+        if (!dice.oneIn(5)) {
+            replicas.forEach(replica -> faults.delayReceiver(replica.name(), Duration.ofMillis(600)));
+            sim.sleep(Duration.ofMillis(500));
+        }
+        if (!replace(primary, dice.oneIn(8) ? Outage.HANG : Outage.KILL)) {
+            return;
+        }
+        sim.sleep(dice.millis(0, 1_000));
+        if (dice.oneIn(3)) {
+            cluster.reuseAddress(primary.name(), neighbor);
+            sim.sleep(REACTION_TIME);
+            return;
+        }
+        faults.restart(primary.name(), dice.oneIn(4), dice.oneIn(5) ? dice.between(1, 8) : 0);
+        if (dice.oneIn(4)) {
+            faults.writeErrantTransaction(primary.name());
+        }
+        if (dice.oneIn(8)) {
+            cluster.attachUnmonitoredReplica(primary);
+        }
+        disturb(primary, () -> sim.sleep(REACTION_TIME));
+        if (dice.oneIn(2) && !primary.isRetired() && !ErasurePermissions.isCopyUnderWay(sim, primary)) {
+            rebuild(primary);
+        }
+    }
+
+    /** Returns whether the primary got a successor. If not, the primary is back. */
+    private boolean replace(SimServer primary, Outage outage) {
+        faults.beginOutage(primary.name(), outage);
+        if (sim.waitUntil(() -> cluster.primary() != primary, Duration.ofSeconds(8))) {
+            return true;
+        }
+        faults.endOutage(primary.name());
+        return false;
+    }
+
+    /** The primary restarts without its last commits, and gives their GTIDs to new commits. */
+    private void reuseGtids() {
+        SimServer primary = cluster.primary();
+        List<SimServer> replicas = cluster.replicas();
+        faults.kill(primary.name());
+        faults.restart(primary.name(), /* isWritable= */ true, dice.between(2, 4));
+        sim.sleep(dice.millis(1_000, 7_000));
+        // Until Quorate has seen the replicas' errors, resuming replication would remove the only evidence.
+        if (sim.tags(primary.name()).containsKey(LostTransactions.REUSED_TAG)) {
+            replicas.stream()
+                    .filter(SimServer::isUp)
+                    .forEach(replica -> replica.startReplication(ReplicationThreads.BOTH));
+            sim.sleep(dice.millis(100, 7_000));
+        }
+        for (SimServer replica : replicas) {
+            if (!replica.skippedWritesOf(cluster.primary()).isEmpty()) {
+                sim.recordCoverage(ErasureCoverage.DIVERGED_REPLICA);
+            }
+            if (replica.isUp() && replica != cluster.primary() && !cluster.hasStrangers()) {
+                faults.stopReplica(replica.name());
+                rebuild(replica);
+            }
+        }
+    }
+
+    /** Only a delayed replica has received the last commits of a primary that fails. */
+    private void keepRowsInRelayLog(SimServer replica) {
+        SimServer primary = cluster.primary();
+        cluster.replicas().stream()
+                .filter(other -> other != replica)
+                .forEach(other -> faults.delayReceiver(other.name(), Duration.ofMillis(600)));
+        replica.setSqlDelay(Duration.ofHours(1));
+        sim.sleep(Duration.ofMillis(500));
+        if (!replace(primary, Outage.KILL)) {
+            return;
+        }
+        sim.sleep(dice.millis(100, 1_000));
+        if (dice.oneIn(2)) {
+            // The failover was unsuccessful, and the primary then returns with the only copy of its last commits.
+            operator.rebuild(replica.name(), cluster.primary().name(), Consent.DISCARD);
+            faults.endOutage(primary.name());
+            sim.sleep(REACTION_TIME);
+        } else {
+            faults.restart(primary.name(), /* isWritable= */ false, 8);
+            if (!primary.heldWrites().containsAll(replica.heldWrites())) {
+                sim.recordCoverage(ErasureCoverage.ROWS_ONLY_IN_RELAY_LOG);
+            }
+            rebuild(replica);
+        }
+    }
+
+    private void rebuild(SimServer server) {
+        if (server.isRetired()) {
+            return;
+        }
+        int choice = dice.between(1, 10);
+        String below = cluster.primary().name();
+        disturb(server, () -> {
+            switch (choice) {
+                case 1 -> operator.rebuild(server.name(), below, Consent.NONE);
+                case 2, 3 -> operator.rebuild(server.name(), below, Consent.DISCARD);
+                case 4, 5 -> operator.rejoinByClone(server.name(), below);
+                default -> operator.rebuild(server.name(), below, Consent.ERASE);
+            }
+        });
+    }
+
+    // Circumstances
+
+    private void maybeSpoilDonor() {
+        if (dice.oneIn(4)) {
+            cluster.makeIncomplete(dice.oneIn(6) ? cluster.primary() : dice.pick(cluster.replicas()));
+        }
+    }
+
+    /** Gives the server a use that the operator has overlooked. */
+    private void maybePutToUse(SimServer server) {
+        if (!server.isUp()) {
+            return;
+        }
+        switch (dice.between(1, 16)) {
+            case 1 -> server.setReadOnly(false);
+            case 2 -> cluster.attachUnmonitoredReplica(server);
+            case 3 -> {
+                SimServer replica = cluster.addMonitoredServer(newServer -> {
+                    newServer.setReadOnly(true);
+                    newServer.replicateFrom(server);
+                    newServer.stopReplication(ReplicationThreads.BOTH);
+                });
+                sim.sleep(REACTION_TIME);
+                operator.checks().recordStoppedReplica(replica);
+            }
+            case 4 -> addSecondChannel(server);
+            default -> {}
+        }
+    }
+
+    private void addSecondChannel(SimServer server) {
+        if (server.source().isPresent()) {
+            sim.traceSetup(server + " gets a second channel");
+            server.setSecondSource(Optional.of(sim.key("elsewhere")));
+            sim.recordCoverage(ErasureCoverage.SECOND_CHANNEL);
+        }
+    }
+
+    /** Runs the work, and may inject a fault at one of the steps that the work causes on the server. */
+    private void disturb(SimServer server, Runnable work) {
+        if (dice.oneIn(2)) {
+            steps.atStep(server.name(), dice.pick(List.of(1, 1, 1, 2, 2, 3, 4)), () -> injectFault(server));
+        }
+        work.run();
+        steps.cancel(server.name());
+    }
+
+    /** Does not block. */
+    private void injectFault(SimServer server) {
+        switch (dice.between(1, 10)) {
+            case 1, 2 -> {
+                faults.crashLeader(dice.millis(100, 5_000));
+                if (!dice.oneIn(3)) {
+                    faults.runAfter(dice.millis(1, 500), () -> change(server));
+                }
+            }
+            case 3 -> faults.runAfter(dice.millis(50, 1_000), this::failOtherServer);
+            default -> change(server);
+        }
+    }
+
+    private void failOtherServer() {
+        List<SimServer> replicas = cluster.replicas();
+        String host = (replicas.isEmpty() || dice.oneIn(2) ? cluster.primary() : dice.pick(replicas)).name();
+        faults.kill(host);
+        faults.runAfter(dice.millis(1_000, 5_000), () -> faults.endOutage(host));
+    }
+
+    /** Changes the server that is about to be erased, or its surroundings. Does not block. */
+    private void change(SimServer server) {
+        if (!server.isUp()) {
+            return;
+        }
+        // A server accepts no statement in the middle of a clone.
+        switch (server.isReceivingClone() ? 1 : dice.between(1, 12)) {
+            case 1, 2, 3 -> cluster.reuseAddress(server.name(), neighbor);
+            case 4, 5 -> faults.writeErrantTransaction(server.name());
+            case 6 -> {
+                sim.traceSetup(server + " is made writable");
+                server.setReadOnly(false);
+            }
+            case 7, 8 -> cluster.attachUnmonitoredReplica(server);
+            case 9 -> {
+                sim.traceSetup(server + " is attached to the primary");
+                server.connectAtOnceTo(cluster.primary());
+            }
+            case 10 -> addSecondChannel(server);
+            case 11 ->
+                cluster.replicas().stream()
+                        .findFirst()
+                        .ifPresent(donor -> cluster.reuseAddress(donor.name(), neighbor));
+            default -> cluster.replicas().forEach(replica -> faults.stopReplica(replica.name()));
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.quorate.sim;
+
+import io.quorate.operations.plan.Operation;
+import io.quorate.operations.plan.gtid.ForgetErrant;
+import io.quorate.operations.plan.move.AddReplica;
+import io.quorate.operations.plan.move.CopyOptions;
+import io.quorate.operations.plan.move.Rebuild;
+import io.quorate.operations.plan.move.RejoinByClone;
+import io.quorate.operations.run.OperationReport;
+import io.quorate.operations.run.OperationRequest;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.sim.server.SimServer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Sends the commands that erase a server, and records what each of them permits. Creating an operator turns on the
+ * {@link ErasureChecks}. The commands block until they have ended or their node has crashed.
+ */
+final class ErasureOperator {
+
+    /** What the operator accepts. */
+    enum Consent {
+        /** No option: the server must be empty. */
+        NONE,
+        /** {@code --erase}, which gives up the rows that have no GTID. */
+        ERASE,
+        /** {@code --erase --discard-errant}, which gives up all rows that the server has at that time. */
+        DISCARD
+    }
+
+    /** A record that a node proposed just before it crashed is committed within this time, or never. */
+    private static final long LATE_COMMIT_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** A blocked copy may never report. */
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    private final Simulation sim;
+    private final ErasurePermissions permissions;
+    private final ErasureChecks checks;
+
+    ErasureOperator(Simulation sim, Path exportDirectory) {
+        this.sim = sim;
+        this.permissions = new ErasurePermissions(sim);
+        this.checks = new ErasureChecks(sim, permissions, exportDirectory);
+        sim.configure(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY, exportDirectory.toString());
+        sim.invariants().skipFailoverChecks();
+    }
+
+    ErasureChecks checks() {
+        return checks;
+    }
+
+    Optional<OperationReport> addReplica(String host, String below, Consent consent) {
+        return run(
+                new AddReplica(sim.key(host), sim.key(below), options(consent)),
+                host,
+                ErasureCoverage.ADD_REPLICA,
+                consent);
+    }
+
+    Optional<OperationReport> rebuild(String host, String below, Consent consent) {
+        return run(
+                new Rebuild(sim.key(host), sim.key(below), options(consent)), host, ErasureCoverage.REBUILD, consent);
+    }
+
+    Optional<OperationReport> rejoinByClone(String host, String below) {
+        return run(
+                RejoinByClone.requested(sim.key(host), sim.key(below)),
+                host,
+                ErasureCoverage.REJOIN_BY_CLONE,
+                Consent.DISCARD);
+    }
+
+    Optional<OperationReport> resetErrantGtids(String host) {
+        return run(new ForgetErrant(sim.key(host)), host, ErasureCoverage.BINARY_LOG_RESET, Consent.DISCARD);
+    }
+
+    private static CopyOptions options(Consent consent) {
+        return new CopyOptions(consent != Consent.NONE, consent == Consent.DISCARD, 0, Optional.empty(), false);
+    }
+
+    /** Empty if no report arrives. */
+    private Optional<OperationReport> run(Operation operation, String host, ErasureCoverage command, Consent consent) {
+        SimNode leader = sim.awaitLeader();
+        SimServer server = sim.server(host);
+        sim.traceSetup("request: " + operation.describe());
+        Set<Long> discarded = discardedWrites(server, consent);
+        if (command == ErasureCoverage.BINARY_LOG_RESET) {
+            server.source().map(sim.network()::server).ifPresent(source -> discarded.removeAll(source.heldWrites()));
+        }
+        CompletableFuture<Long> endedAt = new CompletableFuture<>();
+        permissions.grant(new ErasurePermission(
+                server,
+                command,
+                consent != Consent.NONE,
+                sim.network().writes().size(),
+                discarded::contains,
+                () -> !endedAt.isDone() || sim.clock().nanoTime() - endedAt.join() < LATE_COMMIT_NANOS));
+        CompletableFuture<OperationReport> report = leader.controlPlane()
+                .operations()
+                .run(OperationRequest.of(operation, "operator"))
+                .toCompletableFuture();
+        var unused = report.thenRun(() -> endedAt.complete(sim.clock().nanoTime()));
+        sim.waitUntil(() -> report.isDone() || leader.tasks().isCrashed(), PATIENCE);
+        if (leader.tasks().isCrashed()) {
+            endedAt.complete(sim.clock().nanoTime());
+            return Optional.empty();
+        }
+        Optional<OperationReport> result = Optional.ofNullable(report.getNow(null));
+        if (result.orElse(null) instanceof OperationReport.Refused refused) {
+            sim.traceSetup("refused: " + refused.refusal().message());
+        }
+        return result;
+    }
+
+    private Set<Long> discardedWrites(SimServer server, Consent consent) {
+        Set<Long> writes = consent == Consent.NONE ? new TreeSet<>() : server.heldWrites();
+        if (consent == Consent.ERASE) {
+            sim.network().writes().stream()
+                    .filter(write -> write.gtid().isPresent())
+                    .forEach(write -> writes.remove(write.id()));
+        }
+        return writes;
+    }
+}

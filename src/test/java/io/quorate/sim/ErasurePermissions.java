@@ -1,0 +1,94 @@
+package io.quorate.sim;
+
+import io.quorate.model.RecoveryRecord;
+import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.sim.server.Erasure;
+import io.quorate.sim.server.SimServer;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.RecoveryChange;
+import io.quorate.statemachine.Transition;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The permissions that are in force. Each one lapses when its request and its copy have ended. */
+final class ErasurePermissions implements SimRaft.Listener {
+
+    private final Simulation sim;
+    private final List<ErasurePermission> permissions = new ArrayList<>();
+    private final Set<ErasurePermission> usedPermissions = new HashSet<>();
+    /** Maps each recovery's UID to the server that had the failed address when the recovery began. */
+    private final Map<String, SimServer> failedServers = new HashMap<>();
+
+    ErasurePermissions(Simulation sim) {
+        this.sim = sim;
+        sim.raft().listen(this);
+    }
+
+    void grant(ErasurePermission permission) {
+        permissions.add(permission);
+    }
+
+    /** The permissions that allow the erasure, oldest first. They count as used from now on. */
+    List<ErasurePermission> use(Erasure erasure) {
+        removeLapsed();
+        List<ErasurePermission> covering = permissions.stream()
+                .filter(permission -> permission.covers(erasure))
+                .toList();
+        usedPermissions.addAll(covering);
+        return covering;
+    }
+
+    private void removeLapsed() {
+        permissions.removeIf(permission -> !isCopyUnderWay(sim, permission.server())
+                && (usedPermissions.contains(permission)
+                        || !permission.isRequestOpen().getAsBoolean()));
+    }
+
+    /** Whether the server's address has the record of a copy that has not failed for good. */
+    static boolean isCopyUnderWay(Simulation sim, SimServer server) {
+        return PendingCopy.inTags(sim.tags(server.name()))
+                .filter(copy -> copy.phase() != PendingCopy.Phase.FAILED)
+                .isPresent();
+    }
+
+    @Override
+    public void committed(String node, Change change, Transition transition) {
+        removeLapsed();
+        if (change instanceof RecoveryChange) {
+            for (RecoveryRecord recovery : sim.state().recoveries().running()) {
+                failedServers.putIfAbsent(
+                        recovery.uid(), sim.network().server(recovery.failure().key()));
+            }
+        }
+        if (change instanceof RecoveryChange.ResolveRecovery resolution
+                && transition.outcome().isDone()) {
+            sim.state()
+                    .recoveries()
+                    .recovery(resolution.uid())
+                    .filter(recovery -> recovery.kind().replacesPrimary()
+                            && recovery.successor().isPresent())
+                    .ifPresent(recovery -> onPrimaryReplaced(failedServers.get(recovery.uid()), resolution.result()));
+        }
+    }
+
+    private void onPrimaryReplaced(SimServer failedServer, RecoveryRecord.Result result) {
+        String onReturn = sim.configuration().get(RecoveryKeys.AUTOMATIC_REJOIN);
+        boolean discardsAll = onReturn.equals("clone");
+        if (!result.isSuccessful()) {
+            sim.recordCoverage(ErasureCoverage.UNSUCCESSFUL_FAILOVER);
+        } else if (discardsAll || onReturn.equals("rebuild")) {
+            grant(new ErasurePermission(
+                    failedServer,
+                    discardsAll ? ErasureCoverage.AUTOMATIC_CLONE : ErasureCoverage.AUTOMATIC_REBUILD,
+                    /* allowsRows= */ true,
+                    sim.network().writes().size(),
+                    write -> discardsAll,
+                    () -> true));
+        }
+    }
+}

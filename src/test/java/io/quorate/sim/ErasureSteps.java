@@ -1,0 +1,70 @@
+package io.quorate.sim;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.gtid.ForgetErrant;
+import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.sim.server.Statement;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.MetadataChange;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Injects faults at the steps that lead to a server's erasure: each statement on the server, each change of the tags
+ * that record the work, and a hook's transfer. The destructive statement itself is no such step, because no program
+ * can react to a change that comes after its last reading.
+ */
+final class ErasureSteps implements SimRaft.Listener {
+
+    private static final class Trigger {
+        final InstanceKey key;
+        final Runnable fault;
+        int remainingSteps;
+
+        Trigger(InstanceKey key, int remainingSteps, Runnable fault) {
+            this.key = key;
+            this.remainingSteps = remainingSteps;
+            this.fault = fault;
+        }
+    }
+
+    private final Simulation sim;
+    private final List<Trigger> triggers = new ArrayList<>();
+
+    ErasureSteps(Simulation sim) {
+        this.sim = sim;
+        sim.raft().listen(this);
+        sim.watchStatements(statement -> {
+            if (statement.kind() != Statement.Kind.CHANGE_HISTORY) {
+                count(statement.server().key());
+            }
+        });
+    }
+
+    /** @param step 1 for the server's next step */
+    void atStep(String host, int step, Runnable fault) {
+        triggers.add(new Trigger(sim.key(host), step, fault));
+    }
+
+    void cancel(String host) {
+        triggers.removeIf(trigger -> trigger.key.host().equals(host));
+    }
+
+    @Override
+    public void proposed(String node, Change change) {
+        if (change instanceof MetadataChange.PutTag tag
+                && (tag.name().equals(PendingCopy.TAG) || tag.name().equals(ForgetErrant.RETAINED_GTIDS_TAG))) {
+            count(tag.key());
+        }
+    }
+
+    void count(InstanceKey key) {
+        for (Trigger trigger : List.copyOf(triggers)) {
+            if (trigger.key.equals(key) && --trigger.remainingSteps == 0) {
+                triggers.remove(trigger);
+                sim.recordCoverage(ErasureCoverage.DISTURBED_STEP);
+                trigger.fault.run();
+            }
+        }
+    }
+}

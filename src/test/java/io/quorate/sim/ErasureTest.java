@@ -1,0 +1,262 @@
+package io.quorate.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.LostTransactions;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ReplicationGap;
+import io.quorate.mysql.ReplicationThreads;
+import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.operations.run.OperationReport;
+import io.quorate.settings.DurabilityKeys;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.sim.ErasureOperator.Consent;
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.SimCloning;
+import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Write;
+import io.quorate.statemachine.MetadataChange;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Scripted cases of erasures. {@link ErasureChecks} also judges each erasure, as it does in the seeds. */
+class ErasureTest {
+
+    /** Longer than the lock of a crashed leader, and than the retries of an automatic rejoin. */
+    private static final Duration LONGER_THAN_ANY_RETRY = Duration.ofSeconds(50);
+
+    private static final Duration COPY_TIME = Duration.ofSeconds(2);
+
+    @TempDir
+    Path exports;
+
+    /** The script must start the simulation. */
+    private void run(Flavor flavor, BiConsumer<Simulation, ErasureOperator> script) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            sim.network().setCloneTime(COPY_TIME);
+            SimCopyHook.installTrusting(sim);
+            script.accept(sim, new ErasureOperator(sim, exports));
+        });
+    }
+
+    private static void start(Simulation sim, String... replicas) {
+        sim.addCluster("db1", replicas);
+        List<SimServer> members = sim.servers();
+        members.forEach(server -> server.setConnectRetry(Duration.ofSeconds(1)));
+        sim.addLoad(Duration.ofMillis(100)).pickOnly(members::contains);
+        sim.start();
+        sim.sleep(Duration.ofSeconds(2));
+    }
+
+    private static void stop(Simulation sim, String host) {
+        sim.faults().stopReplica(host);
+        sim.sleep(Duration.ofMillis(100));
+    }
+
+    /** Kills db1 after commits that the named replicas have not received. */
+    private static RecoveryRecord failOver(Simulation sim, String... replicasBehind) {
+        List.of(replicasBehind).forEach(host -> sim.faults().delayReceiver(host, Duration.ofMillis(600)));
+        sim.sleep(Duration.ofMillis(500));
+        sim.faults().kill("db1");
+        return sim.awaitRecovery();
+    }
+
+    private static void assertDone(Optional<OperationReport> report) {
+        assertThat(report)
+                .get()
+                .isInstanceOfSatisfying(
+                        OperationReport.FinishedRun.class,
+                        run -> assertThat(run.errors()).isEmpty());
+    }
+
+    private static void assertNeverErased(Simulation sim, SimServer server) {
+        sim.sleep(LONGER_THAN_ANY_RETRY);
+        assertThat(SimCloning.erasures(server)).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReplicaThatLacksRowsIsNoDonor(Flavor flavor) {
+        run(flavor, (sim, operator) -> {
+            start(sim, "db2", "db3");
+            sim.server("db3").deleteRowsUnlogged();
+            sim.commit(new MetadataChange.PutTag(sim.key("db3"), ReplicationGap.TAG, "filtered"));
+            stop(sim, "db2");
+            Set<Long> rows = sim.server("db1").rows().keySet();
+
+            assertDone(operator.rebuild("db2", "db1", Consent.ERASE));
+
+            assertThat(sim.server("db2").rows().keySet()).containsAll(rows);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void divergedReplicasAreExportedAndRebuiltFromThePrimary(Flavor flavor) {
+        run(flavor, (sim, operator) -> {
+            start(sim, "db2", "db3");
+            sim.faults().kill("db1");
+            sim.faults().restart("db1", /* isWritable= */ true, 2);
+            sim.await("the diagnosis", () -> sim.tags("db1").containsKey(LostTransactions.REUSED_TAG));
+            sim.sleep(Duration.ofSeconds(1));
+            sim.server("db2").startReplication(ReplicationThreads.BOTH);
+            sim.server("db3").startReplication(ReplicationThreads.BOTH);
+            sim.await("the divergence", () -> sim.tags("db3").containsKey(ReplicationGap.TAG));
+            assertThat(sim.server("db3").isReplicating()).isTrue();
+            assertThat(sim.server("db3").skippedWritesOf(sim.server("db1"))).isNotEmpty();
+
+            for (String host : List.of("db2", "db3")) {
+                stop(sim, host);
+                assertDone(operator.rebuild(host, "db1", Consent.ERASE));
+                assertThat(sim.server(host).skippedWritesOf(sim.server("db1"))).isEmpty();
+            }
+            assertThat(exports).isNotEmptyDirectory();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL,rebuild,false", "MYSQL,clone,false", "MARIADB,rebuild,false", "MARIADB,rebuild,true"})
+    void anotherServerAtTheFailedPrimarysAddressIsNotErased(Flavor flavor, String onReturn, boolean keepsServerId) {
+        run(flavor, (sim, operator) -> {
+            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, onReturn);
+            start(sim, "db2", "db3");
+            failOver(sim);
+            sim.sleep(Duration.ofSeconds(2));
+
+            SimServer stranger = sim.faults().reuseAddress("db1", keepsServerId);
+            for (int i = 0; i < 100; i++) {
+                stranger.commitErrantTransaction();
+            }
+
+            assertNeverErased(sim, stranger);
+        });
+    }
+
+    @Test
+    void noServerIsErasedWhileItsDonorWaitsForIt() {
+        run(Flavor.MYSQL, (sim, operator) -> {
+            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "rebuild");
+            sim.configure(DurabilityKeys.DURABILITY, "lossless");
+            start(sim, "db2");
+            sim.await(
+                    "the guarantee",
+                    () -> LosslessChecks.recordOf(sim, sim.key("db1")).isGuaranteed());
+            assertThat(failOver(sim, "db2").successor()).contains(sim.key("db2"));
+
+            sim.faults().endOutage("db1");
+            sim.sleep(Duration.ofSeconds(10));
+            assertThat(sim.server("db2").isUnableToCommit()).isTrue();
+
+            assertThat(operator.rebuild("db1", "db2", Consent.ERASE)).containsInstanceOf(OperationReport.Refused.class);
+            assertNeverErased(sim, sim.server("db1"));
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void anUnsuccessfulFailoverPermitsNoAutomaticRebuild(Flavor flavor) {
+        run(flavor, (sim, operator) -> {
+            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "rebuild");
+            start(sim, "db2", "db3", "db4");
+            sim.server("db4").setSqlDelay(Duration.ofHours(1));
+            RecoveryRecord recovery = failOver(sim, "db2", "db3");
+            assertThat(recovery.successor()).isPresent();
+            assertThat(recovery.result().orElseThrow().isSuccessful()).isFalse();
+            sim.sleep(Duration.ofSeconds(1));
+            assertDone(
+                    operator.rebuild("db4", recovery.successor().orElseThrow().host(), Consent.DISCARD));
+
+            sim.faults().endOutage("db1");
+
+            assertNeverErased(sim, sim.server("db1"));
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aServerWithAnUnmonitoredReplicaIsNotErased(Flavor flavor) {
+        run(flavor, (sim, operator) -> {
+            start(sim, "db2", "db3");
+            SimServer replica = sim.addReplica("reports", "db3");
+            replica.setReportsHost(false);
+            stop(sim, "db3");
+
+            assertThat(operator.rebuild("db3", "db1", Consent.DISCARD))
+                    .containsInstanceOf(OperationReport.Refused.class);
+
+            replica.stopReplication(ReplicationThreads.BOTH);
+            assertDone(operator.rebuild("db3", "db1", Consent.DISCARD));
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void theNextLeaderDoesNotEraseAnotherServerAtTheSameAddress(Flavor flavor) {
+        run(flavor, (sim, operator) -> {
+            start(sim, "db2", "db3");
+            stop(sim, "db3");
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.server().name().equals("db3"),
+                            () -> sim.faults().crashLeader(Duration.ofSeconds(5)));
+            assertThat(operator.rebuild("db3", "db1", Consent.DISCARD)).isEmpty();
+            assertThat(sim.tags("db3")).containsKey(PendingCopy.TAG);
+
+            SimServer stranger = sim.faults().reuseAddress("db3", /* keepsServerId= */ false);
+            stranger.commitErrantTransaction();
+            stranger.setReadOnly(true);
+
+            assertNeverErased(sim, stranger);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL,false", "MYSQL,true", "MARIADB,false", "MARIADB,true"})
+    void restoringTheRecordOfAFinishedCopyErasesNothing(Flavor flavor, boolean isReplaceMode) {
+        run(flavor, (sim, operator) -> {
+            start(sim, "db2", "db3");
+            stop(sim, "db3");
+            List<byte[]> backups = new ArrayList<>();
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.server().name().equals("db3"),
+                            () -> backups.add(SimBackups.take(sim)));
+            assertDone(operator.rebuild("db3", "db1", Consent.DISCARD));
+            stop(sim, "db3");
+            Write write = sim.server("db3").commitErrantTransaction();
+
+            SimBackups.restore(sim, backups.get(0), isReplaceMode);
+            sim.sleep(LONGER_THAN_ANY_RETRY);
+
+            assertThat(sim.tags("db3")).doesNotContainKey(PendingCopy.TAG);
+            assertThat(sim.server("db3").hasRowOf(write)).isTrue();
+        });
+    }
+
+    @Test
+    void aRestoreKeepsTheRecordOfAFailedCopy() {
+        run(Flavor.MYSQL, (sim, operator) -> {
+            start(sim, "db2", "db3");
+            byte[] backup = SimBackups.take(sim);
+            stop(sim, "db3");
+            sim.faults().runAfter(COPY_TIME.dividedBy(2), () -> sim.faults().kill("db2"));
+            operator.rebuild("db3", "db1", Consent.ERASE);
+            assertThat(sim.server("db3").rows()).isEmpty();
+
+            SimBackups.restore(sim, backup, /* isReplaceMode= */ true);
+
+            assertThat(sim.tags("db3")).containsKey(PendingCopy.TAG);
+        });
+    }
+}
