@@ -98,6 +98,12 @@ public final class FakeLog implements ReplicatedLog {
         return state;
     }
 
+    /** Replaces the state, as a snapshot does. */
+    public synchronized void install(ReplicatedState newState) {
+        state = newState;
+        appliedListeners.forEach(listener -> listener.accept(state));
+    }
+
     @Override
     public synchronized Leadership leadership() {
         return leadership;

@@ -4,17 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.http.SampleUsers;
 import io.quorate.sandbox.FreePort;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.ServerSpec;
 import io.quorate.sandbox.TestServers;
+import io.quorate.service.users.PasswordHashes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,7 +44,18 @@ enum ReleasedStore {
 
     // Written by commit d1f0364e.
     FORMAT4_SINGLE_SQLITE,
-    FORMAT4_RAFT_SQLITE;
+    FORMAT4_RAFT_SQLITE,
+
+    // Written by commit b2c75b49.
+    FORMAT6_SINGLE_SQLITE,
+    FORMAT6_RAFT_SQLITE,
+    FORMAT6_SHARED_MYSQL;
+
+    /** The backup that the node of {@link #FORMAT6_SINGLE_SQLITE} wrote just before its shutdown. */
+    static final Path BACKUP = Path.of("src/test/resources/released/format6.backup");
+
+    /** The API tokens of the user {@code admin}, one on each line. */
+    static final String TOKENS_FILE = "tokens.txt";
 
     static final String STATE_FILE = "state.cbor";
     static final String DUMP_FILE = "mysql.sql";
@@ -58,6 +72,11 @@ enum ReleasedStore {
 
     boolean isOfFirstRelease() {
         return !name().startsWith("FORMAT");
+    }
+
+    /** Whether the store has jobs, API tokens, permanent promotion rules and an unfinished copy. */
+    boolean hasWorkInProgress() {
+        return name().startsWith("FORMAT6");
     }
 
     String schema() {
@@ -90,7 +109,18 @@ enum ReleasedStore {
                 .put("DiscoverByShowSlaveHosts", true)
                 .put("InstancePollSeconds", 1);
         if (!isOfFirstRelease() && !isRaft()) {
-            settings.put("LogMode", this == FORMAT3_SHARED_MYSQL ? "shared" : "single");
+            settings.put("LogMode", name().contains("SHARED") ? "shared" : "single");
+        }
+        if (hasWorkInProgress()) {
+            settings.put("AuthenticationMethod", "users")
+                    .put("SessionSecret", SampleUsers.DEFAULT.sessionSecret())
+                    .put("APITokenMaxDays", 3650)
+                    .put("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'");
+            settings.putObject("Users").put("admin", PasswordHashes.hash("admin-password", 4));
+            settings.putObject("UserRoles").put("admin", "admin");
+            // The first hook stops a takeover job. The second keeps a copy running until the node shuts down.
+            settings.putArray("PreGracefulTakeoverProcesses").add("exit 1");
+            settings.putArray("CopyProcesses").add("sleep 60");
         }
         if (isRaft()) {
             settings.put("RaftEnabled", true)
@@ -116,16 +146,25 @@ enum ReleasedStore {
         return Files.writeString(folder.resolve("quorate.json"), settings.toString());
     }
 
-    /** Sends an HTTP request to the node, asserts that it succeeds, and returns the response body. */
+    /** Sends an HTTP request to the node as {@code admin}, asserts that it succeeds, and returns the response body. */
     static String send(InetSocketAddress node, String method, String path, String body)
+            throws IOException, InterruptedException {
+        return new String(download(node, method, path, body), StandardCharsets.UTF_8);
+    }
+
+    /** Like {@link #send}, for a body that is not text. */
+    static byte[] download(InetSocketAddress node, String method, String path, String body)
             throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.getPort() + path))
                 .header("Content-Type", "application/json")
+                .header("Authorization", SampleUsers.basic("admin").value())
                 .timeout(Duration.ofSeconds(60))
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .build();
-        HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
-        assertThat(response.statusCode()).as("%s: %s", path, response.body()).isBetween(200, 299);
+        HttpResponse<byte[]> response = HTTP.send(request, HttpResponse.BodyHandlers.ofByteArray());
+        assertThat(response.statusCode())
+                .as("%s: %s", path, new String(response.body(), StandardCharsets.UTF_8))
+                .isBetween(200, 299);
         return response.body();
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.app.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import akka.http.javadsl.model.HttpRequest;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
@@ -11,11 +12,20 @@ import io.quorate.app.process.NodeMode;
 import io.quorate.config.ConfigEnvironment;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
+import io.quorate.http.SampleUsers;
+import io.quorate.http.TestNode;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.PromotionRule;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.jobs.Job;
+import io.quorate.model.jobs.JobState;
+import io.quorate.operations.plan.move.PendingCopy;
 import io.quorate.sandbox.SandboxServer;
+import io.quorate.service.backup.Backup;
 import io.quorate.statemachine.ReplicatedState;
 import io.quorate.statemachine.StateCodec;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -24,6 +34,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -36,10 +48,28 @@ class ReleasedStoresTest {
 
     private static final CBORMapper CBOR = new CBORMapper();
 
+    /** The magic text, the log format, the time and the size of the key-value store. */
+    private static final int BACKUP_HEADER_BYTES = 16 + Integer.BYTES + 2 * Long.BYTES;
+
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = ".*_SQLITE")
     void loadsTheCompleteStateAndKeepsNewWrites(ReleasedStore store, @TempDir Path folder) throws Exception {
         assertLoadsAndKeepsNewWrites(store, folder, Optional.empty());
+    }
+
+    @Test
+    void readsAllOfTheBackup() throws IOException {
+        ReplicatedState state;
+        try (InputStream in = Files.newInputStream(ReleasedStore.BACKUP)) {
+            state = Backup.read(in).state();
+        }
+
+        assertFencesAndPolicy(state);
+        assertWorkInProgress(state);
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(ReleasedStore.BACKUP))) {
+            in.skipNBytes(BACKUP_HEADER_BYTES);
+            assertThat(decodeState(StateCodec.encode(state))).isEqualTo(decodeState(in.readAllBytes()));
+        }
     }
 
     static void assertLoadsAndKeepsNewWrites(ReleasedStore store, Path folder, Optional<SandboxServer> backend)
@@ -58,6 +88,12 @@ class ReleasedStoresTest {
             awaitState(node, releasedState);
             if (!store.isOfFirstRelease()) {
                 assertFencesAndPolicy(node.readModel().state());
+            }
+            if (store.hasWorkInProgress()) {
+                assertWorkInProgress(node.readModel().state());
+                assertUsableThroughTheApi(
+                        node.readModel().state(),
+                        Files.readAllLines(folder.resolve("data/" + ReleasedStore.TOKENS_FILE)));
             }
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(
@@ -79,6 +115,60 @@ class ReleasedStoresTest {
         assertThat(state.clusters().byName().values())
                 .anySatisfy(cluster -> assertThat(cluster.settings())
                         .isEqualTo(Map.of("recoverPrimary", "true", "neverPromote", "^backup")));
+    }
+
+    /** One job and one rule come from the snapshot; the others and the copy come from later log entries. */
+    private static void assertWorkInProgress(ReplicatedState state) {
+        assertThat(state.jobRegistry().jobs())
+                .extracting(Job::state)
+                .containsExactly(JobState.CANCELLED, JobState.STOPPED);
+        assertThat(state.metadata().permanentRules().values())
+                .containsExactlyInAnyOrder(PromotionRule.PREFER, PromotionRule.PREFER_NOT);
+        assertThat(state.metadata().tags().entrySet())
+                .filteredOn(server -> server.getValue().containsKey(PendingCopy.TAG))
+                .singleElement()
+                .satisfies(server -> {
+                    PendingCopy copy = PendingCopy.inTags(server.getValue()).orElseThrow();
+                    assertThat(copy.phase()).isIn(PendingCopy.Phase.HOOKS, PendingCopy.Phase.RETRYING);
+                    assertThat(copy.request().options().mayErase()).isTrue();
+                    assertThat(copy.request().options().maxBandwidth()).isEqualTo(7);
+                    assertThat(state.metadata().permanentRules()).containsEntry(copy.donor(), PromotionRule.PREFER_NOT);
+                });
+    }
+
+    /**
+     * Serves the state from a {@link TestNode}. A real node would probe the recorded addresses, which other servers may
+     * have now, and by its clock the tokens would expire one day. One token comes from the snapshot.
+     */
+    private static void assertUsableThroughTheApi(ReplicatedState state, List<String> tokens) {
+        InstanceKey recipient = state.metadata().tags().entrySet().stream()
+                .filter(server -> server.getValue().containsKey(PendingCopy.TAG))
+                .findFirst()
+                .orElseThrow()
+                .getKey();
+        try (TestNode node = new TestNode(SampleUsers.DEFAULT.settings())) {
+            node.log.install(state);
+            assertThat(tokens).hasSize(2).allSatisfy(token -> {
+                assertThat(send(node, HttpRequest.GET("/api/v2/jobs"), token)
+                                .json()
+                                .path("items"))
+                        .extracting(job -> job.path("state").asText())
+                        .containsExactly("stopped", "cancelled");
+                String forged = token.replaceFirst("[0-9a-f]{64}$", "0".repeat(64));
+                assertThat(send(node, HttpRequest.GET("/api/v2/jobs"), forged).status())
+                        .isEqualTo(401);
+            });
+            JsonNode copy = send(node, HttpRequest.GET("/api/v2/instances/" + recipient + "/copy"), tokens.get(0))
+                    .json();
+            assertThat(copy.at("/copy/phase").asText()).as("%s", copy).isIn("hooks", "retrying");
+            JsonNode job = send(node, HttpRequest.POST("/api/v2/jobs/2/cancel"), tokens.get(0))
+                    .json();
+            assertThat(job.path("state").asText()).as("%s", job).isEqualTo("cancelling");
+        }
+    }
+
+    private static TestNode.Response send(TestNode node, HttpRequest request, String token) {
+        return node.send(request.addHeader(SampleUsers.bearer(token)));
     }
 
     private static JsonNode extractArchive(ReleasedStore store, Path dataDirectory, Optional<SandboxServer> backend)

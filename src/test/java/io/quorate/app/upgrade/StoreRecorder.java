@@ -1,9 +1,11 @@
 package io.quorate.app.upgrade;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
@@ -18,6 +20,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -30,16 +33,21 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Creates the archive of each {@link ReleasedStore} that does not have one yet. It starts a node from the released
- * jars, then performs metadata changes, a failover, a snapshot, a second failover and further changes.
+ * jars, then performs metadata changes, a failover, a snapshot, a second failover and further changes. A
+ * store of format 6 also gets jobs, API tokens and permanent rules on both sides of the snapshot, and then a copy.
  *
  * <p>Argument: the {@code target} directory of the released build.
  */
 public final class StoreRecorder {
+
+    /** This version has no clone plugin. */
+    private static final ServerDistribution COPIED_BY_HOOKS = ServerDistribution.MYSQL_8_0_12;
 
     private final ClassLoader releaseClassLoader;
     private final SandboxServer backend = ReleasedStore.startBackend();
@@ -58,7 +66,8 @@ public final class StoreRecorder {
                 new StoreRecorder(new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()));
         for (ReleasedStore store : ReleasedStore.values()) {
             if (!Files.exists(store.archive())) {
-                try (SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0)
+                try (SandboxTopology servers = TestServers.topology(
+                                store.hasWorkInProgress() ? COPIED_BY_HOOKS : ServerDistribution.MYSQL_8_0)
                         .replicas(2)
                         .start()) {
                     recorder.record(store, servers);
@@ -74,15 +83,18 @@ public final class StoreRecorder {
         Thread.currentThread().setContextClassLoader(releaseClassLoader);
         Class.forName("org.sqlite.JDBC", true, releaseClassLoader);
         Class.forName("com.mysql.cj.jdbc.Driver", true, releaseClassLoader);
-        // The class of the constructor's parameter has another name in older builds.
-        Constructor<?> newLoader = releasedClass("config.ConfigurationLoader").getConstructors()[0];
-        Object loader = newLoader.newInstance(invoke(newLoader.getParameterTypes()[0], "ofProcess"));
-        Object configuration =
-                invoke(invoke(invoke(loader, "load", configurationFile), "configuration"), "orElseThrow");
+        Object configuration = load(configurationFile);
         Object readModel;
         try (AutoCloseable node = (AutoCloseable) invoke(releasedClass("app.node.Node"), "start", configuration)) {
-            populate(store, (InetSocketAddress) invoke(node, "awaitAddress"), servers);
+            InetSocketAddress address = (InetSocketAddress) invoke(node, "awaitAddress");
+            populate(store, address, servers, folder.resolve("data").resolve(ReleasedStore.TOKENS_FILE));
+            if (store == ReleasedStore.FORMAT6_SINGLE_SQLITE && !Files.exists(ReleasedStore.BACKUP)) {
+                Files.write(ReleasedStore.BACKUP, ReleasedStore.download(address, "GET", "/api/v2/backup", ""));
+            }
             readModel = invoke(node, "readModel");
+        }
+        if (store.hasWorkInProgress()) {
+            readModel = reopen(configurationFile);
         }
         Path dataDirectory = folder.resolve("data");
         Files.write(dataDirectory.resolve(ReleasedStore.STATE_FILE), (byte[])
@@ -97,7 +109,32 @@ public final class StoreRecorder {
         }
     }
 
-    private static void populate(ReleasedStore store, InetSocketAddress node, SandboxTopology servers)
+    private Object load(Path configurationFile) throws ReflectiveOperationException {
+        // The class of the constructor's parameter has another name in older builds.
+        Constructor<?> newLoader = releasedClass("config.ConfigurationLoader").getConstructors()[0];
+        Object loader = newLoader.newInstance(invoke(newLoader.getParameterTypes()[0], "ofProcess"));
+        return invoke(invoke(invoke(loader, "load", configurationFile), "configuration"), "orElseThrow");
+    }
+
+    /**
+     * A node that is stopped during a copy can log an entry that it no longer applies. So the released build opens the
+     * store once more, and the expected state is the one that it then finds. Returns the stopped node's read model.
+     */
+    private Object reopen(Path configurationFile) throws Exception {
+        ObjectNode settings = (ObjectNode) new ObjectMapper().readTree(configurationFile.toFile());
+        Files.writeString(
+                configurationFile, settings.put("AuditToBackendDB", false).toString());
+        Object mode = invoke(releasedClass("app.process.NodeMode"), "valueOf", "KEY_VALUE_ONLY");
+        try (AutoCloseable node =
+                (AutoCloseable) invoke(releasedClass("app.node.Node"), "start", load(configurationFile), mode)) {
+            InetSocketAddress address = (InetSocketAddress) invoke(node, "awaitAddress");
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> ReleasedStore.send(address, "POST", "/hraftd/key", "{\"reopened\": \"1\"}"));
+            return invoke(node, "readModel");
+        }
+    }
+
+    private static void populate(ReleasedStore store, InetSocketAddress node, SandboxTopology servers, Path tokens)
             throws Exception {
         String primary = "127.0.0.1/" + servers.primary().port();
         String replica = "127.0.0.1/" + servers.replicas().get(0).port();
@@ -114,6 +151,11 @@ public final class StoreRecorder {
                         + servers.replicas().get(0).key(),
                 "flush-binary-logs/" + replica,
                 "snapshot-topologies");
+        if (store.hasWorkInProgress()) {
+            long job = addWork(node, servers.replicas().get(0), "prefer", tokens);
+            ReleasedStore.send(node, "POST", "/api/v2/jobs/" + job + "/cancel", "");
+            awaitJob(node, job, "cancelled");
+        }
         failOver(node, servers.primary(), 1);
         // Without Raft, a node takes a snapshot every 1,000 changes.
         for (int i = 0; i < (store.isRaft() ? 3 : 1000); i++) {
@@ -124,7 +166,13 @@ public final class StoreRecorder {
         }
         sendCommands(node, "ack-all-recoveries?comment=seen");
         setPolicy(node, "shop", "\"recoverPrimary\": \"true\", \"neverPromote\": \"^backup\"");
+        if (store.hasWorkInProgress()) {
+            addWork(node, servers.replicas().get(1), "prefer_not", tokens);
+        }
         failOver(node, servers.replicas().get(0), 2);
+        if (store.hasWorkInProgress()) {
+            startCopy(node);
+        }
         sendCommands(
                 node,
                 "begin-downtime/" + survivingReplica + "/dba/upgrade/1h",
@@ -132,6 +180,58 @@ public final class StoreRecorder {
                 "register-hostname-unresolve/" + survivingReplica + "/localhost",
                 "disable-global-recoveries");
         ReleasedStore.send(node, "POST", "/hraftd/key", "{\"last\": \"größe\"}");
+    }
+
+    /** Adds an API token, a permanent rule, and a job that stops at its first step. Returns the job's ID. */
+    private static long addWork(InetSocketAddress node, SandboxServer replica, String rule, Path tokens)
+            throws Exception {
+        JsonNode token = post(node, "tokens", "{'name': 'ci', 'role': 'operator', 'expiresInSeconds': 315360000}");
+        Files.writeString(
+                tokens, token.path("token").asText() + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        post(
+                node,
+                "declaration",
+                "{'file': 'fleet.yaml', 'text': 'clusters: [{servers: {%s: {promotionRule: %s}}}]'}"
+                        .formatted(replica.key(), rule));
+        String request =
+                "{'kind': 'takeover', 'clusters': ['shop'], 'parameters': {'target': '" + replica.key() + "'}}";
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(
+                        () -> assertThat(post(node, "jobs?dryRun=true", request).toString())
+                                .contains("\"canStart\":true"));
+        long job = post(node, "jobs", request).path("id").asLong();
+        awaitJob(node, job, "stopped");
+        return job;
+    }
+
+    private static void awaitJob(InetSocketAddress node, long job, String state) {
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> readJson(node, "/api/v2/jobs/" + job)
+                        .path("state")
+                        .asText()
+                        .equals(state));
+    }
+
+    /** The request ends only when the node shuts down. The new server runs until the recorder exits. */
+    private static void startCopy(InetSocketAddress node) {
+        SandboxServer empty = TestServers.sandbox().start(COPIED_BY_HOOKS);
+        empty.execute("SET GLOBAL super_read_only = ON");
+        String path = "add-replica/shop/127.0.0.1/" + empty.port() + "?erase=true&bandwidth=7";
+        sendCommands(node, "discover/127.0.0.1/" + empty.port(), path + "&dryRun=true");
+        Thread request = new Thread(new FutureTask<>(() -> ReleasedStore.send(node, "GET", "/api/" + path, "")));
+        request.setDaemon(true);
+        request.start();
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> readJson(node, "/api/v2/instances/" + empty.key() + "/copy")
+                        .at("/copy/phase")
+                        .asText()
+                        .equals("hooks"));
+    }
+
+    /** @param body JSON with single quotes */
+    private static JsonNode post(InetSocketAddress node, String path, String body) throws Exception {
+        return new ObjectMapper()
+                .readTree(ReleasedStore.send(node, "POST", "/api/v2/" + path, body.replace('\'', '"')));
     }
 
     private static void setPolicy(InetSocketAddress node, String cluster, String settings) {
