@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.mysql.BinaryLogs;
 import io.quorate.mysql.binlog.RawEvent;
 import io.quorate.mysql.sql.ServerException;
@@ -19,6 +20,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -76,6 +78,27 @@ class ErrantExportTest {
         assertThat(Files.getPosixFilePermissions(result.file()))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         assertThat(directory.resolve("a/b").toFile().list()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void leavesOutReplicatedTransactionsBetweenTheWantedOnes(Flavor flavor) throws IOException, ServerException {
+        SimServer primary = network.addServer("db1", flavor);
+        SimServer replica = network.addServer("db2", flavor);
+        replica.setGtidStrictMode(false);
+        replica.replicateFrom(primary);
+        Write first = replica.commitErrantTransaction();
+        Write replicated = network.addClient("app").write(primary);
+        loop.environmentTasks().sleep(Duration.ofSeconds(1));
+        Write second = replica.commitErrantTransaction();
+        GtidSet wanted = UnreplicatedTransactions.of(replica.executed(), primary.executed());
+
+        ErrantExport.Result some = export(replica).save(directory, wanted, primary.executed());
+
+        assertThat(writesIn(some)).containsExactly(first.id(), second.id());
+        assertThat(some.missing().isEmpty()).isTrue();
+        assertThat(writesIn(export(replica).saveAll(directory)))
+                .containsExactly(first.id(), replicated.id(), second.id());
     }
 
     @ParameterizedTest
