@@ -183,6 +183,8 @@ class ErasureIT {
         SandboxServer former = fixture.primary();
         fixture.load().stop();
         fixture.servers().awaitCaughtUp(Duration.ofMinutes(1));
+        // The unrelated server then commits in another second than the cluster did.
+        fixture.awaitProbeRounds(2);
         SandboxServer unrelated = hosts.startEmptyServer();
         unrelated.execute("SET GLOBAL read_only = 0", "SET GLOBAL server_id = " + former.port());
         unrelated.execute("CREATE DATABASE precious", "CREATE TABLE precious.t (n SERIAL)");

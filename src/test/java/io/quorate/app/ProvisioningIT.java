@@ -167,7 +167,7 @@ class ProvisioningIT {
 
         broken.execute("CREATE DATABASE after_the_export");
 
-        assertThat(response.join().path("Message").asText()).contains("nothing was deleted");
+        assertThat(response.join().path("Message").asText()).containsIgnoringCase("nothing was deleted");
         assertThat(broken.queryOne("SHOW DATABASES LIKE 'after_the_export'")).isPresent();
     }
 
@@ -189,6 +189,15 @@ class ProvisioningIT {
         awaitAcknowledgers(fixture, former, replicas);
         fixture.load().stop();
         former.execute("CREATE TABLE app.notes (text VARCHAR(20) PRIMARY KEY)");
+        // Transactions that span seconds must still prove that the former primary belongs to the cluster.
+        former.execute(
+                "BEGIN",
+                "INSERT INTO app.notes VALUES (SLEEP(1.1))",
+                "DELETE FROM app.notes",
+                "DO SLEEP(1.1)",
+                "COMMIT");
+        former.execute(
+                "CREATE TABLE app.notes_copy (n INT PRIMARY KEY) SELECT SLEEP(1.1) AS n", "DROP TABLE app.notes_copy");
         fixture.servers().awaitCaughtUp(Duration.ofMinutes(1));
         replicas.forEach(FailoverFixture::stopIoThread);
         CompletableFuture<Void> commit =

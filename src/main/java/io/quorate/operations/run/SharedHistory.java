@@ -13,7 +13,10 @@ import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ServerConnections;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -22,9 +25,15 @@ record SharedHistory(ServerConnections connections) {
 
     private static final int FIRST_EVENT = 4;
 
+    /** A start time is in whole seconds, so a single one could match by chance. */
+    private static final int MAX_COMPARED = 10_000;
+
+    /** A replica that logs rows omits a statement that changed none, so its transaction can seem to start later. */
+    private static final double MIN_MATCHING_SHARE = 0.9;
+
     /**
      * A MySQL GTID is unique in the world. A MariaDB GTID is not, because unrelated servers often have the same
-     * {@code server_id}. There, the newest common GTID must also have the same commit time in both binary logs.
+     * {@code server_id}. There, the newest common GTIDs must also have the same start times in both binary logs.
      */
     boolean existsBetween(Instance first, Instance second) throws ServerException {
         GtidSet firstGtids = first.gtid().executed().orElse(null);
@@ -42,12 +51,17 @@ record SharedHistory(ServerConnections connections) {
         if (common.isEmpty()) {
             return false;
         }
-        Optional<Instant> committedAt = commitTime(first.key(), common.get());
-        return committedAt.isPresent() && committedAt.equals(commitTime(second.key(), common.get()));
+        Map<MariaDbGtid, Instant> firstTimes = startTimesUpTo(common.get(), first.key());
+        Map<MariaDbGtid, Instant> secondTimes = startTimesUpTo(common.get(), second.key());
+        firstTimes.keySet().retainAll(secondTimes.keySet());
+        long matches = firstTimes.entrySet().stream()
+                .filter(secondTimes.entrySet()::contains)
+                .count();
+        return matches > 0 && matches >= MIN_MATCHING_SHARE * firstTimes.size();
     }
 
-    /** Empty if the server's binary logs do not hold the transaction. */
-    private Optional<Instant> commitTime(InstanceKey server, MariaDbGtid wanted) throws ServerException {
+    /** The start times of the transaction and of those before it in the same file. Empty if no file holds it. */
+    private Map<MariaDbGtid, Instant> startTimesUpTo(MariaDbGtid wanted, InstanceKey server) throws ServerException {
         BinaryLogs logs = connections.to(server).binaryLogs();
         List<BinaryLogFile> files = logs.list();
         for (int i = files.size() - 1; i >= 0; i--) {
@@ -60,17 +74,21 @@ record SharedHistory(ServerConnections connections) {
                 return search(logs, file, wanted);
             }
         }
-        return Optional.empty();
+        return new HashMap<>();
     }
 
-    private static Optional<Instant> search(BinaryLogs logs, String file, MariaDbGtid wanted) throws ServerException {
-        AtomicReference<Instant> committedAt = new AtomicReference<>();
+    /** A replica keeps the time of each statement, but not that of the commit, which the GTID event carries. */
+    private static Map<MariaDbGtid, Instant> search(BinaryLogs logs, String file, MariaDbGtid wanted)
+            throws ServerException {
+        Map<MariaDbGtid, Instant> times = new LinkedHashMap<>();
+        AtomicReference<Optional<MariaDbGtid>> begun = new AtomicReference<>(Optional.empty());
         logs.replay(BinlogCoordinates.binary(file, FIRST_EVENT), event -> {
-            if (event.mariaDbGtid().filter(wanted::equals).isPresent()) {
-                committedAt.set(event.timestamp());
+            begun.getAndSet(event.mariaDbGtid()).ifPresent(gtid -> times.put(gtid, event.timestamp()));
+            if (times.size() > MAX_COMPARED) {
+                times.remove(times.keySet().iterator().next());
             }
-            return committedAt.get() == null;
+            return !times.containsKey(wanted);
         });
-        return Optional.ofNullable(committedAt.get());
+        return times.containsKey(wanted) ? times : new HashMap<>();
     }
 }

@@ -86,6 +86,7 @@ public final class SimBinlogEvents {
         TransactionId id = entry.transaction().id();
         int serverId = id.serverId();
         long end = entry.endCoordinates().position();
+        int loggedAt = (int) TimeUnit.NANOSECONDS.toSeconds(entry.transaction().loggedAt());
         ByteBuffer gtid = body(25);
         long gtidEnd = start + HEADER_BYTES + gtid.capacity();
         if (flavor == Flavor.MYSQL) {
@@ -103,16 +104,19 @@ public final class SimBinlogEvents {
                     0,
                     body(QUERY_HEADER_BYTES + begin.length).put(QUERY_HEADER_BYTES, begin)));
         } else {
-            int loggedAt =
-                    (int) TimeUnit.NANOSECONDS.toSeconds(entry.transaction().loggedAt());
             events.add(event(loggedAt, MARIADB_GTID, serverId, gtidEnd, 0, gtid.putLong(id.sequence())));
         }
         Write write = entry.transaction().write();
         if (write != null) {
             events.add(event(
-                    WRITE_ROWS, serverId, 0, 0, body(16).putLong(write.id()).putLong(write.row())));
+                    loggedAt,
+                    WRITE_ROWS,
+                    serverId,
+                    0,
+                    0,
+                    body(16).putLong(write.id()).putLong(write.row())));
         }
-        events.add(event(XID, serverId, end, 0, body(Long.BYTES)));
+        events.add(event(loggedAt, XID, serverId, end, 0, body(Long.BYTES)));
     }
 
     private static ByteBuffer body(int size) {
