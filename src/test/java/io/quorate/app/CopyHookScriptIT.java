@@ -77,6 +77,16 @@ class CopyHookScriptIT {
         assertRefused(donor, target, "read_only");
         target.execute("SET GLOBAL read_only = 1");
 
+        target.execute(
+                "CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_PORT = " + donor.port()
+                        + ", MASTER_USER = 'nobody'",
+                "START SLAVE SQL_THREAD");
+        assertRefused(donor, target, "replication");
+        target.execute(
+                "STOP SLAVE", "CHANGE MASTER 'second' TO MASTER_HOST = '127.0.0.1', MASTER_PORT = " + target.port());
+        assertRefused(donor, target, "sources");
+        target.execute("RESET SLAVE 'second' ALL", "RESET SLAVE ALL");
+
         SandboxServer replica = start();
         replica.execute("CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_PORT = " + target.port()
                 + ", MASTER_USER = 'repl', MASTER_PASSWORD = 'repl'");
