@@ -122,6 +122,8 @@ class ErasureIT {
         SandboxServer broken = fixture.server("replica1");
         List<SandboxServer> replicas = fixture.servers().replicas();
         fixture.load().stop();
+        fixture.servers().awaitCaughtUp(Duration.ofMinutes(1));
+        purgeBinaryLogs(broken);
         primary.stop();
         copyFolder(primary.dataFolder(), folder.resolve("older"));
         primary.start();
@@ -143,6 +145,7 @@ class ErasureIT {
                 .until(() -> broken.queryOne("SELECT 1 FROM app.notes WHERE text = 'later'")
                         .isPresent());
         broken.replication().stop();
+        primary.execute("FLUSH BINARY LOGS");
 
         fixture.operator().command("rebuild/127.0.0.1/" + broken.port() + "?erase=true");
 
@@ -153,6 +156,24 @@ class ErasureIT {
                 .singleElement()
                 .satisfies(file -> assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
                         .contains("lost"));
+
+        SandboxServer other = fixture.server("replica2");
+        other.replication().stop();
+        purgeBinaryLogs(other);
+        assertRefused("rebuild/127.0.0.1/" + other.port() + "?erase=true");
+        assertThat(other.queryOne("SELECT 1 FROM app.notes WHERE text = 'lost'"))
+                .isPresent();
+    }
+
+    private static void purgeBinaryLogs(SandboxServer server) {
+        server.execute("FLUSH LOCAL BINARY LOGS");
+        String current = server.queryOne(
+                        server.distribution().isMariaDb() ? "SHOW MASTER STATUS" : "SHOW BINARY LOG STATUS")
+                .orElseThrow();
+        awaitThat("the older binary logs are purged").untilAsserted(() -> {
+            server.execute("PURGE BINARY LOGS TO '" + current + "'");
+            assertThat(server.queryOne("SHOW BINARY LOGS")).contains(current);
+        });
     }
 
     @Test

@@ -29,6 +29,9 @@ public final class RawEvent {
     private static final int IGNORABLE_FLAG = 0x80;
     private static final int CHECKSUM_BYTES = 4;
 
+    /** In the body of a format description event, after the format's version and the server's. */
+    private static final int CREATION_TIME_OFFSET = 2 + 50;
+
     private final byte[] bytes;
     private final boolean hasChecksum;
 
@@ -67,6 +70,11 @@ public final class RawEvent {
 
     public boolean isFormatDescription() {
         return type() == EventType.FORMAT_DESCRIPTION;
+    }
+
+    /** For a format description event: whether the server created this file when it started. */
+    public boolean marksServerStart() {
+        return body().getInt(CREATION_TIME_OFFSET) != 0;
     }
 
     /** For a format description event: whether later events end with a checksum. Algorithm 0 means none. */

@@ -9,6 +9,7 @@ import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.mysql.BinaryLogFile;
 import io.quorate.mysql.BinaryLogs;
+import io.quorate.mysql.binlog.BinlogCopy;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ServerConnections;
 import java.time.Instant;
@@ -22,8 +23,6 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** Looks for proof that two servers have executed the same transaction. Blocks. */
 record SharedHistory(ServerConnections connections) {
-
-    private static final int FIRST_EVENT = 4;
 
     /** A start time is in whole seconds, so a single one could match by chance. */
     private static final int MAX_COMPARED = 10_000;
@@ -82,7 +81,7 @@ record SharedHistory(ServerConnections connections) {
             throws ServerException {
         Map<MariaDbGtid, Instant> times = new LinkedHashMap<>();
         AtomicReference<Optional<MariaDbGtid>> begun = new AtomicReference<>(Optional.empty());
-        logs.replay(BinlogCoordinates.binary(file, FIRST_EVENT), event -> {
+        logs.replay(BinlogCoordinates.binary(file, BinlogCopy.FIRST_EVENT_POSITION), event -> {
             begun.getAndSet(event.mariaDbGtid()).ifPresent(gtid -> times.put(gtid, event.timestamp()));
             if (times.size() > MAX_COMPARED) {
                 times.remove(times.keySet().iterator().next());

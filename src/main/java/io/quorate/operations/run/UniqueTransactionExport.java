@@ -1,9 +1,13 @@
 package io.quorate.operations.run;
 
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
+import io.quorate.mysql.BinaryLogFile;
+import io.quorate.mysql.BinaryLogs;
+import io.quorate.mysql.binlog.BinlogCopy;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.plan.Checked;
@@ -14,6 +18,9 @@ import io.quorate.operations.plan.erase.UniqueTransactions;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +55,7 @@ record UniqueTransactionExport(
         ErrantExport export = new ErrantExport(server, connections.to(server).binaryLogs());
         ErrantExport.Result result =
                 unique.hasDiverged() ? export.saveAll(directory) : export.save(directory, unique.gtids(), elsewhere);
-        GtidSet missing = unique.hasDiverged() ? uniqueAmong(result.missing(), unique, elsewhere) : result.missing();
+        GtidSet missing = unique.hasDiverged() ? possiblyUnique(result.missing()) : result.missing();
         String location = result.file().toAbsolutePath() + " on " + services.node();
         if (!missing.isEmpty()) {
             return failed(missing.toLine() + " are not in its binary logs; " + location + " has the others", location);
@@ -57,11 +64,39 @@ record UniqueTransactionExport(
         return Checked.of(location);
     }
 
-    /** Every server has purged old transactions, which the source has too. */
-    private static GtidSet uniqueAmong(GtidSet purged, UniqueTransactions unique, GtidSet elsewhere) {
-        return purged instanceof OracleGtidSet one && unique.gtids() instanceof OracleGtidSet other
-                ? one.intersect(other)
-                : UnreplicatedTransactions.of(purged, elsewhere);
+    /**
+     * Every server has purged old transactions. GTIDs are reused only after a restart, so those from before the restart
+     * are the same on the source. The server that restarted is a replica's source, or else the former primary itself.
+     */
+    private GtidSet possiblyUnique(GtidSet purged) throws ServerException {
+        if (purged.isEmpty()) {
+            return purged;
+        }
+        Instance source = facts.source().orElseThrow();
+        boolean isFormerPrimary = facts.context().failoverStartedAt().isPresent()
+                && !facts.server().isReplica();
+        GtidSet errant =
+                UnreplicatedTransactions.of(purged, source.gtid().executed().orElseThrow());
+        return gtidsAtLastStart(isFormerPrimary ? facts.server() : source)
+                .map(common -> UnreplicatedTransactions.of(purged, common).union(errant))
+                .orElse(purged);
+    }
+
+    /** Empty if the server has purged the binary log that it began when it last started. */
+    private Optional<GtidSet> gtidsAtLastStart(Instance server) throws ServerException {
+        BinaryLogs logs = connections.to(server.key()).binaryLogs();
+        List<BinaryLogFile> files = logs.list();
+        for (int i = files.size() - 1; i >= 0; i--) {
+            AtomicBoolean marksStart = new AtomicBoolean();
+            logs.replay(BinlogCoordinates.binary(files.get(i).name(), BinlogCopy.FIRST_EVENT_POSITION), event -> {
+                marksStart.set(event.isFormatDescription() && event.marksServerStart());
+                return !event.isFormatDescription();
+            });
+            if (marksStart.get()) {
+                return logs.previousGtids(files.get(i).name());
+            }
+        }
+        return Optional.empty();
     }
 
     private Checked<String> failed(String reason, String location) {
