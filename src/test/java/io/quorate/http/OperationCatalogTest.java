@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class OperationCatalogTest {
@@ -36,7 +37,10 @@ class OperationCatalogTest {
                         .toList();
         assertThat(OperationCatalog.ALL).extracting(OperationKind::name).doesNotHaveDuplicates();
         assertThat(OperationCatalog.ALL)
-                .extracting(kind -> sampleOperation(kind).getClass().getName())
+                .flatExtracting(kind -> Stream.of(true, false)
+                        .map(flags -> sampleOperation(kind, flags).getClass().getName())
+                        .distinct()
+                        .toList())
                 .containsExactlyInAnyOrderElementsOf(operationClassNames);
     }
 
@@ -73,7 +77,7 @@ class OperationCatalogTest {
                         }
                         String pathSuffix =
                                 kind.targetRole().isPresent() ? "/db3/3306" : name.contains(":") ? "/3" : "";
-                        Operation expected = sampleOperation(kind);
+                        Operation expected = sampleOperation(kind, /* areFlagsSet= */ false);
                         node.operations.requests.clear();
                         node.operations.willReport(new OperationReport.InterruptedRun(expected, "not run"));
                         node.get("/api/" + firstPathSegment(name) + "/db2/3306" + pathSuffix);
@@ -95,11 +99,12 @@ class OperationCatalogTest {
         return path.split("/")[0];
     }
 
-    private static Operation sampleOperation(OperationKind kind) {
+    private static Operation sampleOperation(OperationKind kind, boolean areFlagsSet) {
         Map<String, String> options = new HashMap<>();
         kind.options()
                 .forEach(option ->
                         options.put(option.name(), SAMPLE_VALUE_BY_OPTION_KIND.getOrDefault(option.kind(), "3")));
+        options.replaceAll((name, value) -> value.equals("true") ? String.valueOf(areFlagsSet) : value);
         return kind.createOperation(new InstanceKey("db2", 3306), Optional.of(new InstanceKey("db3", 3306)), options);
     }
 }

@@ -132,7 +132,8 @@ class SupervisorTest {
                 defaults.isExcludedFromPromotion(),
                 defaults.pseudoGtidSettings(),
                 ReplicaRanking.NONE,
-                anyPrimary -> true);
+                anyPrimary -> true,
+                anyPrimary -> false);
     }
 
     /** In the recovery of an intermediate source, the pre-failover hook blocks until the test releases it. */

@@ -53,7 +53,12 @@ final class OperationSetup {
                         refresher,
                         liveConfiguration.derive(c -> OperationPolicy.of(c)
                                 .withRanking(ranking)
-                                .withMovesScheduledEvents(movesScheduledEvents)),
+                                .withMovesScheduledEvents(movesScheduledEvents)
+                                .withBlocksWrites(primary -> services.policies()
+                                        .of(primary.toString())
+                                        .recovery()
+                                        .durability()
+                                        .blocksWrites())),
                         services.tasks())
                 .withRoleSwapListener(takeMasterHooks(services))
                 .withProvisioning(

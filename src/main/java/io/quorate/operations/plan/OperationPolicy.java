@@ -30,6 +30,7 @@ import java.util.function.Predicate;
  *     ({@code PromotionIgnoreHostnameFilters})
  * @param ranking chooses the replica that becomes the source of its siblings
  * @param movesScheduledEvents whether the cluster of the given primary moves its scheduled events
+ * @param blocksWrites whether Quorate makes the given primary wait while too few replicas acknowledge its commits
  */
 public record OperationPolicy(
         ReplicationCompatibility compatibility,
@@ -42,7 +43,8 @@ public record OperationPolicy(
         Predicate<InstanceKey> isExcludedFromPromotion,
         PseudoGtidSettings pseudoGtidSettings,
         ReplicaRanking ranking,
-        Predicate<InstanceKey> movesScheduledEvents) {
+        Predicate<InstanceKey> movesScheduledEvents,
+        Predicate<InstanceKey> blocksWrites) {
 
     public static final OperationPolicy DEFAULTS = new OperationPolicy(
             ReplicationCompatibility.DEFAULT,
@@ -55,7 +57,8 @@ public record OperationPolicy(
             key -> false,
             PseudoGtidSettings.NONE,
             ReplicaRanking.NONE,
-            anyPrimary -> true);
+            anyPrimary -> true,
+            anyPrimary -> false);
 
     public OperationPolicy {
         if (maxConcurrency < 1) {
@@ -85,7 +88,8 @@ public record OperationPolicy(
                                 .toList(),
                         values.get(PseudoGtidKeys.BINLOG_EVENTS_CHUNK_SIZE)),
                 ReplicaRanking.NONE,
-                anyPrimary -> true);
+                anyPrimary -> true,
+                anyPrimary -> false);
     }
 
     private static PseudoGtidPattern pseudoGtidPattern(Values values) {
@@ -111,18 +115,23 @@ public record OperationPolicy(
     }
 
     public OperationPolicy withRanking(ReplicaRanking newRanking) {
-        return copy(semiSync, pseudoGtidSettings, newRanking, movesScheduledEvents);
+        return copy(semiSync, pseudoGtidSettings, newRanking, movesScheduledEvents, blocksWrites);
     }
 
     public OperationPolicy withMovesScheduledEvents(Predicate<InstanceKey> newMovesScheduledEvents) {
-        return copy(semiSync, pseudoGtidSettings, ranking, newMovesScheduledEvents);
+        return copy(semiSync, pseudoGtidSettings, ranking, newMovesScheduledEvents, blocksWrites);
+    }
+
+    public OperationPolicy withBlocksWrites(Predicate<InstanceKey> newBlocksWrites) {
+        return copy(semiSync, pseudoGtidSettings, ranking, movesScheduledEvents, newBlocksWrites);
     }
 
     private OperationPolicy copy(
             SemiSyncRule newSemiSync,
             PseudoGtidSettings newPseudoGtidSettings,
             ReplicaRanking newRanking,
-            Predicate<InstanceKey> newMovesScheduledEvents) {
+            Predicate<InstanceKey> newMovesScheduledEvents,
+            Predicate<InstanceKey> newBlocksWrites) {
         return new OperationPolicy(
                 compatibility,
                 thresholds,
@@ -134,6 +143,7 @@ public record OperationPolicy(
                 isExcludedFromPromotion,
                 newPseudoGtidSettings,
                 newRanking,
-                newMovesScheduledEvents);
+                newMovesScheduledEvents,
+                newBlocksWrites);
     }
 }

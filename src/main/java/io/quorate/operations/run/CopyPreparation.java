@@ -140,6 +140,7 @@ record CopyPreparation(
                 topology().sourceOf(operation.below()).isEmpty(),
                 operation.options(),
                 gate.permit(),
+                gate.source(),
                 principal);
     }
 

@@ -75,12 +75,12 @@ final class CopyTracker {
         return operation.rejoiningServer().orElseThrow();
     }
 
-    private Map<String, String> storedTags() {
-        return tagsOf(server());
+    private InstanceKey source() {
+        return operation.namedServers().get(1);
     }
 
-    private Map<String, String> tagsOf(InstanceKey key) {
-        return services.log().state().metadata().tags().getOrDefault(key, new TreeMap<>());
+    private Map<String, String> storedTags() {
+        return services.log().state().metadata().tags().getOrDefault(server(), new TreeMap<>());
     }
 
     /** Blocks until the record is committed. Returns why it is not, in which case no data may be deleted. */
@@ -129,9 +129,8 @@ final class CopyTracker {
         if (copy.attempt() >= PendingCopy.MAX_ATTEMPTS) {
             return Optional.of("the copy was interrupted or failed " + copy.attempt() + " times");
         }
-        Optional<String> denial = services.rights()
-                .denialOnClusterOf(
-                        copy.request().principal(), operation.namedServers().get(1));
+        Optional<String> denial =
+                services.rights().denialOnClusterOf(copy.request().principal(), source());
         if (denial.isPresent()) {
             return Optional.of("the copy is not started again, because " + denial.get());
         }
@@ -299,15 +298,12 @@ final class CopyTracker {
         }
     }
 
-    /**
-     * A donor can turn out to be incomplete after it was chosen. Its copy is then incomplete too. Returns false if that
-     * could not be recorded.
-     */
+    /** Returns false if there is a doubt that could not be recorded. */
     private boolean inheritDoubt(PendingCopy copy) {
-        String doubt = tagsOf(copy.donor()).get(IncompleteData.TAG);
-        return doubt == null
-                || await(propose(new MetadataChange.PutTag(server(), IncompleteData.TAG, doubt)))
-                        .isEmpty();
+        return new CopyDoubts(services)
+                .of(copy, source())
+                .flatMap(doubt -> await(propose(new MetadataChange.PutTag(server(), IncompleteData.TAG, doubt))))
+                .isEmpty();
     }
 
     /** A permit that has lapsed is never used again. */

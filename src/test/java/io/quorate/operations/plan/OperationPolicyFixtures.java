@@ -19,6 +19,7 @@ public final class OperationPolicyFixtures {
                 base.isExcludedFromPromotion(),
                 newSettings,
                 base.ranking(),
-                base.movesScheduledEvents());
+                base.movesScheduledEvents(),
+                anyPrimary -> false);
     }
 }

@@ -56,7 +56,8 @@ class SettingsAdjustmentTest {
                 defaults.isExcludedFromPromotion(),
                 defaults.pseudoGtidSettings(),
                 ReplicaRanking.NONE,
-                anyPrimary -> true);
+                anyPrimary -> true,
+                anyPrimary -> false);
         incident.policy = withOtherFailuresPolicy(
                 RecoveryPolicy.DEFAULT, new RecoveryPolicy.OtherFailures(true, false, operationPolicy));
         return incident;

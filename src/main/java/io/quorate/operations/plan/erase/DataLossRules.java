@@ -2,14 +2,11 @@ package io.quorate.operations.plan.erase;
 
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.move.DonorRules;
-import io.quorate.operations.plan.move.ErasePermit;
 import java.util.Optional;
 
 /** The checks of the {@link ErasureGate} that everything on the server is in the export or on the donor. */
@@ -106,25 +103,7 @@ public record DataLossRules(Erasure erasure, ErasureFacts planned, ErasureFacts 
     }
 
     private Optional<String> objectionTo(InstanceKey key) {
-        Member donor = facts.context().member(key).orElse(null);
-        Instance chosen =
-                planned.context().member(key).flatMap(Member::instance).orElse(null);
-        if (donor == null || chosen == null) {
-            return Optional.of("it is no longer in the cluster");
-        }
-        if (donor.instance().filter(current -> isSameServer(chosen, current)).isEmpty()) {
-            return Optional.of("it has been replaced, or has lost transactions");
-        }
-        return new DonorRules(facts.server(), facts.source().orElseThrow(), facts.context()).objection(donor);
-    }
-
-    private static boolean isSameServer(Instance earlier, Instance later) {
-        Optional<GtidSet> history = earlier.gtid().executed();
-        return ErasePermit.of(earlier).isFor(later)
-                && (history.isEmpty()
-                        || later.gtid()
-                                .executed()
-                                .filter(all -> all.contains(history.get()))
-                                .isPresent());
+        DonorRules rules = new DonorRules(facts.server(), facts.source().orElseThrow(), facts.context());
+        return facts.context().member(key).map(rules::objection).orElse(Optional.of("it is no longer in the cluster"));
     }
 }

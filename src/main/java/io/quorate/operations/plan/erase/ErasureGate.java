@@ -1,6 +1,7 @@
 package io.quorate.operations.plan.erase;
 
 import io.quorate.operations.plan.PlanningResult.Refusal;
+import io.quorate.operations.plan.move.CopySource;
 import io.quorate.operations.plan.move.ErasePermit;
 import java.util.Optional;
 
@@ -19,6 +20,16 @@ public record ErasureGate(Erasure erasure, ErasureFacts planned) {
                 : Optional.of(ErasePermit.of(planned.server()));
     }
 
+    /** The source that the request found. Empty if only binary logs are deleted. */
+    public Optional<CopySource> source() {
+        return erasure.earlierAttempt().isPresent()
+                ? erasure.earlierAttempt().get().request().source()
+                : planned.source()
+                        .filter(source -> erasure.copy().isPresent())
+                        .flatMap(source -> planned.context().member(source.key()))
+                        .map(CopySource::of);
+    }
+
     /** The first check. The plan has yet to stop replication, and to set an empty server read-only. */
     public Optional<Refusal> checkPlan() {
         return check(planned, /* isLastCheck= */ false);
@@ -31,13 +42,14 @@ public record ErasureGate(Erasure erasure, ErasureFacts planned) {
 
     /** Each line is one check. The simulation removes the lines one by one, and must notice each removal. */
     private Optional<Refusal> check(ErasureFacts facts, boolean isLastCheck) {
-        PermitRules permit = new PermitRules(erasure, permit(), planned, facts);
+        PermitRules permit = new PermitRules(erasure, permit(), source(), planned, facts);
         UsageRules usage = new UsageRules(erasure, facts, isLastCheck);
         AutomaticErasureRules automatic = new AutomaticErasureRules(erasure, facts);
         DataLossRules loss = new DataLossRules(erasure, planned, facts);
         return Optional.<Refusal>empty()
                 .or(permit::checkSameServer)
                 .or(permit::checkSameGtids)
+                .or(permit::checkSameSource)
                 .or(automatic::checkIsFailedServer)
                 .or(automatic::checkRecoverySucceeded)
                 .or(usage::checkNotReplicating)

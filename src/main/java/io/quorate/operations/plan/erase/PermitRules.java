@@ -1,19 +1,26 @@
 package io.quorate.operations.plan.erase;
 
 import io.quorate.model.Instance;
+import io.quorate.model.Member;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.move.CopySource;
 import io.quorate.operations.plan.move.ErasePermit;
 import io.quorate.operations.plan.move.PendingCopy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The checks of the {@link ErasureGate} that the server is still what the request covers. */
-record PermitRules(Erasure erasure, Optional<ErasePermit> permit, ErasureFacts planned, ErasureFacts facts) {
+/** The checks of the {@link ErasureGate} that the servers are still what the request covers. */
+record PermitRules(
+        Erasure erasure,
+        Optional<ErasePermit> permit,
+        Optional<CopySource> source,
+        ErasureFacts planned,
+        ErasureFacts facts) {
 
     private static final String REMEDY = "check that it is the right server, then repeat the command";
 
@@ -38,6 +45,24 @@ record PermitRules(Erasure erasure, Optional<ErasePermit> permit, ErasureFacts p
                 .filter(given -> !hasOnlyAppliedRelayLogs(given) && !wasEmptied() && !holdsFinishedCopy())
                 .flatMap(given -> refuse(erasure.server() + " has changed since the request: it has "
                         + ErasePermit.of(facts.server()).describeGtids() + " instead of " + given.describeGtids()));
+    }
+
+    /** After a failover, the successor takes the source's place. */
+    Optional<Refusal> checkSameSource() {
+        Member current = facts.source()
+                .flatMap(found -> facts.context().member(found.key()))
+                .orElse(null);
+        if (source.isEmpty() || current == null) {
+            return Optional.empty();
+        }
+        boolean isSuccessor = erasure.earlierAttempt()
+                .filter(copy -> !copy.request().below().equals(current.key()))
+                .isPresent();
+        return (isSuccessor
+                        ? source.get().hasReplicatedTo(facts.source().orElseThrow())
+                        : source.get().isSameServer(current))
+                ? Optional.empty()
+                : refuse("the source " + current.key() + " has restarted or been replaced since the request");
     }
 
     Optional<Refusal> checkEmptyUnlessConfirmed() {

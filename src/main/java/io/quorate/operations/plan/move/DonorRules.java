@@ -1,5 +1,6 @@
 package io.quorate.operations.plan.move;
 
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.ApplierSettings;
 import io.quorate.model.Blockage;
 import io.quorate.model.ClusterScope;
@@ -7,6 +8,7 @@ import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
+import io.quorate.model.PrimaryRole;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.ReplicationGaps;
@@ -43,7 +45,7 @@ public record DonorRules(Instance recipient, Instance source, PlanContext planCo
         }
         return missingRows(donor)
                 .or(() -> donor.key().equals(source.key()) ? Optional.empty() : objectionToReplica(donor, instance))
-                .or(() -> obstacleToFinishing(instance));
+                .or(() -> obstacleToFinishing(donor, instance));
     }
 
     /** The tags count even on a primary, whose data an operator may have accepted only because it was the last left. */
@@ -120,17 +122,31 @@ public record DonorRules(Instance recipient, Instance source, PlanContext planCo
                 .orElse(false);
     }
 
-    private Optional<String> obstacleToFinishing(Instance donor) {
-        SemiSync semiSync = donor.semiSync();
-        boolean mayWaitForGood = semiSync.sourceEnabled()
-                && semiSync.sourceActive()
-                && semiSync.waitsWithoutReplicas()
-                && semiSync.sourceTimeout().compareTo(MAX_COMMIT_WAIT) > 0;
-        if (mayWaitForGood && acknowledgersWithoutRecipient(donor) < semiSync.waitForReplicas()) {
+    private Optional<String> obstacleToFinishing(Member member, Instance donor) {
+        if (acknowledgersWithoutRecipient(donor) < requiredAcknowledgements(member, donor)) {
             return Optional.of("a copy waits for its commits, and too few other semi-sync replicas acknowledge them."
                     + " Attach another replica, or let commits continue without one (onTooFewReplicas=continue)");
         }
         return donor.impairments().heldLock().map(Blockage::describe);
+    }
+
+    /**
+     * How many replicas the donor's commits wait for without falling back soon. Counts the semi-sync settings that the
+     * donor has lost in a restart too, because Quorate is about to restore them.
+     */
+    private int requiredAcknowledgements(Member member, Instance donor) {
+        SemiSync semiSync =
+                PrimaryRole.withIntendedSemiSync(member).orElse(donor).semiSync();
+        boolean waits = semiSync.sourceEnabled()
+                && (semiSync.sourceActive() || !donor.semiSync().sourceEnabled())
+                && semiSync.waitsWithoutReplicas()
+                && semiSync.sourceTimeout().compareTo(MAX_COMMIT_WAIT) > 0;
+        int managedCount = Acknowledgers.of(member)
+                .filter(record -> !donor.isReplica()
+                        && planContext.policy().blocksWrites().test(donor.key()))
+                .map(Acknowledgers::requiredCount)
+                .orElse(0);
+        return Math.max(managedCount, waits ? semiSync.waitForReplicas() : 0);
     }
 
     /** A source goes on counting a replica that has left, so known replicas that do not acknowledge are subtracted. */

@@ -48,6 +48,7 @@ public record PendingCopy(
     /**
      * @param followsPrimary whether {@code below} was the primary, so that its successor takes its place
      * @param permit empty in a record that an earlier release wrote. Such a copy may be finished, but not started again.
+     * @param source empty if {@code permit} is
      * @param principal whose rights a further attempt needs; empty if Quorate itself asked for the copy
      */
     public record Request(
@@ -57,11 +58,12 @@ public record PendingCopy(
             boolean followsPrimary,
             CopyOptions options,
             Optional<ErasePermit> permit,
+            Optional<CopySource> source,
             String principal) {
 
         /** A request as earlier releases stored it. */
         public Request(String id, Instant startedAt, InstanceKey below, boolean followsPrimary, CopyOptions options) {
-            this(id, startedAt, below, followsPrimary, options, Optional.empty(), "");
+            this(id, startedAt, below, followsPrimary, options, Optional.empty(), Optional.empty(), "");
         }
     }
 
@@ -156,6 +158,11 @@ public record PendingCopy(
             fields.put("serverUuid", permit.serverUuid());
             fields.put("gtids", permit.gtids());
         });
+        request.source().ifPresent(source -> {
+            fields.put("sourceId", source.serverId());
+            fields.put("sourceUuid", source.serverUuid());
+            fields.put("sourceStarted", source.startedAt());
+        });
         fields.put("principal", request.principal());
         return fields.entrySet().stream()
                 .filter(field ->
@@ -206,6 +213,11 @@ public record PendingCopy(
                                         Long.parseLong(serverId),
                                         fields.getOrDefault("serverUuid", ""),
                                         fields.getOrDefault("gtids", ""))),
+                        Optional.ofNullable(fields.get("sourceId"))
+                                .map(id -> new CopySource(
+                                        Long.parseLong(id),
+                                        fields.getOrDefault("sourceUuid", ""),
+                                        Instant.parse(fields.getOrDefault("sourceStarted", "")))),
                         fields.getOrDefault("principal", "")),
                 donor,
                 Integer.parseInt(fields.getOrDefault("attempt", "")),

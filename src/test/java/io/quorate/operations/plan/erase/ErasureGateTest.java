@@ -15,6 +15,7 @@ import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.gtid.ForgetErrant;
 import io.quorate.operations.plan.move.CopyOptions;
+import io.quorate.operations.plan.move.CopySource;
 import io.quorate.operations.plan.move.ErasePermit;
 import io.quorate.operations.plan.move.PendingCopy;
 import io.quorate.operations.plan.move.Rebuild;
@@ -197,23 +198,30 @@ class ErasureGateTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "uuid=X",
-                "gtid=C:1-904",
-                "unreachable",
-                "stopped",
-                "tag=incomplete-data",
-                "uuid=X gtid=C:1-905,X:1"
-            })
+    @ValueSource(strings = {"gtid=C:1-899", "unreachable", "stopped", "tag=incomplete-data", "uuid=X gtid=C:1-905,X:1"})
     void theDonorIsCheckedAgain(String change) {
         assertThat(lastCheck(rebuild(DISCARD), facts(""), facts("", change, "")))
                 .contains(RefusalCode.NO_SUITABLE_SERVER);
     }
 
+    @Test
+    void theSourceMustStayTheSameServer() {
+        assertThat(lastCheck(rebuild(DISCARD), facts(""), facts("uuid=X", "", "")))
+                .contains(RefusalCode.WRONG_STATE);
+        assertThat(firstCheck(repetition(Optional.of(ErasePermit.of(facts("").server()))), facts("uuid=X", "", "")))
+                .contains(RefusalCode.WRONG_STATE);
+    }
+
     private static Erasure repetition(Optional<ErasePermit> permit) {
         PendingCopy.Request request = new PendingCopy.Request(
-                "id", Topologies.NOW.minus(Duration.ofMinutes(5)), key("db1"), true, DISCARD, permit, "");
+                "id",
+                Topologies.NOW.minus(Duration.ofMinutes(5)),
+                key("db1"),
+                true,
+                DISCARD,
+                permit,
+                permit.map(given -> new CopySource(1, CLUSTER, Topologies.NOW.minus(Duration.ofMinutes(5)))),
+                "");
         PendingCopy copy =
                 new PendingCopy(request, key("db2"), 1, CLUSTER + ":1-903", "", PendingCopy.Phase.HOOKS, 0, "");
         return new Erasure(new RepeatCopy(SERVER, key("db1"), copy), new CloneStep.RunCopyHooks(SERVER, key("db2")));

@@ -48,6 +48,7 @@ class PendingCopyTest {
                         true,
                         released.options(),
                         Optional.of(new ErasePermit(7, "", "0-1-5,0-7-6")),
+                        Optional.of(new CopySource(1, "", released.startedAt())),
                         "user:alice"),
                 DONOR,
                 2,
@@ -57,7 +58,10 @@ class PendingCopyTest {
                 40,
                 "");
 
-        assertThat(copy.toTag()).isEqualTo(STORED + ";serverId:7;gtids:0-1-5,0-7-6;principal:user:alice");
+        assertThat(copy.toTag())
+                .isEqualTo(
+                        STORED
+                                + ";serverId:7;gtids:0-1-5,0-7-6;sourceId:1;sourceStarted:2026-01-02T03:04:05Z;principal:user:alice");
         assertThat(PendingCopy.parse(copy.toTag())).contains(copy);
     }
 

@@ -73,7 +73,8 @@ class ServerOperationsTest {
                 key -> false,
                 defaults.pseudoGtidSettings(),
                 ReplicaRanking.NONE,
-                anyPrimary -> true);
+                anyPrimary -> true,
+                anyPrimary -> false);
     }
 
     @Test

@@ -217,7 +217,8 @@ class RecoveryScenarioTest {
                 isNeverPromoted,
                 defaults.pseudoGtidSettings(),
                 ReplicaRanking.NONE,
-                anyPrimary -> true);
+                anyPrimary -> true,
+                anyPrimary -> false);
     }
 
     private static SemiSyncRule semiSync(Scenario scenario) {

@@ -82,7 +82,8 @@ class IntermediatePlannerTest {
                 key -> key.host().equals("db3"),
                 OperationPolicy.DEFAULTS.pseudoGtidSettings(),
                 ReplicaRanking.NONE,
-                anyPrimary -> true);
+                anyPrimary -> true,
+                anyPrimary -> false);
         assertThat(RelocationSimulator.simulate(
                         new IntermediatePlanner(), "db2", """
                 db1 primary

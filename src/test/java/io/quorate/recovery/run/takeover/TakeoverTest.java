@@ -365,7 +365,8 @@ class TakeoverTest {
                 defaults.isExcludedFromPromotion(),
                 defaults.pseudoGtidSettings(),
                 defaults.ranking(),
-                defaults.movesScheduledEvents());
+                defaults.movesScheduledEvents(),
+                anyPrimary -> false);
         mixedVersions.servers.server("db1").beforeCall("setReadOnly", mixedVersions.log::loseQuorum);
         mixedVersions.switchTo("db2");
         assertThat(mixedVersions.sourceOf("db3")).contains(key("db2"));

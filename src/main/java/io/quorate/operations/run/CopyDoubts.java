@@ -1,0 +1,47 @@
+package io.quorate.operations.run;
+
+import io.quorate.model.IncompleteData;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.ReplicationGap;
+import io.quorate.model.Topology;
+import io.quorate.operations.executor.ServerConnections;
+import io.quorate.operations.plan.move.CopySource;
+import io.quorate.operations.plan.move.PendingCopy;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the doubts about a donor's data that have arisen during a copy, and so apply to the copy too. */
+record CopyDoubts(OperationServices services) {
+
+    /** The value for the recipient's tag {@code incomplete-data}; empty if there is no doubt. Blocks. */
+    Optional<String> of(PendingCopy copy, InstanceKey source) {
+        return copy.request()
+                .source()
+                .filter(recorded -> hasPrimaryRestarted(recorded, copy.request().startedAt(), source))
+                .map(recorded -> ReplicationGap.diverged().tagValue())
+                .or(() -> Optional.ofNullable(
+                                services.log().state().metadata().tags().get(copy.donor()))
+                        .map(tags -> tags.get(IncompleteData.TAG)));
+    }
+
+    /**
+     * A primary that restarts can lose transactions and reuse their GTIDs. Probes find that on a running replica, but
+     * not on a server that was being copied at the time.
+     */
+    private boolean hasPrimaryRestarted(CopySource recorded, Instant requestedAt, InstanceKey source) {
+        Topology cluster = services.view().clusterOf(source).orElse(null);
+        if (cluster == null) {
+            return false;
+        }
+        InstanceKey primary = cluster.primary().map(Member::key).orElse(source);
+        try (ServerConnections connections = new ServerConnections(services.gateways())) {
+            return new TopologyProbe(connections, services.tasks())
+                    .refresh(cluster, List.of(primary))
+                    .member(primary)
+                    .filter(server -> recorded.mayHaveRestarted(server, requestedAt))
+                    .isPresent();
+        }
+    }
+}
