@@ -3,6 +3,7 @@ package io.quorate.app.control;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.RoleSwap;
+import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.ReplicaRanking;
@@ -45,6 +46,11 @@ final class OperationSetup {
                 .recovery()
                 .promotion()
                 .movesScheduledEvents();
+        Predicate<InstanceKey> blocksWrites = primary -> {
+            DurabilityPolicy durability =
+                    services.policies().of(primary.toString()).recovery().durability();
+            return durability.isLossless() && durability.blocksWrites();
+        };
         return new OperationServices(
                         services.node(),
                         services.log(),
@@ -54,11 +60,7 @@ final class OperationSetup {
                         liveConfiguration.derive(c -> OperationPolicy.of(c)
                                 .withRanking(ranking)
                                 .withMovesScheduledEvents(movesScheduledEvents)
-                                .withBlocksWrites(primary -> services.policies()
-                                        .of(primary.toString())
-                                        .recovery()
-                                        .durability()
-                                        .blocksWrites())),
+                                .withBlocksWrites(blocksWrites)),
                         services.tasks())
                 .withRoleSwapListener(takeMasterHooks(services))
                 .withProvisioning(
