@@ -8,6 +8,7 @@ import io.quorate.operations.plan.move.PendingCopy;
 import io.quorate.operations.plan.move.PendingCopy.Phase;
 import io.quorate.statemachine.MetadataChange;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,8 +25,15 @@ class CopyFindingsTest {
             FAILED     | false | stopped | copy_failed replication_stopped
             """)
     void onlyARunningCopyReplacesTheFindingsThatItCauses(Phase phase, boolean isLocked, String state, String codes) {
-        PendingCopy.Request request =
-                new PendingCopy.Request("id", fleet.now(), key("db1"), true, CopyOptions.automatic(false, 0));
+        PendingCopy.Request request = new PendingCopy.Request(
+                "id",
+                fleet.now(),
+                key("db1"),
+                true,
+                CopyOptions.automatic(false, 0),
+                Optional.empty(),
+                Optional.empty(),
+                "");
         PendingCopy copy = new PendingCopy(request, key("db2"), 1, "", "", phase, 40, "the hook printed a secret");
         fleet.apply(new MetadataChange.PutTag(key("db3"), PendingCopy.TAG, copy.toTag()));
         if (isLocked) {

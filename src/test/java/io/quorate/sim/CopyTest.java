@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.hooks.DataCopy;
 import io.quorate.hooks.HookDefinition;
 import io.quorate.hooks.HookPoint;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.Secret;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.users.Principal;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.RefusalCode;
@@ -19,6 +22,7 @@ import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationRequest;
 import io.quorate.settings.DurabilityKeys;
 import io.quorate.settings.HookKeys;
+import io.quorate.settings.HttpSecurityKeys;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimCloning;
@@ -279,6 +283,51 @@ class CopyTest {
     @Test
     void theNextLeaderDoesNotResumeACopyThatWasGivenUp() {
         assertNotErasedAfter(sim -> sim.commit(new MetadataChange.DeleteTag(sim.key("db3"), PendingCopy.TAG)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"alice,1", "bob,0"})
+    void theNextLeaderErasesOnlyForAUserWhoStillHasTheRole(String configuredUser, int erasures) {
+        Simulation.run(sim -> {
+            sim.configure(HttpSecurityKeys.AUTHENTICATION_METHOD, "basic");
+            sim.configure(HttpSecurityKeys.HTTP_AUTH_USER, configuredUser);
+            sim.configure(HttpSecurityKeys.HTTP_AUTH_PASSWORD, Secret.of("password"));
+            start(sim, Flavor.MARIADB);
+            sim.server("db3").stopReplication(ReplicationThreads.BOTH);
+            sim.sleep(Duration.ofSeconds(1));
+            var unused = sim.awaitLeader()
+                    .controlPlane()
+                    .operations()
+                    .run(new OperationRequest(
+                            new Rebuild(sim.key("db3"), sim.key("db1"), ERASE),
+                            "alice",
+                            false,
+                            Optional.empty(),
+                            Optional.empty(),
+                            new Principal.Name("alice").toText()));
+            awaitCopying(sim, "db3");
+
+            sim.faults().crashLeader(Duration.ofSeconds(10));
+            sim.sleep(LONGER_THAN_ANY_RETRY);
+
+            assertThat(SimCloning.erasures(sim.server("db3"))).isEqualTo(erasures);
+            assertThat(phase(sim, "db3")).isEqualTo(erasures == 0 ? Optional.of(Phase.FAILED) : Optional.empty());
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aCopyInheritsADoubtThatArisesAboutItsDonor(Flavor flavor) {
+        Simulation.run(sim -> {
+            start(sim, flavor);
+            CompletableFuture<OperationReport> report = beginRebuild(sim, ERASE);
+            awaitCopying(sim, "db3");
+            sim.commit(new MetadataChange.PutTag(sim.key("db2"), IncompleteData.TAG, IncompleteData.FILTERED));
+
+            sim.await(report);
+
+            assertThat(tags(sim, "db3")).containsEntry(IncompleteData.TAG, IncompleteData.FILTERED);
+        });
     }
 
     @Test

@@ -59,13 +59,7 @@ public record PendingCopy(
             CopyOptions options,
             Optional<ErasePermit> permit,
             Optional<CopySource> source,
-            String principal) {
-
-        /** A request as earlier releases stored it. */
-        public Request(String id, Instant startedAt, InstanceKey below, boolean followsPrimary, CopyOptions options) {
-            this(id, startedAt, below, followsPrimary, options, Optional.empty(), Optional.empty(), "");
-        }
-    }
+            String principal) {}
 
     /** The lower-case names are stored. */
     public enum Phase {

@@ -191,6 +191,15 @@ class ServerOperationsTest {
     }
 
     @Test
+    void aResetKeepsTheLastCopyOfAFailedPrimarysCommits() {
+        String topology = "db1 unreachable gtid=1-905\n+ db2 stopped gtid=1-900 retrieved=1-905";
+        assertThat(refusalCode(plan(topology, new ResetReplica(key("db2")))))
+                .isEqualTo(RefusalCode.ERRANT_TRANSACTIONS);
+        assertThat(steps(plan(topology + "\n+ db3 gtid=1-905", new ResetReplica(key("db2")))))
+                .contains("db2: reset replication");
+    }
+
+    @Test
     void skipsATransactionOnlyAfterASqlThreadError() {
         assertThat(steps(plan("db1\n+ db2 sql-error", new SkipQuery(key("db2")))))
                 .containsExactly(
