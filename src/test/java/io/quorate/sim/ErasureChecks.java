@@ -178,6 +178,7 @@ final class ErasureChecks implements Erasure.Listener, SimRaft.Listener {
     public void onCopied(SimServer server, SimServer donor) {
         boolean isDiverged = donor.source()
                 .flatMap(sim.network()::find)
+                .filter(source -> !source.isNewAtAddress())
                 .filter(source -> !forgottenWrites.containsAll(donor.skippedWritesOf(source)))
                 .isPresent();
         if (isDiverged || donor.hasDeletedRows() || incompleteCopies.containsKey(donor)) {

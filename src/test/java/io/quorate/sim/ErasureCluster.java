@@ -18,6 +18,16 @@ import java.util.function.Consumer;
 /** One cluster of the {@link ErasureScenario}, and the changes that others than Quorate make to its servers. */
 final class ErasureCluster {
 
+    /** What a server holds that takes over an address. */
+    private enum Stranger {
+        /** A history of its own, shorter or longer than the old server's. */
+        UNRELATED,
+        FROM_NEIGHBOR,
+        /** The old server's GTIDs, so that only the identity tells the two apart. */
+        TWIN,
+        NO_GTIDS
+    }
+
     private final Simulation sim;
     private final Dice dice;
     private final String name;
@@ -107,28 +117,36 @@ final class ErasureCluster {
 
     /** Gives the host's address to a server that has rows of its own. */
     void reuseAddress(String host, ErasureCluster neighbor) {
+        reuseAddress(host, neighbor, dice.pick(List.of(Stranger.values())));
+    }
+
+    /** The new server has none of the cluster's data. */
+    void reuseAddressForOtherData(String host, ErasureCluster neighbor) {
+        reuseAddress(host, neighbor, dice.pick(List.of(Stranger.UNRELATED, Stranger.FROM_NEIGHBOR, Stranger.NO_GTIDS)));
+    }
+
+    private void reuseAddress(String host, ErasureCluster neighbor, Stranger kind) {
         SimServer oldServer = sim.server(host);
-        int kind = dice.between(1, 4);
-        boolean keepsServerId = oldServer.flavor() == Flavor.MARIADB && kind <= 2 && dice.oneIn(2);
+        boolean keepsServerId = oldServer.flavor() == Flavor.MARIADB
+                && (kind == Stranger.UNRELATED || kind == Stranger.FROM_NEIGHBOR)
+                && dice.oneIn(2);
         SimServer stranger = sim.faults().reuseAddress(host, keepsServerId);
         switch (kind) {
-            case 1 -> {
-                // An unrelated history, shorter or longer than the old server's.
+            case UNRELATED -> {
                 long rows = dice.oneIn(2) ? 4 : oldServer.rows().size() + 5;
                 for (int i = 0; i < rows; i++) {
                     stranger.commitErrantTransaction();
                 }
             }
-            case 2 -> {
+            case FROM_NEIGHBOR -> {
                 stranger.loadBackupOf(neighbor.primary());
                 stranger.commitErrantTransaction();
             }
-            case 3 -> {
-                // Only the identity tells this server from the old one.
+            case TWIN -> {
                 stranger.loadBackupOf(oldServer);
                 stranger.insertUnloggedRow();
             }
-            default -> stranger.insertUnloggedRow();
+            case NO_GTIDS -> stranger.insertUnloggedRow();
         }
         stranger.setReadOnly(!dice.oneIn(4));
         sim.recordCoverage(ErasureCoverage.REUSED_ADDRESS);

@@ -166,6 +166,10 @@ final class ErasureIncidents {
     private void reuseGtids() {
         SimServer primary = cluster.primary();
         List<SimServer> replicas = cluster.replicas();
+        if (dice.oneIn(4)) {
+            replicas.forEach(SimServer::purgeBinaryLogs);
+            sim.sleep(dice.millis(0, 1_000));
+        }
         faults.kill(primary.name());
         faults.restart(primary.name(), /* isWritable= */ true, dice.between(2, 4));
         sim.sleep(dice.millis(1_000, 7_000));
@@ -176,12 +180,20 @@ final class ErasureIncidents {
                     .forEach(replica -> replica.startReplication(ReplicationThreads.BOTH));
             sim.sleep(dice.millis(100, 7_000));
         }
+        int logs = dice.between(1, 4);
         for (SimServer replica : replicas) {
             if (!replica.skippedWritesOf(cluster.primary()).isEmpty()) {
                 sim.recordCoverage(ErasureCoverage.DIVERGED_REPLICA);
             }
             if (replica.isUp() && replica != cluster.primary() && !cluster.hasStrangers()) {
                 faults.stopReplica(replica.name());
+                if (logs == 1) {
+                    sim.traceSetup(replica + " runs without log_replica_updates");
+                    replica.disableLogReplicaUpdates();
+                } else if (logs == 2) {
+                    sim.traceSetup(replica + " purges its binary logs");
+                    replica.purgeBinaryLogs();
+                }
                 rebuild(replica);
             }
         }
@@ -214,7 +226,8 @@ final class ErasureIncidents {
     }
 
     private void rebuild(SimServer server) {
-        if (server.isRetired()) {
+        // An operator who names an unrelated server as the source gets a copy of that server.
+        if (server.isRetired() || cluster.primary().isNewAtAddress()) {
             return;
         }
         int choice = dice.between(1, 10);
@@ -278,10 +291,10 @@ final class ErasureIncidents {
 
     /** Does not block. */
     private void injectFault(SimServer server) {
-        switch (dice.between(1, 10)) {
+        switch (dice.between(1, 8)) {
             case 1, 2 -> {
                 faults.crashLeader(dice.millis(100, 5_000));
-                if (!dice.oneIn(3)) {
+                if (!dice.oneIn(4)) {
                     faults.runAfter(dice.millis(1, 500), () -> change(server));
                 }
             }
@@ -292,9 +305,13 @@ final class ErasureIncidents {
 
     private void failOtherServer() {
         List<SimServer> replicas = cluster.replicas();
-        String host = (replicas.isEmpty() || dice.oneIn(2) ? cluster.primary() : dice.pick(replicas)).name();
-        faults.kill(host);
-        faults.runAfter(dice.millis(1_000, 5_000), () -> faults.endOutage(host));
+        SimServer server = replicas.isEmpty() || dice.oneIn(2) ? cluster.primary() : dice.pick(replicas);
+        faults.kill(server.name());
+        if (server == cluster.primary() && dice.oneIn(3)) {
+            faults.restart(server.name(), /* isWritable= */ true, dice.between(2, 4));
+        } else {
+            faults.runAfter(dice.millis(1_000, 5_000), () -> faults.endOutage(server.name()));
+        }
     }
 
     /** Changes the server that is about to be erased, or its surroundings. Does not block. */
@@ -303,23 +320,25 @@ final class ErasureIncidents {
             return;
         }
         // A server accepts no statement in the middle of a clone.
-        switch (server.isReceivingClone() ? 1 : dice.between(1, 12)) {
+        switch (server.isReceivingClone() ? 1 : dice.between(1, 16)) {
             case 1, 2, 3 -> cluster.reuseAddress(server.name(), neighbor);
-            case 4, 5 -> faults.writeErrantTransaction(server.name());
-            case 6 -> {
+            case 4, 5, 6, 7 -> faults.writeErrantTransaction(server.name());
+            case 8 -> {
                 sim.traceSetup(server + " is made writable");
                 server.setReadOnly(false);
             }
-            case 7, 8 -> cluster.attachUnmonitoredReplica(server);
-            case 9 -> {
-                sim.traceSetup(server + " is attached to the primary");
+            case 9, 10 -> cluster.attachUnmonitoredReplica(server);
+            case 11, 12 -> {
+                sim.traceSetup(server + " becomes a delayed replica of the primary");
+                server.setSqlDelay(Duration.ofHours(1));
                 server.connectAtOnceTo(cluster.primary());
             }
-            case 10 -> addSecondChannel(server);
-            case 11 ->
+            case 13 -> addSecondChannel(server);
+            case 14 ->
                 cluster.replicas().stream()
                         .findFirst()
-                        .ifPresent(donor -> cluster.reuseAddress(donor.name(), neighbor));
+                        .ifPresent(donor -> cluster.reuseAddressForOtherData(donor.name(), neighbor));
+            case 15 -> cluster.reuseAddressForOtherData(cluster.primary().name(), neighbor);
             default -> cluster.replicas().forEach(replica -> faults.stopReplica(replica.name()));
         }
     }

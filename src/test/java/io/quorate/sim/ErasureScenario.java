@@ -102,7 +102,8 @@ final class ErasureScenario {
         } else {
             SimCopyHook.installShipped(sim, copyTime, target -> steps.count(target.key()));
         }
-        sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, dice.pick(List.of("attach", "clone", "rebuild", "rebuild")));
+        sim.configure(
+                RecoveryKeys.AUTOMATIC_REJOIN, dice.pick(List.of("attach", "clone", "clone", "rebuild", "rebuild")));
         sim.configure(RecoveryKeys.RECOVERY_PERIOD_BLOCK_SECONDS, 1);
         sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
         if (dice.oneIn(10)) {

@@ -3,6 +3,7 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.TestSeed;
+import java.util.List;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
@@ -37,5 +38,19 @@ class ErasureSeedsTest {
                     .as("events that no seed reaches; make them likelier in ErasureIncidents")
                     .isEmpty();
         }
+    }
+
+    @Test
+    void aSeedGivesTheSameStatementsEachTime() {
+        long seed = TestSeed.get();
+
+        assertThat(statementsAndFaults(seed)).isNotEmpty().isEqualTo(statementsAndFaults(seed));
+    }
+
+    /** The other lines can name an export file, whose name is random. */
+    private static List<String> statementsAndFaults(long seed) {
+        return ErasureScenario.run(seed).trace().lines().stream()
+                .filter(line -> line.matches(" *\\S+ (FAULT|node\\d +\\w+>) .*"))
+                .toList();
     }
 }

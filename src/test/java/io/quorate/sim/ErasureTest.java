@@ -72,6 +72,12 @@ class ErasureTest {
         return sim.awaitRecovery();
     }
 
+    /** Restarts db1 so quickly that it stays the primary, and then reuses GTIDs. */
+    private static void loseLastCommits(Simulation sim) {
+        sim.faults().kill("db1");
+        sim.faults().restart("db1", /* isWritable= */ true, 2);
+    }
+
     private static void assertDone(Optional<OperationReport> report) {
         assertThat(report)
                 .get()
@@ -106,8 +112,7 @@ class ErasureTest {
     void divergedReplicasAreExportedAndRebuiltFromThePrimary(Flavor flavor) {
         run(flavor, (sim, operator) -> {
             start(sim, "db2", "db3");
-            sim.faults().kill("db1");
-            sim.faults().restart("db1", /* isWritable= */ true, 2);
+            loseLastCommits(sim);
             sim.await("the diagnosis", () -> sim.tags("db1").containsKey(LostTransactions.REUSED_TAG));
             sim.sleep(Duration.ofSeconds(1));
             sim.server("db2").startReplication(ReplicationThreads.BOTH);
@@ -122,6 +127,82 @@ class ErasureTest {
                 assertThat(sim.server(host).skippedWritesOf(sim.server("db1"))).isEmpty();
             }
             assertThat(exports).isNotEmptyDirectory();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL,true", "MYSQL,false", "MARIADB,true", "MARIADB,false"})
+    void aDivergedReplicaIsErasedOnlyIfItsBinaryLogsHoldTheLostCommits(Flavor flavor, boolean holdsThem) {
+        run(flavor, (sim, operator) -> {
+            start(sim, "db2");
+            sim.server("db2").purgeBinaryLogs();
+            sim.sleep(Duration.ofSeconds(1));
+            loseLastCommits(sim);
+            sim.await("the diagnosis", () -> sim.tags("db1").containsKey(LostTransactions.REUSED_TAG));
+            stop(sim, "db2");
+            if (!holdsThem) {
+                sim.server("db2").purgeBinaryLogs();
+            }
+
+            operator.rebuild("db2", "db1", Consent.ERASE);
+
+            assertThat(SimCloning.erasures(sim.server("db2"))).isEqualTo(holdsThem ? 1 : 0);
+        });
+    }
+
+    @Test
+    void aCopyOfAReplicaThatDivergesMeanwhileStaysMarked() {
+        run(Flavor.MYSQL, (sim, operator) -> {
+            start(sim, "db2", "db3");
+            stop(sim, "db3");
+            sim.faults().runAfter(COPY_TIME.dividedBy(2), () -> loseLastCommits(sim));
+
+            operator.rebuild("db3", "db1", Consent.ERASE);
+            sim.sleep(LONGER_THAN_ANY_RETRY);
+
+            assertThat(sim.server("db3").skippedWritesOf(sim.server("db1"))).isNotEmpty();
+            assertThat(sim.tags("db3").keySet()).containsAnyOf(PendingCopy.TAG, ReplicationGap.TAG);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL,false,true", "MARIADB,false,true", "MARIADB,true,true", "MARIADB,true,false"})
+    void noServerIsErasedForAnotherServerAtItsSourcesAddress(Flavor flavor, boolean keepsServerId, boolean isResumed) {
+        run(flavor, (sim, operator) -> {
+            start(sim, "db2");
+            stop(sim, "db2");
+            sim.faults().beforeStatement(statement -> statement.server().name().equals("db2"), () -> {
+                if (isResumed) {
+                    sim.faults().crashLeader(Duration.ofSeconds(5));
+                }
+                SimServer stranger = sim.faults().reuseAddress("db1", keepsServerId);
+                for (int i = 0; i < 100; i++) {
+                    stranger.commitErrantTransaction();
+                }
+            });
+
+            operator.rebuild("db2", "db1", Consent.ERASE);
+
+            assertNeverErased(sim, sim.server("db2"));
+        });
+    }
+
+    @Test
+    void noServerIsErasedWhileItsRestartedDonorIsAboutToWaitForIt() {
+        run(Flavor.MYSQL, (sim, operator) -> {
+            sim.configure(DurabilityKeys.DURABILITY, "lossless");
+            start(sim, "db2");
+            sim.await(
+                    "the guarantee",
+                    () -> LosslessChecks.recordOf(sim, sim.key("db1")).isGuaranteed());
+            sim.faults().stopReplica("db2");
+            sim.faults().kill("db1");
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+
+            operator.rebuild("db2", "db1", Consent.ERASE);
+
+            assertNeverErased(sim, sim.server("db2"));
+            assertThat(sim.server("db1").isUnableToCommit()).isTrue();
         });
     }
 

@@ -63,7 +63,9 @@ final class SimCopyHook {
         return target.serverId() == copy.targetServerId()
                 && target.executed().toLine().equals(copy.targetGtids())
                 && target.isReadOnly()
-                && target.connectedReplicas().isEmpty();
+                && target.connectedReplicas().isEmpty()
+                && !target.isReplicating()
+                && target.secondSource().isEmpty();
     }
 
     private boolean replaceData(DataCopy copy) {

@@ -10,6 +10,9 @@ import java.util.List;
  */
 final class Mutants {
 
+    static final String GATE = "operations/plan/erase/ErasureGate";
+
+    private static final String DONOR_RULES = "operations/plan/move/DonorRules";
     private static final String FAILOVER = "recovery/run/failover/PrimaryFailover";
     private static final String FAILED_PRIMARY = "recovery/run/failover/FailedPrimary";
     private static final String QUORUM = "recovery/plan/failover/AcknowledgerQuorum";
@@ -115,7 +118,87 @@ final class Mutants {
                     new Patch(
                             "operations/plan/move/Rejoin",
                             "new Step.AwaitSourceCatchUp(server, below, planContext.policy().replicaTimeout())",
-                            "new Step.ReadPositions(server)")));
+                            "new Step.ReadPositions(server)")),
+            withoutGateCheck(
+                    "The gate erases a server for another server at its source's address",
+                    Invariant.COPY_CAN_FINISH,
+                    564,
+                    "permit::checkSameSource"),
+            withoutGateCheck(
+                    "The gate erases another server at the same address",
+                    Invariant.ERASURE_PERMITTED,
+                    39,
+                    "permit::checkSameServer"),
+            withoutGateCheck(
+                    "The gate erases a server that has committed since the request",
+                    Invariant.ERASURE_PERMITTED,
+                    415,
+                    "permit::checkSameGtids"),
+            withoutGateCheck(
+                    "The gate lets a policy erase any server at the failed primary's address",
+                    Invariant.ERASURE_PERMITTED,
+                    104,
+                    "automatic::checkIsFailedServer"),
+            withoutGateCheck(
+                    "The gate lets a policy erase after an unsuccessful recovery",
+                    Invariant.ERASURE_PERMITTED,
+                    6,
+                    "automatic::checkRecoverySucceeded"),
+            withoutGateCheck(
+                    "The gate erases a server that replicates",
+                    Invariant.ERASED_SERVER_UNUSED,
+                    214,
+                    "usage::checkNotReplicating"),
+            withoutGateCheck(
+                    "The gate erases a writable server", Invariant.ERASED_SERVER_UNUSED, 14, "usage::checkNotWritable"),
+            withoutGateCheck(
+                    "The gate erases a server that has replicas",
+                    Invariant.ERASED_SERVER_UNUSED,
+                    10,
+                    "usage::checkNoReplicas"),
+            withoutGateCheck(
+                    "The gate erases the donor of a running copy",
+                    Invariant.ERASED_SERVER_UNUSED,
+                    74,
+                    "usage::checkNotDonor"),
+            withoutGateCheck(
+                    "The gate erases a server with several sources",
+                    Invariant.ERASED_SERVER_UNUSED,
+                    135,
+                    "usage::checkSingleSource"),
+            withoutGateCheck(
+                    "The gate erases rows without --erase",
+                    Invariant.ERASURE_PERMITTED,
+                    2,
+                    "permit::checkEmptyUnlessConfirmed"),
+            withoutGateCheck("The gate ignores relay logs", Invariant.UNIQUE_ROWS_SAVED, 30, "loss::checkRelayLogs"),
+            withoutGateCheck(
+                    "The gate ignores transactions that the export does not cover",
+                    Invariant.UNIQUE_ROWS_SAVED,
+                    135,
+                    "loss::checkExported"),
+            withoutGateCheck(
+                    "The gate does not check the donor again", Invariant.COPY_CAN_FINISH, 819, "loss::checkDonor"),
+            new Mutant(
+                    "The gate does not run again before the destructive statement",
+                    Invariant.ERASED_SERVER_UNUSED,
+                    14,
+                    new Patch(GATE, "return check(current, /* isLastCheck= */ true);", "return Optional.empty();")),
+            new Mutant(
+                    "A server that lacks rows is a donor, and its copy gets no tag",
+                    Invariant.COPY_COMPLETE,
+                    4,
+                    new Patch(DONOR_RULES, "return missingRows(donor)", "return Optional.<String>empty()"),
+                    new Patch("operations/run/CopyDoubts", "tags.get(IncompleteData.TAG)", "(String) null")),
+            new Mutant(
+                    "A server whose commits are blocked is a donor",
+                    Invariant.COPY_CAN_FINISH,
+                    121,
+                    new Patch(DONOR_RULES, ".or(() -> obstacleToFinishing(donor, instance))", "")));
+
+    private static Mutant withoutGateCheck(String bug, Invariant invariant, long seed, String check) {
+        return new Mutant(bug, invariant, seed, new Patch(GATE, ".or(" + check + ")", ""));
+    }
 
     private Mutants() {}
 }

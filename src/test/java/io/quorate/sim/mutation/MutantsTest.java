@@ -6,6 +6,7 @@ import io.quorate.mutation.Patch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Reports an outdated patch in every build, because {@link SimulationMutationIT} runs only in the full profile. */
@@ -17,6 +18,27 @@ class MutantsTest {
                 .allSatisfy(mutant -> assertThat(mutant.patches())
                         .as("each patch must match the source exactly once; see Mutants, bug: %s", mutant)
                         .allMatch(Patch::isApplicable));
+    }
+
+    @Test
+    void everyCheckOfTheErasureGateHasAMutant() throws IOException {
+        List<String> checks = Files.readAllLines(Path.of("src/main/java/io/quorate", Mutants.GATE + ".java")).stream()
+                .map(String::strip)
+                .filter(line -> line.startsWith(".or("))
+                .map(line -> line.replace(";", ""))
+                .toList();
+        List<String> removedAlone = Mutants.ALL.stream()
+                .filter(mutant -> mutant.patches().size() == 1)
+                .map(mutant -> mutant.patches().get(0))
+                .filter(patch ->
+                        patch.file().equals(Mutants.GATE) && patch.replacement().isEmpty())
+                .map(Patch::text)
+                .toList();
+
+        assertThat(checks).isNotEmpty();
+        assertThat(removedAlone)
+                .as("add a mutant for each new check, and extend ErasureIncidents until a seed catches that mutant")
+                .containsExactlyInAnyOrderElementsOf(checks);
     }
 
     @Test

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import ch.qos.logback.classic.LoggerContext;
 import io.quorate.mutation.MutatedCode;
-import io.quorate.sim.Invariant;
+import io.quorate.sim.ErasureSeedRunner;
 import io.quorate.sim.LosslessSeedRunner;
 import io.quorate.sim.SeedRunner;
 import java.util.List;
@@ -40,9 +40,8 @@ class SimulationMutationIT {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mutants")
-    void aSeedCatchesTheBug(Mutant mutant) {
-        LongFunction<String> mutatedRunner = MutatedCode.load(
-                mutant.patches(), "io.quorate.", isLossless(mutant) ? LosslessSeedRunner.class : SeedRunner.class);
+    void aSeedCatchesTheBug(Mutant mutant) throws ReflectiveOperationException {
+        LongFunction<String> mutatedRunner = MutatedCode.load(mutant.patches(), "io.quorate.", runnerClass(mutant));
         try {
             findCatchingSeed(mutant, mutatedRunner);
         } finally {
@@ -50,12 +49,20 @@ class SimulationMutationIT {
         }
     }
 
-    private static boolean isLossless(Mutant mutant) {
-        return mutant.invariant() == Invariant.LOSSLESS;
+    /** Runs the scenario that checks the mutant's invariant. */
+    private static Class<? extends LongFunction<String>> runnerClass(Mutant mutant) {
+        return switch (mutant.invariant()) {
+            case LOSSLESS -> LosslessSeedRunner.class;
+            case UNIQUE_ROWS_SAVED, ERASURE_PERMITTED, ERASED_SERVER_UNUSED, COPY_CAN_FINISH, COPY_COMPLETE ->
+                ErasureSeedRunner.class;
+            default -> SeedRunner.class;
+        };
     }
 
-    private static void findCatchingSeed(Mutant mutant, LongFunction<String> mutatedRunner) {
-        LongFunction<String> originalRunner = isLossless(mutant) ? new LosslessSeedRunner() : new SeedRunner();
+    private static void findCatchingSeed(Mutant mutant, LongFunction<String> mutatedRunner)
+            throws ReflectiveOperationException {
+        LongFunction<String> originalRunner =
+                runnerClass(mutant).getConstructor().newInstance();
         Map<Long, String> otherFailures = new TreeMap<>();
         long[] seeds = LongStream.concat(LongStream.of(mutant.seed()), LongStream.rangeClosed(1, MAX_SEEDS))
                 .distinct()

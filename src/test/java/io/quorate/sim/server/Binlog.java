@@ -15,8 +15,9 @@ final class Binlog {
     private static final int HEADER_BYTES = 200;
     private static final int TRANSACTION_BYTES = 300;
 
-    /** @param previousGtids the GTIDs that had been logged when the file was created */
-    record File(String name, int firstIndex, Gtids previousGtids) {}
+    /** @param previousGtids the GTIDs that had been logged when the file was created
+     * @param marksStart whether the server created the file when it started */
+    record File(String name, int firstIndex, Gtids previousGtids, boolean marksStart) {}
 
     /** @param isReplicated whether the SQL thread wrote the entry */
     record Entry(Transaction transaction, BinlogCoordinates endCoordinates, boolean isReplicated) {}
@@ -32,7 +33,7 @@ final class Binlog {
     Binlog(Flavor flavor) {
         this.flavor = flavor;
         loggedGtids = new Gtids(flavor);
-        rotate();
+        rotateAtStart();
     }
 
     void append(Transaction transaction, boolean isReplicated) {
@@ -41,8 +42,16 @@ final class Binlog {
     }
 
     void rotate() {
+        addFile(/* marksStart= */ false);
+    }
+
+    void rotateAtStart() {
+        addFile(/* marksStart= */ true);
+    }
+
+    private void addFile(boolean marksStart) {
         String number = Integer.toString(1_000_000 + ++lastFileNumber).substring(1);
-        files.add(new File("binlog." + number, entries.size(), loggedGtids.copy()));
+        files.add(new File("binlog." + number, entries.size(), loggedGtids.copy(), marksStart));
     }
 
     /** Removes the last entry of the current file, if any. Earlier files were synced and cannot lose entries. */

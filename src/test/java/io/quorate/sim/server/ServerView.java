@@ -88,7 +88,7 @@ final class ServerView {
                 Duration.ofSeconds(key.uptime()),
                 server.commits.isReadOnly,
                 server.commits.isSuperReadOnly,
-                new BinaryLog(true, true, "ROW", "FULL", server.storage.binlog.endCoordinates()),
+                new BinaryLog(true, server.logsReplicaUpdates, "ROW", "FULL", server.storage.binlog.endCoordinates()),
                 gtidState(key.binlogStart()),
                 channels(),
                 key.lag(),

@@ -30,6 +30,9 @@ public final class SimBinlogEvents {
 
     private static final int HEADER_BYTES = 19;
     private static final int QUERY_HEADER_BYTES = 14;
+    /** In a format description, a time that is set only in the first file after the server's start. */
+    private static final int CREATED_AT_OFFSET = 52;
+
     private static final int MAGIC = 0x6e6962fe;
     private static final int ARTIFICIAL = 0x20;
 
@@ -59,7 +62,8 @@ public final class SimBinlogEvents {
                     0,
                     ARTIFICIAL,
                     body(Long.BYTES + name.length).putLong(4).put(name)));
-            events.add(event(FORMAT_DESCRIPTION, 0, position, 0, body(100)));
+            int createdAt = binlog.file(file.name()).orElseThrow().marksStart() ? 1 : 0;
+            events.add(event(FORMAT_DESCRIPTION, 0, position, 0, body(100).putInt(CREATED_AT_OFFSET, createdAt)));
             while (index < binlog.size()
                     && binlog.get(index).endCoordinates().file().equals(file.name())) {
                 Binlog.Entry entry = binlog.get(index++);

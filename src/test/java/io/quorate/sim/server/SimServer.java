@@ -81,6 +81,7 @@ public final class SimServer {
     boolean hasRelayLogRecovery;
     boolean hasBackupLock;
     boolean reportsHost = true;
+    boolean logsReplicaUpdates = true;
     /** The source of a stopped second channel, which Quorate can see but not change. */
     Optional<InstanceKey> secondSource = Optional.empty();
 
@@ -211,6 +212,19 @@ public final class SimServer {
     /** Without {@code report_host}, the source lists this replica only among its binlog dump threads. */
     public void setReportsHost(boolean isEnabled) {
         network.eventQueue.applyChange(() -> reportsHost = isEnabled);
+    }
+
+    /**
+     * Makes a stopped replica look as if it had always run without {@code log_replica_updates}. The model still logs what
+     * the replica applies later.
+     */
+    public void disableLogReplicaUpdates() {
+        purgeBinaryLogs();
+        network.eventQueue.applyChange(() -> {
+            logsReplicaUpdates = false;
+            // A file's header lists only GTIDs that were logged.
+            storage.binlog.currentFile().previousGtids().clear();
+        });
     }
 
     /** Adds or removes a stopped second channel. */
@@ -413,7 +427,7 @@ public final class SimServer {
         changeWhileDown(() -> {
             status = Status.UP;
             startedAt = now();
-            storage.binlog.rotate();
+            storage.binlog.rotateAtStart();
             netTimeout = configuredNetTimeout;
             semiSyncStopWait = DEFAULT_SEMI_SYNC_STOP_WAIT;
             isNetTimeoutSetByQuorate = false;
@@ -631,6 +645,7 @@ public final class SimServer {
         SimServer newServer = new SimServer(network, key, newServerId, flavor);
         newServer.incarnation = incarnation + 1;
         newServer.isNewAtAddress = true;
+        newServer.startedAt = startedAt - Duration.ofHours(1).toNanos();
         return newServer;
     }
 
