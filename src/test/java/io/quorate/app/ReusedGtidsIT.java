@@ -8,6 +8,9 @@ import io.quorate.readmodel.QuarantinedServer;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -81,27 +84,27 @@ class ReusedGtidsIT {
             oldPrimary.restart();
             assertRejoinIsRefused(fixture, oldPrimary);
 
-            assertRebuildKeepsTheNewRows(fixture, oldPrimary, distribution, folder);
+            assertRebuildKeepsTheNewRows(fixture, oldPrimary, folder);
         }
     }
 
     /** The successor has other transactions under the same GTIDs, so they do not look errant. */
-    private static void assertRebuildKeepsTheNewRows(
-            FailoverFixture fixture, SandboxServer oldPrimary, ServerDistribution distribution, Path folder)
+    private static void assertRebuildKeepsTheNewRows(FailoverFixture fixture, SandboxServer oldPrimary, Path folder)
             throws IOException {
         JsonNode response =
                 fixture.operator().read("rebuild/" + oldPrimary.key().host() + "/" + oldPrimary.port() + "?erase=true");
-        if (distribution.isMariaDb()) {
-            assertThat(folder.resolve("copied")).as(response.toString()).doesNotExist();
-            assertThat(response.path("Message").asText()).contains("--discard-errant");
-            return;
-        }
         assertThat(folder.resolve("copied")).as(response.toString()).exists();
         try (Stream<Path> exports = Files.list(folder.resolve("exports"))) {
-            assertThat(Files.readAllLines(exports.findFirst().orElseThrow()))
-                    .filteredOn("COMMIT;"::equals)
-                    .hasSize(2);
+            assertThat(Files.readString(exports.findFirst().orElseThrow(), StandardCharsets.ISO_8859_1))
+                    .contains(asInRowEvent(FIRST_NEW_ROW), asInRowEvent(FIRST_NEW_ROW + 1))
+                    .doesNotContain(asInRowEvent(FIRST_LOST_ROW));
         }
+    }
+
+    private static String asInRowEvent(long id) {
+        ByteBuffer bytes =
+                ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN).putLong(id);
+        return new String(bytes.array(), StandardCharsets.ISO_8859_1);
     }
 
     /** The copy hook only records that it was run. */
