@@ -51,7 +51,7 @@ class LayersTest {
             readmodel log audit
             supervision: analysis operations.plan recovery.plan policy statemachine mysql hooks probing recovery.run \
             operations readmodel audit log reconcile reconcile.plan
-            proxy: connector
+            proxy: connector statemachine
             proxy.control: proxy publishing readmodel log statemachine recovery.run policy audit mysql operations
             jobs.plan: analysis operations.plan recovery.plan reconcile.plan policy statemachine
             jobs: jobs.plan analysis operations.plan recovery.plan reconcile.plan policy statemachine hooks mysql operations \
@@ -81,6 +81,7 @@ class LayersTest {
 
     private static final List<String> PURE_LAYERS = List.of(
             "model",
+            "regex",
             "analysis",
             "operations.plan",
             "recovery.plan",
@@ -122,7 +123,9 @@ class LayersTest {
     }
 
     private static boolean isAllowed(String layer, String target) {
-        if (WIRING_LAYERS.contains(layer) || target.equals("text")) {
+        if (WIRING_LAYERS.contains(layer)
+                || target.equals("text")
+                || (target.equals("regex") && !Set.of("client", "cli").contains(layer))) {
             return true;
         }
         if (layer.equals("config")) {

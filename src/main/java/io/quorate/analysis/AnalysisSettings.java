@@ -1,6 +1,6 @@
 package io.quorate.analysis;
 
-import io.quorate.model.UserPattern;
+import io.quorate.regex.UserPattern;
 import io.quorate.settings.ClassificationKeys;
 import io.quorate.settings.DiscoveryKeys;
 import io.quorate.settings.RecoveryKeys;

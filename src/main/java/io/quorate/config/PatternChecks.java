@@ -1,6 +1,6 @@
 package io.quorate.config;
 
-import io.quorate.model.UserPattern;
+import io.quorate.regex.UserPattern;
 import io.quorate.settings.ClassificationKeys;
 import io.quorate.settings.Key;
 import io.quorate.settings.PseudoGtidKeys;

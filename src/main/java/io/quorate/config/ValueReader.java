@@ -3,7 +3,7 @@ package io.quorate.config;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.hooks.HookDefinition;
 import io.quorate.model.Secret;
-import io.quorate.model.UserPattern;
+import io.quorate.regex.UserPattern;
 import io.quorate.settings.Key;
 import io.quorate.settings.KeyType;
 import java.util.ArrayList;

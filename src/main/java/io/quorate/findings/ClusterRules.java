@@ -1,10 +1,10 @@
 package io.quorate.findings;
 
 import io.quorate.model.Member;
-import io.quorate.model.Plurals;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.readmodel.AliasConflict;
+import io.quorate.text.Plurals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

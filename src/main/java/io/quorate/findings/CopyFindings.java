@@ -2,8 +2,8 @@ package io.quorate.findings;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.operations.plan.move.PendingCopy;
-import io.quorate.operations.plan.move.PendingCopy.Phase;
+import io.quorate.operations.plan.provision.PendingCopy;
+import io.quorate.operations.plan.provision.PendingCopy.Phase;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.quorate.mysql;
 
 import io.quorate.model.Secret;
-import io.quorate.model.UserPattern;
+import io.quorate.regex.UserPattern;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.quorate.policy;
 
-import io.quorate.model.UserPattern;
 import io.quorate.model.jobs.DrillSchedule;
 import io.quorate.recovery.plan.gate.RecoveryKindRule;
+import io.quorate.regex.UserPattern;
 import io.quorate.settings.Catalogue;
 import io.quorate.settings.DrillKeys;
 import io.quorate.settings.HookKeys;

@@ -1,6 +1,6 @@
 package io.quorate.settings;
 
-import io.quorate.model.UserPattern;
+import io.quorate.regex.UserPattern;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.regex.Pattern;

@@ -1,7 +1,7 @@
 package io.quorate.settings;
 
 import io.quorate.model.ClusterFilter;
-import io.quorate.model.UserPattern;
+import io.quorate.regex.UserPattern;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.config.mapping.AlertSettingsMapper;
+import io.quorate.app.settings.AlertSettingsMapper;
 import io.quorate.model.Secret;
 import io.quorate.model.alerts.AlertSettings;
 import io.quorate.model.alerts.Receiver;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.analysis.AnalysisSettings;
 import io.quorate.analysis.Confirmation;
-import io.quorate.config.mapping.MySqlSettingsMapper;
-import io.quorate.config.mapping.SupervisionSettingsMapper;
+import io.quorate.app.settings.MySqlSettingsMapper;
+import io.quorate.app.settings.SupervisionSettingsMapper;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.MySqlSettings;
 import io.quorate.recovery.plan.RecoveryPolicy;

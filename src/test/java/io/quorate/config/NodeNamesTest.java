@@ -2,8 +2,8 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.app.settings.RaftSettingsMapper;
 import io.quorate.config.Finding.Severity;
-import io.quorate.config.mapping.RaftSettingsMapper;
 import io.quorate.settings.RaftKeys;
 import java.io.IOException;
 import java.net.InetAddress;

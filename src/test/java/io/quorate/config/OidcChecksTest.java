@@ -2,7 +2,7 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.config.mapping.OidcSettingsMapper;
+import io.quorate.app.settings.OidcSettingsMapper;
 import io.quorate.http.OidcSettings;
 import io.quorate.model.Secret;
 import java.net.URI;

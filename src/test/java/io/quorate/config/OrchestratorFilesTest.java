@@ -3,12 +3,12 @@ package io.quorate.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
-import io.quorate.config.mapping.HookSettingsMapper;
-import io.quorate.config.mapping.HttpSettingsMapper;
-import io.quorate.config.mapping.MySqlSettingsMapper;
-import io.quorate.config.mapping.ProbeSettingsMapper;
-import io.quorate.config.mapping.RaftSettingsMapper;
-import io.quorate.config.mapping.SupervisionSettingsMapper;
+import io.quorate.app.settings.HookSettingsMapper;
+import io.quorate.app.settings.HttpSettingsMapper;
+import io.quorate.app.settings.MySqlSettingsMapper;
+import io.quorate.app.settings.ProbeSettingsMapper;
+import io.quorate.app.settings.RaftSettingsMapper;
+import io.quorate.app.settings.SupervisionSettingsMapper;
 import io.quorate.settings.Catalogue;
 import io.quorate.settings.Key;
 import io.quorate.settings.KeyType;

@@ -2,7 +2,7 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.model.UserPattern;
+import io.quorate.regex.UserPattern;
 import io.quorate.settings.HostPattern;
 import io.quorate.text.Suggestion;
 import java.util.regex.PatternSyntaxException;

@@ -3,7 +3,7 @@ package io.quorate.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.quorate.config.mapping.HookSettingsMapper;
+import io.quorate.app.settings.HookSettingsMapper;
 import io.quorate.hooks.HookDefinition;
 import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookRunner;

@@ -2,7 +2,7 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.config.mapping.HttpSettingsMapper;
+import io.quorate.app.settings.HttpSettingsMapper;
 import io.quorate.model.users.Grant;
 import io.quorate.model.users.NamedUser;
 import io.quorate.model.users.Role;

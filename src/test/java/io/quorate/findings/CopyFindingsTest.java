@@ -3,9 +3,9 @@ package io.quorate.findings;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.operations.plan.move.CopyOptions;
-import io.quorate.operations.plan.move.PendingCopy;
-import io.quorate.operations.plan.move.PendingCopy.Phase;
+import io.quorate.operations.plan.provision.CopyOptions;
+import io.quorate.operations.plan.provision.PendingCopy;
+import io.quorate.operations.plan.provision.PendingCopy.Phase;
 import io.quorate.statemachine.MetadataChange;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpRequest;
 import io.quorate.model.InstanceKey;
-import io.quorate.operations.plan.move.Rebuild;
+import io.quorate.operations.plan.provision.Rebuild;
 import io.quorate.readmodel.SampleServers;
 import io.quorate.statemachine.FleetChange;
 import java.util.List;

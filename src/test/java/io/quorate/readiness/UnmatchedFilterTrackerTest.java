@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topologies;
-import io.quorate.model.UserPattern;
 import io.quorate.recovery.plan.readiness.UnmatchedFilterEntry;
+import io.quorate.regex.UserPattern;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

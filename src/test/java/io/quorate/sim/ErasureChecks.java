@@ -1,7 +1,7 @@
 package io.quorate.sim;
 
 import io.quorate.model.ReplicationGap;
-import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.sim.server.Erasure;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimBinlogEvents;

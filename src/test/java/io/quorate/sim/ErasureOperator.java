@@ -2,10 +2,10 @@ package io.quorate.sim;
 
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.gtid.ForgetErrant;
-import io.quorate.operations.plan.move.AddReplica;
-import io.quorate.operations.plan.move.CopyOptions;
-import io.quorate.operations.plan.move.Rebuild;
-import io.quorate.operations.plan.move.RejoinByClone;
+import io.quorate.operations.plan.provision.AddReplica;
+import io.quorate.operations.plan.provision.CopyOptions;
+import io.quorate.operations.plan.provision.Rebuild;
+import io.quorate.operations.plan.provision.RejoinByClone;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationRequest;
 import io.quorate.settings.RecoveryKeys;

@@ -1,6 +1,6 @@
 package io.quorate.sim;
 
-import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.settings.DurabilityKeys;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.server.Flavor;

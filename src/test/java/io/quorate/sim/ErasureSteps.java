@@ -2,7 +2,7 @@ package io.quorate.sim;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.gtid.ForgetErrant;
-import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.sim.server.Statement;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.MetadataChange;

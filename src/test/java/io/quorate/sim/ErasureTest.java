@@ -6,7 +6,7 @@ import io.quorate.model.LostTransactions;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationGap;
 import io.quorate.mysql.ReplicationThreads;
-import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.settings.DurabilityKeys;
 import io.quorate.settings.RecoveryKeys;

@@ -11,7 +11,7 @@ import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerLocation;
-import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.recovery.plan.gate.Gate;
 import io.quorate.recovery.plan.readiness.Readiness;
 import io.quorate.recovery.run.RecoveryOutcome;

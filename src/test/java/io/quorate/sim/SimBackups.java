@@ -2,7 +2,7 @@ package io.quorate.sim;
 
 import io.quorate.log.Leadership;
 import io.quorate.log.ReplicatedLog;
-import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.service.Rejected;
 import io.quorate.service.backup.Backup;
 import io.quorate.service.backup.Restore;

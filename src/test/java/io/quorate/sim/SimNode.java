@@ -5,13 +5,13 @@ import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rule
 import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.app.control.ControlPlane;
+import io.quorate.app.settings.AuditSettingsMapper;
+import io.quorate.app.settings.PeerSettingsMapper;
+import io.quorate.app.settings.ProbeSettingsMapper;
 import io.quorate.audit.Audit;
 import io.quorate.audit.AuditTrail;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
-import io.quorate.config.mapping.AuditSettingsMapper;
-import io.quorate.config.mapping.PeerSettingsMapper;
-import io.quorate.config.mapping.ProbeSettingsMapper;
 import io.quorate.findings.FindingSettings;
 import io.quorate.findings.LiveFindings;
 import io.quorate.log.Leadership;

@@ -6,7 +6,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
-import io.quorate.model.UserPattern;
+import io.quorate.regex.UserPattern;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

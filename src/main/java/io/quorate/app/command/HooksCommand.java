@@ -1,8 +1,8 @@
 package io.quorate.app.command;
 
 import io.quorate.app.process.NodeIdentity;
+import io.quorate.app.settings.HookSettingsMapper;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.HookSettingsMapper;
 import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookSettings;
 import io.quorate.hooks.SampleEvent;

@@ -1,9 +1,9 @@
 package io.quorate.app.command;
 
+import io.quorate.app.settings.HttpSettingsMapper;
+import io.quorate.app.settings.MonitoringSettingsMapper;
+import io.quorate.app.settings.RaftSettingsMapper;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.HttpSettingsMapper;
-import io.quorate.config.mapping.MonitoringSettingsMapper;
-import io.quorate.config.mapping.RaftSettingsMapper;
 import io.quorate.http.HttpSettings;
 import io.quorate.jmx.RemoteJmx;
 import io.quorate.raft.actor.RaftNodeSettings;

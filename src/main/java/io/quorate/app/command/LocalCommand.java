@@ -1,13 +1,13 @@
 package io.quorate.app.command;
 
 import io.quorate.app.process.NodeIdentity;
+import io.quorate.app.settings.HttpSettingsMapper;
 import io.quorate.cli.LegacyCommandLine;
 import io.quorate.client.ServerKey;
 import io.quorate.config.ConfigEnvironment;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import io.quorate.config.LoadResult;
-import io.quorate.config.mapping.HttpSettingsMapper;
 import io.quorate.http.HttpSettings;
 import io.quorate.settings.HttpSecurityKeys;
 import io.quorate.settings.ProcessKeys;

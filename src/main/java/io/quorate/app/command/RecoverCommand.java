@@ -1,8 +1,8 @@
 package io.quorate.app.command;
 
+import io.quorate.app.settings.RaftSettingsMapper;
 import io.quorate.cli.output.TerminalText;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.RaftSettingsMapper;
 import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.concurrent.Callable;

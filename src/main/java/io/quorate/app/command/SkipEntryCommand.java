@@ -1,7 +1,7 @@
 package io.quorate.app.command;
 
+import io.quorate.app.settings.RaftSettingsMapper;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.RaftSettingsMapper;
 import io.quorate.model.Printable;
 import java.io.PrintWriter;
 import java.util.List;

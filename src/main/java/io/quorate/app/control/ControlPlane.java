@@ -1,12 +1,12 @@
 package io.quorate.app.control;
 
+import io.quorate.app.settings.HttpSettingsMapper;
+import io.quorate.app.settings.ProxySettingsMapper;
+import io.quorate.app.settings.SupervisionSettingsMapper;
 import io.quorate.concurrent.Mailbox;
 import io.quorate.concurrent.Scheduler;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
-import io.quorate.config.mapping.HttpSettingsMapper;
-import io.quorate.config.mapping.ProxySettingsMapper;
-import io.quorate.config.mapping.SupervisionSettingsMapper;
 import io.quorate.discovery.ClusterIdAssigner;
 import io.quorate.http.auth.CurrentRights;
 import io.quorate.http.auth.UnixGroups;

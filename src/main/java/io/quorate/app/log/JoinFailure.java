@@ -1,7 +1,7 @@
 package io.quorate.app.log;
 
+import io.quorate.app.settings.RaftSettingsMapper;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.RaftSettingsMapper;
 import io.quorate.raft.actor.Peer;
 import java.time.Duration;
 import java.util.List;

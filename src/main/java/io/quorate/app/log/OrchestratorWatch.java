@@ -2,9 +2,9 @@ package io.quorate.app.log;
 
 import com.typesafe.config.Config;
 import io.quorate.app.process.ErrorText;
+import io.quorate.app.settings.JournalSettingsMapper;
 import io.quorate.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.JournalSettingsMapper;
 import io.quorate.journal.mysql.MysqlConnections;
 import io.quorate.journal.mysql.OtherWriters;
 import io.quorate.journal.sqlite.DataFile;

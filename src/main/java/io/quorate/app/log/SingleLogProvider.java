@@ -2,8 +2,8 @@ package io.quorate.app.log;
 
 import akka.actor.typed.javadsl.ActorContext;
 import io.quorate.app.process.NodeIdentity;
+import io.quorate.app.settings.JournalSettingsMapper;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.JournalSettingsMapper;
 import io.quorate.log.LogProgress;
 import io.quorate.log.NodeCluster;
 import io.quorate.log.ReplicatedLog;

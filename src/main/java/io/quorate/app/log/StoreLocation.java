@@ -2,9 +2,9 @@ package io.quorate.app.log;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.quorate.app.settings.JournalSettingsMapper;
+import io.quorate.app.settings.RaftSettingsMapper;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.JournalSettingsMapper;
-import io.quorate.config.mapping.RaftSettingsMapper;
 import io.quorate.journal.mysql.MysqlConnections;
 import io.quorate.journal.mysql.MysqlTables;
 import io.quorate.journal.shared.SharedJournal;

@@ -2,8 +2,8 @@ package io.quorate.app.migration;
 
 import com.typesafe.config.ConfigFactory;
 import io.quorate.api.v2.ImportRequest;
+import io.quorate.app.settings.JournalSettingsMapper;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.JournalSettingsMapper;
 import io.quorate.journal.mysql.MysqlConnections;
 import io.quorate.journal.store.StoreSettings;
 import io.quorate.settings.BackendKeys;

@@ -3,8 +3,8 @@ package io.quorate.app.node;
 import akka.actor.typed.ActorSystem;
 import io.quorate.alerts.AlertService;
 import io.quorate.app.log.LogProvider;
+import io.quorate.app.settings.AlertSettingsMapper;
 import io.quorate.config.LiveConfiguration;
-import io.quorate.config.mapping.AlertSettingsMapper;
 import io.quorate.log.peer.PeerChannel;
 import java.time.InstantSource;
 

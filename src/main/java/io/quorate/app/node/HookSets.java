@@ -1,7 +1,7 @@
 package io.quorate.app.node;
 
+import io.quorate.app.settings.HookSettingsMapper;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.HookSettingsMapper;
 import io.quorate.hooks.HookEvent;
 import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookResult;

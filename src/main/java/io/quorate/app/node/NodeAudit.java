@@ -1,9 +1,9 @@
 package io.quorate.app.node;
 
+import io.quorate.app.settings.AuditSettingsMapper;
 import io.quorate.audit.Audit;
 import io.quorate.audit.AuditTrail;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.AuditSettingsMapper;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;

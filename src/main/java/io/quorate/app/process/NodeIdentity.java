@@ -1,7 +1,7 @@
 package io.quorate.app.process;
 
+import io.quorate.app.settings.JournalSettingsMapper;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.JournalSettingsMapper;
 import io.quorate.dns.LocalHostName;
 import io.quorate.readmodel.NodeFacts;
 import io.quorate.settings.RecoveryKeys;

@@ -1,8 +1,8 @@
 package io.quorate.app.process;
 
+import io.quorate.app.settings.HttpSettingsMapper;
 import io.quorate.client.Credentials;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.HttpSettingsMapper;
 import io.quorate.http.server.Certificates;
 import io.quorate.settings.HttpSecurityKeys;
 import java.io.IOException;

@@ -2,10 +2,10 @@ package io.quorate.app.schedule;
 
 import akka.actor.typed.ActorSystem;
 import io.quorate.analysis.WriteTarget;
+import io.quorate.app.settings.ProbeSettingsMapper;
 import io.quorate.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
-import io.quorate.config.mapping.ProbeSettingsMapper;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;

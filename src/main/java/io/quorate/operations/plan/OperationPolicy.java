@@ -2,9 +2,9 @@ package io.quorate.operations.plan;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Thresholds;
-import io.quorate.model.UserPattern;
 import io.quorate.operations.plan.pseudogtid.PseudoGtidPattern;
 import io.quorate.operations.plan.pseudogtid.PseudoGtidSettings;
+import io.quorate.regex.UserPattern;
 import io.quorate.settings.ClassificationKeys;
 import io.quorate.settings.DiscoveryKeys;
 import io.quorate.settings.PseudoGtidKeys;

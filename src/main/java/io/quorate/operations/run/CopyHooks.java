@@ -1,8 +1,8 @@
 package io.quorate.operations.run;
 
 import io.quorate.model.InstanceKey;
-import io.quorate.operations.plan.move.ErasePermit;
-import io.quorate.operations.plan.move.Provisioning;
+import io.quorate.operations.plan.provision.ErasePermit;
+import io.quorate.operations.plan.provision.Provisioning;
 import java.util.Optional;
 
 /** The {@code CopyProcesses} hooks, which copy data to a server that has no clone plugin. */

@@ -2,7 +2,6 @@ package io.quorate.publishing.external;
 
 import io.quorate.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.KeyValueSettingsMapper;
 import io.quorate.kv.Publication;
 import io.quorate.kv.Publisher;
 import io.quorate.kv.StoreHealth;

@@ -2,7 +2,7 @@ package io.quorate.reconcile.plan;
 
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Plurals;
+import io.quorate.text.Plurals;
 import java.util.Optional;
 import java.util.stream.Collectors;
 

@@ -9,7 +9,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.SemiSyncCluster;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
-import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.statemachine.ReplicatedState;
 import java.time.Instant;

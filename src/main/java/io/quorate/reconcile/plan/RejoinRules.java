@@ -8,7 +8,7 @@ import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
-import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.recovery.plan.RecoveryPolicy.RejoinMode;
 import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;

@@ -12,7 +12,7 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
-import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.settings.RepairKeys;
 import io.quorate.settings.Values;
 import java.time.Duration;

@@ -12,7 +12,7 @@ import io.quorate.model.Topology;
 import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.SetSemiSync.Side;
-import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.operations.plan.provision.PendingCopy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import static io.quorate.service.backup.RestorePlan.filterEntries;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReservedTags;
-import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.statemachine.MetadataChange;
 import io.quorate.statemachine.ReplicatedState;
 import java.util.LinkedHashMap;

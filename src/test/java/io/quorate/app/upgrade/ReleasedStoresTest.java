@@ -19,7 +19,7 @@ import io.quorate.model.PromotionRule;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobState;
-import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.service.backup.Backup;
 import io.quorate.statemachine.ReplicatedState;

@@ -2,10 +2,10 @@ package io.quorate.mysql.resolve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.model.UserPattern;
 import io.quorate.mysql.MySqlSettings.NameResolution;
 import io.quorate.mysql.MySqlSettings.NameResolution.OwnNameSource;
 import io.quorate.mysql.MySqlSettings.NameResolution.ResolveMethod;
+import io.quorate.regex.UserPattern;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.SocketTimeoutException;

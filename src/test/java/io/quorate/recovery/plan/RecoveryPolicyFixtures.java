@@ -1,7 +1,7 @@
 package io.quorate.recovery.plan;
 
 import io.quorate.model.ClusterFilter;
-import io.quorate.model.UserPattern;
+import io.quorate.regex.UserPattern;
 import java.util.List;
 
 /** Test shorthands for {@link RecoveryPolicy}. */

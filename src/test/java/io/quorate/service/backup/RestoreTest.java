@@ -26,7 +26,7 @@ import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobState;
 import io.quorate.model.jobs.JobStep;
 import io.quorate.operations.plan.gtid.ForgetErrant;
-import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.raft.actor.RaftNode;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.PastRecoveries;

@@ -12,7 +12,7 @@ final class Mutants {
 
     static final String GATE = "operations/plan/erase/ErasureGate";
 
-    private static final String DONOR_RULES = "operations/plan/move/DonorRules";
+    private static final String DONOR_RULES = "operations/plan/provision/DonorRules";
     private static final String FAILOVER = "recovery/run/failover/PrimaryFailover";
     private static final String FAILED_PRIMARY = "recovery/run/failover/FailedPrimary";
     private static final String QUORUM = "recovery/plan/failover/AcknowledgerQuorum";

@@ -7,9 +7,9 @@ import io.quorate.http.ApiResponse;
 import io.quorate.http.BadRequest;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.PathLookup;
-import io.quorate.model.Plurals;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.service.Acknowledgements;
+import io.quorate.text.Plurals;
 import java.util.concurrent.CompletionStage;
 
 /** Acknowledges recoveries, so that they no longer block the next recovery. */

@@ -6,7 +6,7 @@ import io.quorate.http.BadRequest;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.PathLookup;
 import io.quorate.model.InstanceKey;
-import io.quorate.publishing.ProxyCheck;
+import io.quorate.proxy.ProxyCheck;
 import io.quorate.service.port.Ports;
 import java.time.Duration;
 import java.util.Locale;

@@ -6,7 +6,7 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
-import io.quorate.operations.plan.move.DonorRules;
+import io.quorate.operations.plan.provision.DonorRules;
 import java.util.Optional;
 
 /** The checks of the {@link ErasureGate} that everything on the server is in the export or on the donor. */

@@ -6,10 +6,10 @@ import io.quorate.operations.plan.CloneStep;
 import io.quorate.operations.plan.DestructiveStep;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.Plan;
-import io.quorate.operations.plan.move.CopyOptions;
-import io.quorate.operations.plan.move.PendingCopy;
-import io.quorate.operations.plan.move.Provisioning;
-import io.quorate.operations.plan.move.ResumedCopy.RepeatCopy;
+import io.quorate.operations.plan.provision.CopyOptions;
+import io.quorate.operations.plan.provision.PendingCopy;
+import io.quorate.operations.plan.provision.Provisioning;
+import io.quorate.operations.plan.provision.ResumedCopy.RepeatCopy;
 import java.util.Optional;
 
 /** The destructive step of a plan, and the request that it belongs to. */

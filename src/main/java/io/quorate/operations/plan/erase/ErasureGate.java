@@ -1,8 +1,8 @@
 package io.quorate.operations.plan.erase;
 
 import io.quorate.operations.plan.PlanningResult.Refusal;
-import io.quorate.operations.plan.move.CopySource;
-import io.quorate.operations.plan.move.ErasePermit;
+import io.quorate.operations.plan.provision.CopySource;
+import io.quorate.operations.plan.provision.ErasePermit;
 import java.util.Optional;
 
 /**

@@ -1,7 +1,7 @@
 package io.quorate.operations.plan.erase;
 
 import io.quorate.model.Instance;
-import io.quorate.operations.plan.move.ErasePermit;
+import io.quorate.operations.plan.provision.ErasePermit;
 import java.util.ArrayList;
 import java.util.List;
 

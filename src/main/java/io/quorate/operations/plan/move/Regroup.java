@@ -3,7 +3,6 @@ package io.quorate.operations.plan.move;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.Plurals;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.operations.plan.Cause;
@@ -17,6 +16,7 @@ import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.Prediction;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
+import io.quorate.text.Plurals;
 import java.util.List;
 import java.util.Optional;
 

@@ -4,7 +4,6 @@ import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.Plurals;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.ScheduledEvents;
@@ -32,6 +31,7 @@ import io.quorate.operations.plan.ServerSteps.FailurePolicy;
 import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
+import io.quorate.text.Plurals;
 import io.quorate.text.ShellWord;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -85,7 +85,7 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
         return OperationScope.changing(List.of(server)).alsoProbing(serversToProbe);
     }
 
-    record RejoinServers(Instance rejoiningServer, Instance successor, Positioning positioning) {}
+    public record RejoinServers(Instance rejoiningServer, Instance successor, Positioning positioning) {}
 
     @Override
     public PlanningResult plan(PlanContext planContext) {
@@ -94,7 +94,7 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
     }
 
     /** The checks that apply with and without a clone. */
-    Checked<RejoinServers> checkServers(PlanContext planContext, String remedyIfReplicating) {
+    public Checked<RejoinServers> checkServers(PlanContext planContext, String remedyIfReplicating) {
         return checkPair(
                 planContext
                         .requireReachable(server)
@@ -103,7 +103,7 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
                 planContext);
     }
 
-    Checked<RejoinServers> checkPair(Checked<Instance> checkedServer, PlanContext planContext) {
+    public Checked<RejoinServers> checkPair(Checked<Instance> checkedServer, PlanContext planContext) {
         return checkedServer
                 .then(rejoiningServer -> planContext
                         .requireReachable(below)
@@ -151,7 +151,7 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
                 "their transactions cannot be compared; restore it from a backup"));
     }
 
-    static Optional<Refusal> checkNoErrantTransactions(RejoinServers pair) {
+    public static Optional<Refusal> checkNoErrantTransactions(RejoinServers pair) {
         Optional<GtidSet> successorExecuted = pair.successor().gtid().executed();
         Optional<GtidSet> serverExecuted = pair.rejoiningServer().gtid().executed();
         if (successorExecuted.isEmpty() || serverExecuted.isEmpty()) {
@@ -273,7 +273,7 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
      *     credentials are used
      * @param isCloned whether a copy has replaced the server's data since it was probed
      */
-    List<Stage> stages(
+    public List<Stage> stages(
             RejoinServers pair,
             String channel,
             Optional<Replica> replicaWithAccount,
@@ -385,7 +385,7 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
     }
 
     /** Returns a replica of the successor that is replicating, which proves that its replication account works. */
-    Optional<Replica> replicaWithAccount(PlanContext planContext) {
+    public Optional<Replica> replicaWithAccount(PlanContext planContext) {
         return planContext.replicasOf(below).stream()
                 .filter(Member::isLastCheckValid)
                 .map(Member::instance)

@@ -3,7 +3,7 @@ package io.quorate.recovery.plan.failover;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.gtid.MariaDbGtidSet;
-import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import java.util.ArrayList;
 import java.util.Comparator;

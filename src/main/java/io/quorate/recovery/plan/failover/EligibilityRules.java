@@ -11,7 +11,7 @@ import io.quorate.model.ReplicationGap;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.gtid.GtidSource;
 import io.quorate.model.gtid.OracleGtidSet;
-import io.quorate.operations.plan.move.PendingCopy;
+import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.recovery.plan.Drawback;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.RecoveryPolicy.Constraints;

@@ -2,7 +2,6 @@ package io.quorate.recovery.plan.readiness;
 
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
-import io.quorate.model.Plurals;
 import io.quorate.model.SemiSync;
 import io.quorate.model.Topology;
 import io.quorate.recovery.plan.CandidateVerdict;
@@ -14,6 +13,7 @@ import io.quorate.recovery.plan.failover.PrimaryFailure;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
 import io.quorate.settings.DurabilityKeys;
+import io.quorate.text.Plurals;
 import io.quorate.text.ShellWord;
 import java.time.Duration;
 import java.util.List;

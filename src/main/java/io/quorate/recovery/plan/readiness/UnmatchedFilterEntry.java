@@ -2,7 +2,7 @@ package io.quorate.recovery.plan.readiness;
 
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.UserPattern;
+import io.quorate.regex.UserPattern;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

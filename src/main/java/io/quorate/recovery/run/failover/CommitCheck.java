@@ -5,7 +5,6 @@ import io.quorate.concurrent.Tasks;
 import io.quorate.model.Blockage;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Plurals;
 import io.quorate.model.SemiSync;
 import io.quorate.model.WriteOutage;
 import io.quorate.mysql.ServerGateway;
@@ -13,6 +12,7 @@ import io.quorate.mysql.sql.ServerException;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.run.Blockages;
 import io.quorate.recovery.run.RecoveryContext;
+import io.quorate.text.Plurals;
 import java.time.Duration;
 import java.util.Optional;
 

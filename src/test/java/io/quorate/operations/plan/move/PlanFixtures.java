@@ -9,11 +9,11 @@ import io.quorate.operations.plan.PlanningResult;
 import io.quorate.recovery.plan.failover.FailoverRanking;
 
 /** Helpers that plan an operation on a topology given as text. */
-final class PlanFixtures {
+public final class PlanFixtures {
 
     private PlanFixtures() {}
 
-    static InstanceKey key(String name) {
+    public static InstanceKey key(String name) {
         return Topologies.key(name);
     }
 
@@ -24,23 +24,23 @@ final class PlanFixtures {
                 Topologies.NOW);
     }
 
-    static PlanningResult plan(Operation operation, String topologyText) {
+    public static PlanningResult plan(Operation operation, String topologyText) {
         return operation.plan(context(topologyText));
     }
 
     /** The plan as a dry run prints it. */
-    static String planText(Operation operation, String topologyText) {
+    public static String planText(Operation operation, String topologyText) {
         return readyPlan(operation, topologyText).plan().toString();
     }
 
-    static PlanningResult.Ready readyPlan(Operation operation, String topologyText) {
+    public static PlanningResult.Ready readyPlan(Operation operation, String topologyText) {
         return plan(operation, topologyText).fold(ready -> ready, refusal -> {
             throw new AssertionError("refused: " + refusal.message());
         });
     }
 
     /** Returns the refusal's code and reason, and fails if the operation is not refused. */
-    static String refusal(Operation operation, String topologyText) {
+    public static String refusal(Operation operation, String topologyText) {
         return plan(operation, topologyText)
                 .fold(
                         ready -> {

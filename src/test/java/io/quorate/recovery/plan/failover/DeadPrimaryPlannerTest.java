@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topologies;
-import io.quorate.model.UserPattern;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.Preparation;
 import io.quorate.recovery.plan.RecoveryPlan;
@@ -15,6 +14,7 @@ import io.quorate.recovery.plan.RecoveryPolicy.Constraints;
 import io.quorate.recovery.plan.RecoveryPolicy.RelayLogPolicy;
 import io.quorate.recovery.plan.Refusal;
 import io.quorate.recovery.plan.ReplicaPosition;
+import io.quorate.regex.UserPattern;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

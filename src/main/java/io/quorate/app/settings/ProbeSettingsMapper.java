@@ -1,0 +1,37 @@
+package io.quorate.app.settings;
+
+import io.quorate.config.Configuration;
+import io.quorate.mysql.WriteProbeTable;
+import io.quorate.probing.ProbeSettings;
+import io.quorate.settings.DiscoveryKeys;
+import io.quorate.settings.TopologyKeys;
+import java.util.Optional;
+
+/** Maps the configuration to the probe and ping settings. */
+public final class ProbeSettingsMapper {
+
+    private ProbeSettingsMapper() {}
+
+    /** Empty if write probes are off. */
+    public static Optional<WriteProbeTable> writeProbeTable(Configuration config) {
+        return config.duration(TopologyKeys.WRITE_PROBE_SECONDS).isZero()
+                ? Optional.empty()
+                : WriteProbeTable.parse(config.get(TopologyKeys.WRITE_PROBE_TABLE));
+    }
+
+    public static ProbeSettings settings(Configuration config) {
+        return new ProbeSettings(
+                config.duration(DiscoveryKeys.INSTANCE_POLL_SECONDS),
+                config.duration(TopologyKeys.PING_INTERVAL_MILLISECONDS),
+                config.duration(TopologyKeys.PING_TIMEOUT_MILLISECONDS),
+                ProbeSettings.DEFAULT.probeTimeout(),
+                ProbeSettings.DEFAULT.fastRetries(),
+                new ProbeSettings.Limits(
+                        config.get(TopologyKeys.MAX_PINGS_PER_SECOND),
+                        config.get(DiscoveryKeys.DISCOVERY_MAX_CONCURRENCY),
+                        config.get(DiscoveryKeys.DEAD_INSTANCE_DISCOVERY_MAX_CONCURRENCY),
+                        config.get(DiscoveryKeys.DEAD_INSTANCE_POLL_SECONDS_MULTIPLY_FACTOR),
+                        config.duration(DiscoveryKeys.DEAD_INSTANCE_POLL_SECONDS_MAX),
+                        config.get(DiscoveryKeys.DEAD_INSTANCE_DISCOVERY_LOGS_ENABLED)));
+    }
+}

@@ -1,0 +1,31 @@
+package io.quorate.app.settings;
+
+import io.quorate.config.Configuration;
+import io.quorate.model.proxies.ProxyDefinition;
+import io.quorate.proxy.ProxyKind;
+import io.quorate.proxy.control.ProxySettings;
+import io.quorate.settings.ProxyKeys;
+import io.quorate.settings.RecoveryKeys;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Builds the settings of proxy control from the configuration. */
+public final class ProxySettingsMapper {
+
+    private ProxySettingsMapper() {}
+
+    /** With {@code ObserveOnly}, the settings list no proxy. */
+    public static ProxySettings settings(Configuration config, List<ProxyKind> kinds) {
+        List<ProxyDefinition> proxies =
+                new ArrayList<>(config.get(ProxyKeys.PROXIES).values());
+        kinds.forEach(kind -> kind.fromOwnKeys(config).stream()
+                .filter(proxy -> kind.check(proxy).isEmpty())
+                .forEach(proxies::add));
+        return new ProxySettings(
+                config.get(RecoveryKeys.OBSERVE_ONLY) ? List.of() : proxies,
+                config.duration(ProxyKeys.CHECK_MILLISECONDS),
+                config.duration(ProxyKeys.DRAIN_MILLISECONDS),
+                config.duration(ProxyKeys.TIMEOUT_MILLISECONDS),
+                config.duration(ProxyKeys.REPLICA_LAG_SECONDS));
+    }
+}
