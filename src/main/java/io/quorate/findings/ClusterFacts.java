@@ -10,6 +10,7 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
 import io.quorate.model.findings.FindingAction;
+import io.quorate.model.findings.FindingCode;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.LeftBehindServers;

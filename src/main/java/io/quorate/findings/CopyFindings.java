@@ -2,6 +2,7 @@ package io.quorate.findings;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.findings.FindingCode;
 import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.operations.plan.provision.PendingCopy.Phase;
 import java.util.EnumSet;

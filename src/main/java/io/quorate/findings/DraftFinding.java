@@ -3,6 +3,7 @@ package io.quorate.findings;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.findings.FindingAction;
+import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
 import java.time.Instant;
 import java.util.Optional;

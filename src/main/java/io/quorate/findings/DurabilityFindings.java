@@ -7,6 +7,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.SemiSyncCluster;
 import io.quorate.model.findings.FindingAction.Kind;
+import io.quorate.model.findings.FindingCode;
 import io.quorate.text.Plurals;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.quorate.model.Privileges;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingAction.Kind;
+import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.recovery.plan.readiness.MissingGrants;
 import io.quorate.text.Plurals;

@@ -1,6 +1,7 @@
 package io.quorate.findings;
 
 import io.quorate.model.findings.FindingAction.Kind;
+import io.quorate.model.findings.FindingCode;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;
 import io.quorate.model.jobs.JobState;

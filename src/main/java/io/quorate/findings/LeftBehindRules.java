@@ -5,6 +5,7 @@ import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingAction.Kind;
+import io.quorate.model.findings.FindingCode;
 import io.quorate.readmodel.LeftBehindServers;
 import java.util.List;
 import java.util.Optional;

@@ -8,6 +8,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingAction.Failover;
 import io.quorate.model.findings.FindingAction.Kind;
+import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.recovery.plan.gate.Check;

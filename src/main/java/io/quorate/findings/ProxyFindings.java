@@ -1,6 +1,7 @@
 package io.quorate.findings;
 
 import io.quorate.model.findings.FindingAction;
+import io.quorate.model.findings.FindingCode;
 import io.quorate.model.proxies.ProxyStatus;
 import java.time.Duration;
 import java.time.Instant;

@@ -13,6 +13,7 @@ import io.quorate.model.ReplicationError;
 import io.quorate.model.ThreadState;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingAction.Kind;
+import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.readmodel.ErrantServers;

@@ -2,6 +2,7 @@ package io.quorate.findings;
 
 import io.quorate.model.alerts.ReceiverStatus;
 import io.quorate.model.findings.FindingAction.Kind;
+import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.nodes.HealthProblem.Code;
 import io.quorate.model.nodes.MemberHealth;

@@ -2,6 +2,7 @@ package io.quorate.findings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.findings.FindingCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

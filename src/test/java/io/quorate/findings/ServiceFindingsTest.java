@@ -8,6 +8,7 @@ import io.quorate.model.alerts.ReceiverStatus;
 import io.quorate.model.alerts.ReceiverType;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingAction;
+import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.findings.FindingsReport;
 import io.quorate.model.nodes.HealthProblem;

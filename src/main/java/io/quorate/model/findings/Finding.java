@@ -35,4 +35,8 @@ public record Finding(
     public FindingSeverity effectiveSeverity() {
         return isSilenced ? FindingSeverity.OK : severity;
     }
+
+    public boolean is(FindingCode kind) {
+        return code.equals(kind.apiName());
+    }
 }

@@ -1,17 +1,16 @@
-package io.quorate.findings;
+package io.quorate.model.findings;
 
 import static io.quorate.model.findings.FindingSeverity.CRITICAL;
 import static io.quorate.model.findings.FindingSeverity.INFO;
 import static io.quorate.model.findings.FindingSeverity.WARNING;
 
-import io.quorate.model.findings.FindingSeverity;
 import java.util.Locale;
 
 /**
  * The kinds of findings. Monitoring systems match on the lower-case names, so they must not change.
  * {@code docs/reference/findings.md} lists them.
  */
-enum FindingCode {
+public enum FindingCode {
     PRIMARY_UNREACHABLE(CRITICAL, "The primary does not answer probes, but its failure is not confirmed."),
     FAILOVER_BLOCKED(CRITICAL, "The primary is down, and no automatic failover can start."),
     FAILOVER_RUNNING(CRITICAL, "The primary is down, and a failover is starting or running."),
@@ -77,20 +76,20 @@ enum FindingCode {
         this.meaning = meaning;
     }
 
-    String apiName() {
+    public String apiName() {
         return name().toLowerCase(Locale.ROOT);
     }
 
     /** The usual severity. {@link #meaning} names the exceptions. */
-    FindingSeverity severity() {
+    public FindingSeverity severity() {
         return severity;
     }
 
-    String meaning() {
+    public String meaning() {
         return meaning;
     }
 
-    boolean isAboutService() {
+    public boolean isAboutService() {
         return compareTo(NO_QUORUM) >= 0;
     }
 
@@ -98,7 +97,7 @@ enum FindingCode {
      * The first part of a finding's ID. Codes that are stages of one incident share it, so that the incident raises one
      * alert.
      */
-    String incidentName() {
+    public String incidentName() {
         return switch (this) {
             case PRIMARY_UNREACHABLE, FAILOVER_BLOCKED, FAILOVER_RUNNING -> "primary_down";
             case FENCED_SERVER_WRITABLE, FENCE_UNCONFIRMED, SERVER_REPLACED, SERVER_LEFT_BEHIND -> "left_behind";
