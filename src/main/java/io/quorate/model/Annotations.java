@@ -46,6 +46,11 @@ public record Annotations(
         return clusterDowntime.filter(d -> d.isActiveAt(now));
     }
 
+    /** Unlike {@link #isInMaintenanceAt}, ignores an operation's lock. */
+    public boolean isInOperatorMaintenanceAt(Instant now) {
+        return maintenance.filter(m -> m.isActiveAt(now) && !m.isLockAt(now)).isPresent();
+    }
+
     public boolean isInMaintenanceAt(Instant now) {
         return maintenance.map(m -> m.isActiveAt(now)).orElse(false);
     }

@@ -4,10 +4,10 @@ import io.quorate.api.v2.ProblemCode;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.RecoveryRecord;
 import io.quorate.publishing.PrimaryEntries;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.service.port.Ports;
+import io.quorate.statemachine.Claims;
 import io.quorate.statemachine.KeyValueChange.Condition;
 import io.quorate.statemachine.KeyValueChange.WriteKeyValues;
 import io.quorate.statemachine.KeyValues;
@@ -76,10 +76,7 @@ public record Publication(FleetLookup fleet, Changes changes, Ports ports, Strin
     }
 
     private static Optional<String> describeRunningRecovery(ClusterView cluster, ReplicatedState state) {
-        return state.recoveries().recoveries().stream()
-                .filter(RecoveryRecord::isRunning)
-                .filter(recovery -> recovery.failure().clusterName().equals(cluster.name()))
-                .findFirst()
+        return Claims.recoveryIn(state, cluster.topology())
                 .map(recovery -> "recovery " + recovery.id() + " of " + cluster.alias()
                         + " is running and will publish the new primary; retry when it has ended");
     }

@@ -8,7 +8,6 @@ import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.RecoveryRecord;
 import io.quorate.mysql.WriteProbeTable;
 import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.probing.WriteProber;
@@ -16,6 +15,7 @@ import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.settings.TopologyKeys;
+import io.quorate.statemachine.Claims;
 import io.quorate.supervision.Supervisors;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -101,13 +101,9 @@ public final class WriteProbeSchedule {
 
     /** Returns the primaries to test. Clusters with a running recovery are skipped. */
     private Set<InstanceKey> targets() {
-        Set<String> recoveringClusters = log.state().recoveries().recoveries().stream()
-                .filter(RecoveryRecord::isRunning)
-                .map(recovery -> recovery.failure().clusterName())
-                .collect(Collectors.toSet());
         return readModel.view().clusters().stream()
                 .map(ClusterView::topology)
-                .filter(topology -> !recoveringClusters.contains(topology.name()))
+                .filter(topology -> Claims.recoveryIn(log.state(), topology).isEmpty())
                 .flatMap(topology -> WriteTarget.of(topology, clock.instant()).stream())
                 .collect(Collectors.toSet());
     }

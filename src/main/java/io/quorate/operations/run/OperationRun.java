@@ -4,10 +4,12 @@ import io.quorate.concurrent.Deadline;
 import io.quorate.concurrent.Tasks;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Maintenance;
 import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
+import io.quorate.model.claims.Claim;
+import io.quorate.model.claims.ClaimPriority;
+import io.quorate.operations.executor.ClaimGuard;
 import io.quorate.operations.executor.Eraser;
 import io.quorate.operations.executor.LeaderLease;
 import io.quorate.operations.executor.PlanExecutor;
@@ -26,6 +28,7 @@ import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.erase.Erasure;
 import io.quorate.operations.plan.move.Compatibility;
+import io.quorate.statemachine.Claims;
 import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,12 +69,9 @@ final class OperationRun {
     /**
      * The state shared by all operations of one node.
      *
-     * @param borrowedMaintenanceIds the IDs of operator-created maintenance records that running operations use
-     *     in place of their own locks; see {@link ServerLocks}
      * @param shutdownGuard a guard that rejects further steps once the node is shutting down
      */
-    record SharedState(
-            Previews previews, OperationProgress progress, Set<Long> borrowedMaintenanceIds, StepGuard shutdownGuard) {}
+    record SharedState(Previews previews, OperationProgress progress, StepGuard shutdownGuard) {}
 
     OperationRun(OperationRequest request, OperationServices services, SharedState shared) {
         this.request = request;
@@ -80,7 +80,7 @@ final class OperationRun {
         this.tasks = services.tasks();
         this.shared = shared;
         this.leaderAndShutdownGuard = shared.shutdownGuard().and(LeaderLease.acquire(services.log()));
-        this.locks = new ServerLocks(services.log(), tasks, shared.borrowedMaintenanceIds());
+        this.locks = new ServerLocks(services.log(), tasks);
         this.connections = new ServerConnections(services.gateways());
         this.deduplicator =
                 new RequestDeduplicator(new RequestRegistry(services.log(), tasks, services.node()), request, tasks);
@@ -158,23 +158,47 @@ final class OperationRun {
     }
 
     private Optional<Refusal> lock(Topology knownTopology, OperationScope scope) {
-        Optional<String> runningRecoveryReason =
-                new RunningRecoveryGuard(services.log(), knownTopology).rejectionReason();
-        if (runningRecoveryReason.isPresent()) {
+        Optional<Claim> obstacle = obstacles(knownTopology, scope).findFirst();
+        if (obstacle.filter(claim -> claim.priority().isRecovery()).isPresent()) {
             return Optional.of(new Refusal(
-                    RefusalCode.RECOVERY_RUNNING, runningRecoveryReason.get(), "retry when the recovery has finished"));
+                    RefusalCode.RECOVERY_RUNNING, obstacle.get().describe(), "retry when the recovery has finished"));
         }
+        if (obstacle.filter(claim -> claim.priority() == ClaimPriority.JOB).isPresent()) {
+            return Optional.of(new Refusal(
+                    RefusalCode.LOCKED,
+                    obstacle.get().describe(),
+                    "wait for the job's step to end, or cancel the job"));
+        }
+        // The Raft log decides between locks. It also refuses a lock on a server in maintenance, which needs none.
         String owner = request.owner().isEmpty() ? services.node() : request.owner();
-        Optional<Maintenance> maintenance = usableMaintenance(scope);
-        return maintenance.isPresent()
-                ? locks.borrow(maintenance.get())
+        return isWithinMaintenance(scope)
+                ? Optional.empty()
                 : locks.acquire(scope.serversToChange(), owner, operation.describe());
     }
 
-    private Optional<Maintenance> usableMaintenance(OperationScope scope) {
-        return operation.isAllowedInMaintenance()
-                ? locks.operatorMaintenance(scope.serversToChange())
-                : Optional.empty();
+    /** The claims that keep this operation from changing its servers. */
+    private Stream<Claim> obstacles(Topology topology, OperationScope scope) {
+        return Claims.obstacles(
+                        services.log().state(),
+                        ClaimPriority.OPERATION,
+                        topology,
+                        scope.serversToChange(),
+                        tasks.instant())
+                .filter(claim -> claim.priority().isRecovery() || !locks.holdsAll(claim.servers()))
+                .filter(claim -> switch (claim.priority()) {
+                    case MAINTENANCE, JOB -> !isAllowedInMaintenance(scope);
+                    default -> true;
+                });
+    }
+
+    private boolean isAllowedInMaintenance(OperationScope scope) {
+        return operation.isAllowedInMaintenance() && scope.serversToChange().size() == 1;
+    }
+
+    private boolean isWithinMaintenance(OperationScope scope) {
+        return isAllowedInMaintenance(scope)
+                && Claims.isInMaintenance(
+                        services.log().state(), scope.serversToChange().first(), tasks.instant());
     }
 
     private Topology probe(Topology knownTopology, OperationScope scope) {
@@ -261,16 +285,12 @@ final class OperationRun {
     }
 
     /**
-     * Returns a warning for each lock or running recovery that would block the real operation. A dry run reports these
+     * Returns a warning for each claim that would block the real operation. A dry run reports these
      * as risks and is not refused.
      */
     private List<String> conflictWarnings(Topology probedTopology, OperationScope scope) {
-        return Stream.concat(
-                        usableMaintenance(scope).isPresent()
-                                ? Stream.<String>empty()
-                                : locks.describeActiveLocks(scope.serversToChange()).stream(),
-                        new RunningRecoveryGuard(services.log(), probedTopology).rejectionReason().stream())
-                .map(reason -> reason + "; the operation is refused until that has finished")
+        return obstacles(probedTopology, scope)
+                .map(claim -> claim.describe() + "; the operation is refused until that has finished")
                 .toList();
     }
 
@@ -292,8 +312,9 @@ final class OperationRun {
             return refused(unprepared.get());
         }
         LOG.info("operation begins [operation={}]", operation.describe());
-        StepGuard guard =
-                leaderAndShutdownGuard.and(locks).and(new RunningRecoveryGuard(services.log(), probedTopology));
+        StepGuard guard = leaderAndShutdownGuard
+                .and(locks)
+                .and(new ClaimGuard(() -> obstacles(probedTopology, scope).findFirst()));
         ReturnToService returnToService = new ReturnToService(services.log(), tasks);
         returnToService.releaseFences(ready.plan(), operation);
         PlanReport report = new PlanExecutor(connections, tasks, new TagStateStore(services, probedTopology))

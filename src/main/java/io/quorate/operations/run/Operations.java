@@ -1,15 +1,16 @@
 package io.quorate.operations.run;
 
+import io.quorate.model.InstanceKey;
 import io.quorate.operations.executor.StepReport;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
+import io.quorate.statemachine.Claims;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Runs the operations of one node, each on its own thread. An operation is refused if another operation has locked any
@@ -37,7 +38,6 @@ public final class Operations implements AutoCloseable {
         this.shared = new OperationRun.SharedState(
                 new Previews(),
                 new OperationProgress(),
-                ConcurrentHashMap.newKeySet(),
                 () -> isClosed ? Optional.of(SHUTTING_DOWN) : Optional.empty());
     }
 
@@ -56,6 +56,15 @@ public final class Operations implements AutoCloseable {
                             earlierOperation, newOperation.id().get(), request);
                 }
             }
+            Optional<InstanceKey> busyServer = busyServerInMaintenance(request);
+            if (busyServer.isPresent()) {
+                return CompletableFuture.completedFuture(new OperationReport.Refused(
+                        request.operation(),
+                        new Refusal(
+                                RefusalCode.LOCKED,
+                                "another operation is running on " + busyServer.get(),
+                                "retry when it has finished")));
+            }
             runningOperations.add(newOperation);
         }
         var unused = services.tasks()
@@ -64,6 +73,20 @@ public final class Operations implements AutoCloseable {
                 .exceptionally(failure -> new OperationReport.InterruptedRun(request.operation(), failure.toString()))
                 .thenAccept(report -> end(newOperation, report));
         return newOperation.report().copy();
+    }
+
+    /** A server in maintenance cannot be locked, so this node keeps the operations on it apart. */
+    private Optional<InstanceKey> busyServerInMaintenance(OperationRequest request) {
+        return runningOperations.stream()
+                .map(RunningOperation::request)
+                .filter(other -> !request.isDryRun()
+                        && !other.isDryRun()
+                        && other.operation().isAllowedInMaintenance())
+                .flatMap(other -> other.operation().namedServers().stream())
+                .filter(request.operation().namedServers()::contains)
+                .filter(server -> Claims.isInMaintenance(
+                        services.log().state(), server, services.tasks().instant()))
+                .findFirst();
     }
 
     private static CompletionStage<OperationReport> reportForRepeatedRequest(

@@ -27,9 +27,6 @@ import java.util.concurrent.CompletionStage;
  * not at all. Their lease is short and is renewed while the operation runs, so the locks of a dead node expire soon. As
  * a {@code StepGuard}, this class rejects further steps once a lock has expired or an operator has ended it.
  * Thread-safe.
- *
- * <p>An operation that is allowed during maintenance borrows the operator's maintenance record as its lock, and neither
- * renews nor ends that record.
  */
 final class ServerLocks implements StepGuard {
 
@@ -40,15 +37,7 @@ final class ServerLocks implements StepGuard {
     private final Tasks tasks;
     private volatile Map<InstanceKey, Long> heldLockIds = Map.of();
 
-    private volatile Optional<Maintenance> borrowedMaintenance = Optional.empty();
-    private final Set<Long> borrowedIds;
-
-    /**
-     * @param borrowedIds the IDs of the maintenance records that are currently borrowed; shared by this node's
-     *     operations, so that only one operation at a time uses each record
-     */
-    ServerLocks(ReplicatedLog log, Tasks tasks, Set<Long> borrowedIds) {
-        this.borrowedIds = borrowedIds;
+    ServerLocks(ReplicatedLog log, Tasks tasks) {
         this.log = log;
         this.tasks = tasks;
     }
@@ -59,8 +48,8 @@ final class ServerLocks implements StepGuard {
             return Optional.empty();
         }
         Instant now = tasks.instant();
-        CompletionStage<Outcome> proposal =
-                log.propose(new MetadataChange.LockServers(keys, owner, reason, now, now.plus(LEASE)));
+        CompletionStage<Outcome> proposal = log.propose(
+                new MetadataChange.LockServers(keys, owner, reason + Maintenance.LOCK_MARK, now, now.plus(LEASE)));
         Outcome outcome;
         try {
             outcome = tasks.await(proposal);
@@ -70,36 +59,8 @@ final class ServerLocks implements StepGuard {
         return onLockOutcome(keys, outcome);
     }
 
-    /**
-     * Returns the maintenance record that an operator created for the server; empty if there is none, or if the keys
-     * do not name exactly one server. An operator's record is recognized by a remaining time longer than {@code LEASE},
-     * because an operation's lock never lasts that long.
-     */
-    Optional<Maintenance> operatorMaintenance(NavigableSet<InstanceKey> keys) {
-        if (keys.size() != 1) {
-            return Optional.empty();
-        }
-        return activeLocks(keys).stream()
-                .filter(record -> record.isActiveAt(tasks.instant().plus(LEASE)))
-                .findFirst();
-    }
-
-    Optional<Refusal> borrow(Maintenance record) {
-        if (!borrowedIds.add(record.id())) {
-            return Optional.of(new Refusal(
-                    RefusalCode.LOCKED,
-                    "another operation is running on " + record.key(),
-                    "retry when it has finished"));
-        }
-        borrowedMaintenance = Optional.of(record);
-        return Optional.empty();
-    }
-
-    /** Describes each active lock on these servers, with its owner and reason. */
-    List<String> describeActiveLocks(NavigableSet<InstanceKey> keys) {
-        return activeLocks(keys).stream()
-                .map(lock -> lock.key() + " is in maintenance, started by " + lock.owner() + ": " + lock.reason())
-                .toList();
+    boolean holdsAll(Set<InstanceKey> keys) {
+        return heldLockIds.keySet().containsAll(keys);
     }
 
     private List<Maintenance> activeLocks(NavigableSet<InstanceKey> keys) {
@@ -152,8 +113,6 @@ final class ServerLocks implements StepGuard {
 
     /** Blocks until the locks are released. If the release fails, the locks expire at the end of their lease. */
     void release() {
-        borrowedMaintenance.ifPresent(record -> borrowedIds.remove(record.id()));
-        borrowedMaintenance = Optional.empty();
         if (heldLockIds.isEmpty()) {
             return;
         }
@@ -166,10 +125,7 @@ final class ServerLocks implements StepGuard {
     public Optional<String> rejectionReason() {
         Instant now = tasks.instant();
         Map<InstanceKey, Maintenance> maintenances = log.state().metadata().maintenances();
-        Map<InstanceKey, Long> requiredLockIds = borrowedMaintenance
-                .map(record -> Map.of(record.key(), record.id()))
-                .orElse(heldLockIds);
-        for (Map.Entry<InstanceKey, Long> lock : requiredLockIds.entrySet()) {
+        for (Map.Entry<InstanceKey, Long> lock : heldLockIds.entrySet()) {
             Maintenance currentLock = maintenances.get(lock.getKey());
             if (currentLock == null || currentLock.id() != lock.getValue() || !currentLock.isActiveAt(now)) {
                 return Optional.of("the lock on " + lock.getKey() + " was released or has expired");

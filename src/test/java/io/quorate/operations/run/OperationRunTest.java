@@ -291,7 +291,7 @@ class OperationRunTest {
                 key("db1"), "DeadMaster", "", List.of(), "db1:3306", "", "", true, false, List.of(), "");
         log.propose(new RecoveryChange.RegisterRecovery(
                 "u1", RecoveryKind.PRIMARY, failure, "node1", 1, 1, false, NOW, Duration.ofHours(1)));
-        assertThat(refusal(OperationRequest.of(relocation, "ann"))).startsWith("a recovery of db1:3306 is running");
+        assertThat(refusal(OperationRequest.of(relocation, "ann"))).startsWith("recovery 1 of db1:3306 is running");
     }
 
     @Test

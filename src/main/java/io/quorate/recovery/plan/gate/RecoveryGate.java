@@ -9,6 +9,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.WallTime;
+import io.quorate.model.claims.Claim;
 import io.quorate.text.ShellWord;
 import java.time.Duration;
 import java.time.Instant;
@@ -149,7 +150,7 @@ public final class RecoveryGate {
 
     private Check checkRunningRecovery() {
         return gateState.recoveries().stream()
-                .filter(r -> r.isRunning() && (isBlocking(r) || isFailedServerAffectedBy(r)))
+                .filter(r -> r.isRunning() && Claim.of(r).covers(failure.clusterName(), failure.key()))
                 .findFirst()
                 .map(r -> Check.fail(
                         Gate.RUNNING_RECOVERY,
@@ -331,21 +332,6 @@ public final class RecoveryGate {
 
     private boolean isBlocking(RecoveryRecord recovery) {
         return recovery.blocks(kindRule.kind(), failure.key(), failure.clusterName());
-    }
-
-    /**
-     * Whether the running failover may be changing the failed server. Comparing cluster names is not enough, because a
-     * candidate whose replication is reset forms a cluster of its own with the replicas that already follow it.
-     */
-    private boolean isFailedServerAffectedBy(RecoveryRecord runningRecovery) {
-        InstanceKey key = failure.key();
-        return runningRecovery.kind().replacesPrimary()
-                && (runningRecovery.failure().replicas().contains(key)
-                        || runningRecovery
-                                .intent()
-                                .filter(intent -> intent.stoppedReplicas().contains(key)
-                                        || intent.successor().equals(Optional.of(key)))
-                                .isPresent());
     }
 
     private boolean wasFailedServerPromotedBy(RecoveryRecord recovery) {

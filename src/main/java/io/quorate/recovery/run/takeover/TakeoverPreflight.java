@@ -8,6 +8,7 @@ import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
+import io.quorate.model.claims.Claim;
 import io.quorate.mysql.ChannelOption;
 import io.quorate.mysql.ChannelSettings;
 import io.quorate.mysql.ReplicationStatus;
@@ -27,6 +28,7 @@ import io.quorate.recovery.plan.takeover.TakeoverRequest;
 import io.quorate.recovery.plan.takeover.TakeoverResult;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.statemachine.Claims;
 import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -161,7 +163,8 @@ final class TakeoverPreflight {
                 PurgedGtids.addTo(currentTopology, List.of(pair.target().key()), connections),
                 clients,
                 hasReplicationPrivilege,
-                runningRecovery(currentTopology),
+                Claims.recoveryIn(services.log().state(), currentTopology)
+                        .map(recovery -> Claim.of(recovery).describe()),
                 readTargetChannel(pair),
                 tasks.instant());
     }
@@ -215,16 +218,6 @@ final class TakeoverPreflight {
         } catch (ServerException e) {
             return Optional.empty();
         }
-    }
-
-    private Optional<String> runningRecovery(Topology currentTopology) {
-        return services.log().state().recoveries().recoveries().stream()
-                .filter(RecoveryRecord::isRunning)
-                .filter(recovery -> recovery.failure().clusterName().equals(currentTopology.name())
-                        || currentTopology.member(recovery.failure().key()).isPresent())
-                .findFirst()
-                .map(recovery -> "recovery " + recovery.id() + " of "
-                        + recovery.failure().key() + " is running");
     }
 
     /** Returns why writes must not be stopped now; empty if they may be. */
