@@ -28,6 +28,11 @@ public enum Blockage {
         return description;
     }
 
+    /** Whether a client's session causes the blockage by holding a lock. */
+    public boolean isLock() {
+        return this == GLOBAL_READ_LOCK || this == BACKUP_LOCK || this == TABLE_LOCK;
+    }
+
     /**
      * Whether stopping the SQL thread would hang or fail. A global read lock or a table lock has that effect only once
      * the SQL thread waits for the lock, which is reported as {@code APPLIER_WAITING}.

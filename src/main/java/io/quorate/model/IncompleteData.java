@@ -57,6 +57,14 @@ public final class IncompleteData {
                 .or(() -> tag.map(IncompleteData::describeTag));
     }
 
+    /** Whether the server's tag has a value that Quorate does not write. */
+    public static boolean isMarkedByOperator(Member server) {
+        String value = server.annotations().tags().get(TAG);
+        return value != null
+                && !value.equals(FILTERED)
+                && ReplicationGap.fromTagValue(value).isEmpty();
+    }
+
     private static boolean isIntermediate(Member source) {
         return source.depth() > 0 && !source.isCoPrimary();
     }

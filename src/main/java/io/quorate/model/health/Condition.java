@@ -1,0 +1,171 @@
+package io.quorate.model.health;
+
+import io.quorate.model.Acknowledgers;
+import io.quorate.model.IncompleteData;
+import io.quorate.model.LostTransactions;
+import io.quorate.model.OriginalNetTimeout;
+import io.quorate.model.PendingRestart;
+import io.quorate.model.PrimaryRole;
+import io.quorate.model.RepairProgress;
+import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.ServerStatus;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * The conditions that limit the use of a server, and the one table of their effects. {@link ServerVerdict} detects
+ * them, and reports them in this order. {@code docs/reference/server-conditions.md} is generated from this class.
+ */
+public enum Condition {
+    FENCED("it is fenced"),
+    NEVER_PROBED("it has never been probed"),
+    UNREACHABLE("it is unreachable"),
+    MUST_NOT("its promotion rule is must_not"),
+    IGNORED_HOST("it matches PromotionIgnoreHostnameFilters"),
+    COPY_PENDING("its data may be incomplete, because a copy to it has not finished", "copy-pending"),
+    BINLOG_SERVER("it is a binlog server"),
+    MULTI_SOURCE("it has several replication channels"),
+    NO_BINARY_LOG("it has no binary log"),
+    NO_REPLICA_UPDATES("it does not log replicated transactions (log_replica_updates is off)"),
+    NOT_REPLICATING("it does not replicate"),
+    GROUP_MEMBER("it is a member of a replication group, which elects its own primary"),
+    CO_PRIMARY("it is a co-primary"),
+    DELAYED("it has a configured delay"),
+    LAGGING("its lag is above the limit, or unknown"),
+    ERRANT_TRANSACTIONS("it has errant transactions"),
+    SKIPS_ERRORS("its applier can skip changes"),
+    OFFLINE_MODE("it refuses clients (offline_mode is ON)"),
+    REPLICATION_FILTER("it has replication filters"),
+    OTHER_FILTER("it has a binlog filter, has a filtered source, or had a filter earlier", IncompleteData.TAG),
+    MARKED_INCOMPLETE("an operator has marked its data as incomplete", IncompleteData.TAG),
+    APPLIER_BLOCKED("its SQL thread is blocked"),
+    LOCK_HELD("a session holds a global, backup or table lock on it"),
+    GAP("it has skipped transactions, or has diverged from the primary", IncompleteData.TAG),
+    PURGED_GAP("it lacks transactions that its source has purged"),
+    SOURCE_REUSED_GTIDS("its source has reused GTIDs, so it may have diverged", LostTransactions.REUSED_TAG),
+    LOSES_ACCOUNT("it would lose its replication account in a restart"),
+    RESTART_PENDING("it is being restarted by a job", PendingRestart.TAG),
+    MAINTENANCE("it is in maintenance, or locked by another operation"),
+    DOWNTIMED("it is downtimed"),
+    THREAD_RUNNING("one of its replication threads is running"),
+    WRITABLE("it is writable"),
+    /** These limit no use. The state that they record, such as a stopped replica, has a row of its own. */
+    RECORD_ONLY(
+            "a tag or status only records Quorate's work on it",
+            "last-copy",
+            Acknowledgers.TAG,
+            PrimaryRole.TAG,
+            SemiSyncSettings.PENDING_TAG,
+            RepairProgress.TAG,
+            OriginalNetTimeout.TAG,
+            "forced-reconnect",
+            "isolation-fence",
+            "gtid-kept");
+
+    /** The columns are the constants of {@link Use}. A dash means that the condition does not matter for that use. */
+    private static final Map<Condition, Map<Use, Answer>> TABLE = parse("""
+            CONDITION            FAILOVER TAKEOVER CATCH_UP COPY  ACKNOWLEDGE READS RESTART ERASE
+            FENCED               -        -        -        -     -           no    -       -
+            NEVER_PROBED         no       no       no       no    no          no    no      no
+            UNREACHABLE          no       no       no       no    last        no    no      no
+            MUST_NOT             no       no       -        named -           -     -       -
+            IGNORED_HOST         no       no       -        named -           -     -       -
+            COPY_PENDING         no       no       no       no    no          no    no      -
+            BINLOG_SERVER        no       no       -        no    no          no    no      -
+            MULTI_SOURCE         named    named    no       no    no          -     no      no
+            NO_BINARY_LOG        no       no       no       no    no          -     -       -
+            NO_REPLICA_UPDATES   no       no       no       no    last        -     -       -
+            NOT_REPLICATING      -        no       -        no    last        no    -       -
+            GROUP_MEMBER         -        no       -        -     -           -     no      -
+            CO_PRIMARY           -        -        -        -     -           -     no      -
+            DELAYED              named    no       -        no    no          -     -       -
+            LAGGING              -        no       -        last  -           no    -       -
+            ERRANT_TRANSACTIONS  last     last     last     no    -           -     -       -
+            SKIPS_ERRORS         last     last     -        no    last        -     -       -
+            OFFLINE_MODE         last     last     -        -     -           no    -       -
+            REPLICATION_FILTER   no       no       no       no    no          -     -       -
+            OTHER_FILTER         no       no       no       no    last        -     -       -
+            MARKED_INCOMPLETE    no       no       no       no    last        no    -       -
+            APPLIER_BLOCKED      last     last     last     -     -           -     -       -
+            LOCK_HELD            last     last     last     no    -           -     -       -
+            GAP                  no       no       no       no    last        no    -       -
+            PURGED_GAP           last     last     -        no    last        no    -       -
+            SOURCE_REUSED_GTIDS  -        -        -        no    -           -     -       -
+            LOSES_ACCOUNT        -        -        -        -     -           -     no      -
+            RESTART_PENDING      -        -        -        no    no          -     -       -
+            MAINTENANCE          -        no       -        named -           last  no      -
+            DOWNTIMED            last     no       -        named -           no    -       -
+            THREAD_RUNNING       -        -        -        -     -           -     -       no
+            WRITABLE             -        -        -        -     -           -     -       no
+            RECORD_ONLY          -        -        -        -     -           -     -       -
+            """);
+
+    private final String meaning;
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
+    private final List<String> tags;
+
+    Condition(String meaning, String... tags) {
+        this.meaning = meaning;
+        this.tags = List.of(tags);
+    }
+
+    private static Map<Condition, Map<Use, Answer>> parse(String text) {
+        Map<String, Answer> answers =
+                Map.of("-", Answer.YES, "last", Answer.LAST_RESORT, "named", Answer.IF_NAMED, "no", Answer.NO);
+        List<String[]> lines = text.lines().map(line -> line.split(" +")).toList();
+        Map<Condition, Map<Use, Answer>> table = new EnumMap<>(Condition.class);
+        for (String[] cells : lines.subList(1, lines.size())) {
+            Map<Use, Answer> row = new EnumMap<>(Use.class);
+            for (int column = 1; column < cells.length; column++) {
+                row.put(Use.valueOf(lines.get(0)[column]), answers.get(cells[column]));
+            }
+            table.put(valueOf(cells[0]), row);
+        }
+        return table;
+    }
+
+    public static Condition of(ServerStatus.State status) {
+        return switch (status) {
+            case FENCE_PENDING, FENCED -> FENCED;
+            case REPLACING, UNVERIFIED, REPOINT_PENDING, LOST, REJOINED, RELEASED -> RECORD_ONLY;
+        };
+    }
+
+    public Answer answer(Use use) {
+        return Objects.requireNonNull(TABLE.getOrDefault(this, Map.of()).get(use));
+    }
+
+    /** A clause about the server. */
+    public String meaning() {
+        return meaning;
+    }
+
+    /** The reserved tags that can record this condition. */
+    public List<String> tags() {
+        return tags;
+    }
+
+    /** Whether a filter may have dropped rows, which {@code AllowFilteredPromotion} tolerates in a promotion. */
+    public boolean isFilter() {
+        return this == REPLICATION_FILTER || this == OTHER_FILTER || this == MARKED_INCOMPLETE;
+    }
+
+    /** What an operator can do about the condition; empty if that depends on the use. */
+    public String remedy() {
+        return switch (this) {
+            case NEVER_PROBED, UNREACHABLE -> "start the server, or forget it";
+            case COPY_PENDING -> "wait for the copy, or rebuild the server";
+            case NOT_REPLICATING -> "run start-replica on it";
+            case DELAYED -> "set the delay to 0 with delay-replication first";
+            case LAGGING -> "wait until it has caught up";
+            case LOSES_ACCOUNT ->
+                "store the account with CHANGE REPLICATION SOURCE, or set ReplicationCredentialsQuery";
+            case MAINTENANCE -> "run end-maintenance, or wait for the operation to finish";
+            case DOWNTIMED -> "run end-downtime";
+            default -> "";
+        };
+    }
+}
