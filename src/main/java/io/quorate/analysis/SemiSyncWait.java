@@ -1,18 +1,10 @@
 package io.quorate.analysis;
 
 import io.quorate.model.Instance;
-import io.quorate.model.SemiSync;
-import java.time.Duration;
+import io.quorate.model.health.SemiSyncVerdict;
 
 /** Recognises a replica whose applier waits for semi-sync acknowledgements, or will wait at its next transaction. */
 public final class SemiSyncWait {
-
-    /**
-     * The default of {@code rpl_semi_sync_source_timeout}. Many installations enable both the source and the replica
-     * side of semi-sync on every server. Such a setup is harmless if the timeout is at most this value: the applier
-     * waits once, and the server then falls back to asynchronous replication.
-     */
-    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
     private SemiSyncWait() {}
 
@@ -21,10 +13,7 @@ public final class SemiSyncWait {
      * enabled, and has too few semi-sync replicas of its own to acknowledge those transactions.
      */
     public static boolean blocksApplier(Instance server) {
-        SemiSync semiSync = server.semiSync();
-        return semiSync.hasTooFewReplicas()
-                && (semiSync.waitsWithoutReplicas() || semiSync.waitingCommits() > 0)
-                && semiSync.sourceTimeout().compareTo(DEFAULT_TIMEOUT) > 0
+        return !SemiSyncVerdict.of(server).canCommit()
                 && server.upstream().isPresent()
                 && server.group().isEmpty()
                 && server.binaryLog().isEnabled()

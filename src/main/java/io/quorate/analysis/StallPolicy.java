@@ -9,6 +9,8 @@ import io.quorate.model.ProbeFailure;
 import io.quorate.model.SemiSync;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
+import io.quorate.model.health.SemiSyncVerdict;
+import io.quorate.model.health.SemiSyncVerdict.Protection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -25,12 +27,6 @@ import java.util.function.Predicate;
  *     replicas' evidence takes about two seconds
  */
 public record StallPolicy(Kind kind, Duration delay) {
-
-    /**
-     * The shortest semi-sync timeout that counts as safe. It leaves time to fence the old primary before that server
-     * falls back to asynchronous replication.
-     */
-    private static final Duration MIN_SAFE_SEMI_SYNC_TIMEOUT = Duration.ofHours(1);
 
     /** Whether a replaced primary could acknowledge a commit, and why. */
     public enum Kind {
@@ -111,18 +107,12 @@ public record StallPolicy(Kind kind, Duration delay) {
                 .flatMap(Acknowledgers::of)
                 .filter(record -> !record.isGuaranteed())
                 .isPresent();
-        if (isGuaranteeWithdrawn
-                || !primarySemiSync.sourceEnabled()
-                || !primarySemiSync.sourceActive()
-                || primarySemiSync.waitForReplicas() < 1) {
+        Protection protection = SemiSyncVerdict.of(primarySemiSync).protection();
+        if (isGuaranteeWithdrawn || protection == Protection.ASYNCHRONOUS) {
             return Kind.ASYNCHRONOUS;
         }
-        if (!primarySemiSync.isLossless()) {
-            return Kind.NOT_LOSSLESS;
-        }
-        if (!primarySemiSync.waitsWithoutReplicas()
-                || primarySemiSync.sourceTimeout().compareTo(MIN_SAFE_SEMI_SYNC_TIMEOUT) < 0) {
-            return Kind.MAY_FALL_BACK;
+        if (protection != Protection.LOSSLESS) {
+            return primarySemiSync.isLossless() ? Kind.MAY_FALL_BACK : Kind.NOT_LOSSLESS;
         }
         Acknowledgers record =
                 topology.member(primary).flatMap(Acknowledgers::of).orElse(Acknowledgers.NONE);

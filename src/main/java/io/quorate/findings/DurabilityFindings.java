@@ -8,6 +8,7 @@ import io.quorate.model.Member;
 import io.quorate.model.SemiSyncCluster;
 import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingCode;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.text.Plurals;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +71,7 @@ final class DurabilityFindings {
         int wanted = policy.countFor(cluster.primary());
         int ready = cluster.readyCount();
         int guaranteed = Math.min(
-                DurabilityPolicy.enforcedCount(cluster.primary()),
+                SemiSyncVerdict.of(cluster.primary()).guaranteedCount(),
                 Acknowledgers.of(primary).map(Acknowledgers::count).orElse(0));
         if (ready < wanted) {
             if (!cluster.primary().semiSync().isAvailable()

@@ -56,15 +56,4 @@ public record DurabilityPolicy(Mode mode, int acknowledgements, boolean blocksWr
     public static SemiSyncSettings sourceSettings(int count) {
         return new SemiSyncSettings(TIMEOUT, count, /* waitsAlone= */ true, /* isLossless= */ true);
     }
-
-    /** How many replicas must receive each commit of this server; 0 if a commit can succeed without any. */
-    public static int enforcedCount(Instance primary) {
-        SemiSync semiSync = primary.semiSync();
-        boolean alwaysWaits = semiSync.sourceEnabled()
-                && semiSync.sourceActive()
-                && semiSync.isLossless()
-                && semiSync.waitsWithoutReplicas()
-                && semiSync.sourceTimeout().compareTo(TIMEOUT) >= 0;
-        return alwaysWaits ? semiSync.waitForReplicas() : 0;
-    }
 }

@@ -41,7 +41,7 @@ public record SemiSyncCluster(Topology topology, Instance primary, DurabilityPol
     /** The reachable direct replicas that are connected with semi-sync. */
     public List<Member> acknowledging() {
         return directReplicas().stream()
-                .filter(replica -> isConnected(replica) && semiSync(replica).replicaActive())
+                .filter(SemiSyncCluster::isAcknowledging)
                 .toList();
     }
 
@@ -79,6 +79,10 @@ public record SemiSyncCluster(Topology topology, Instance primary, DurabilityPol
     public int awaitedCount() {
         SemiSync semiSync = primary.semiSync();
         return semiSync.sourceEnabled() && semiSync.sourceActive() ? semiSync.waitForReplicas() : 0;
+    }
+
+    public static boolean isAcknowledging(Member replica) {
+        return isConnected(replica) && semiSync(replica).replicaActive();
     }
 
     /** Whether the replica is reachable and its I/O thread is running. */

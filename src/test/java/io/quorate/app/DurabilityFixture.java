@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.client.ClientSettings;
 import io.quorate.client.QuorateClient;
 import io.quorate.model.Acknowledgers;
-import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Member;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
@@ -88,7 +88,9 @@ final class DurabilityFixture implements AutoCloseable {
             assertThat(record(primary))
                     .isEqualTo(Acknowledgers.of(
                             replicas.stream().map(SandboxServer::key).toList(), count));
-            assertThat(cluster.member(primary).instance().map(DurabilityPolicy::enforcedCount))
+            assertThat(cluster.member(primary)
+                            .instance()
+                            .map(server -> SemiSyncVerdict.of(server).guaranteedCount()))
                     .contains(count);
             assertThat(replicas).map(cluster::member).allMatch(DurabilityFixture::isAcknowledging);
             assertThat(statusOf(primary, "clients")).isEqualTo(replicas.size());

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.ClientMain;
 import io.quorate.model.Acknowledgers;
-import io.quorate.model.DurabilityPolicy;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.operations.plan.provision.PendingCopy.Phase;
 import io.quorate.sandbox.FreePort;
@@ -303,7 +303,9 @@ class ProvisioningIT {
             assertThat(Acknowledgers.inTags(tags(fixture, primary)))
                     .contains(Acknowledgers.of(
                             replicas.stream().map(SandboxServer::key).toList(), 1));
-            assertThat(fixture.member(primary).instance().map(DurabilityPolicy::enforcedCount))
+            assertThat(fixture.member(primary)
+                            .instance()
+                            .map(server -> SemiSyncVerdict.of(server).guaranteedCount()))
                     .contains(1);
             assertThat(replicas)
                     .allSatisfy(replica -> assertThat(fixture.member(replica)

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.AuditRecord;
-import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.SemiSync;
 import io.quorate.model.ServerLocation;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.settings.DurabilityKeys;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Faults.Outage;
@@ -175,7 +175,7 @@ class DurabilityTest {
 
             assertThat(sim.waitUntil(() -> !record(sim, "db1").isGuaranteed(), SEVERAL_PROBES))
                     .isFalse();
-            assertThat(DurabilityPolicy.enforcedCount(sim.server("db1").instance()))
+            assertThat(SemiSyncVerdict.of(sim.server("db1").instance()).guaranteedCount())
                     .isOne();
         });
     }
@@ -285,7 +285,7 @@ class DurabilityTest {
 
             sim.await("the loss of the guarantee", () -> !record(sim, "db1").isGuaranteed());
             awaitRecord(sim, "db1", 1, "db2", "db3");
-            assertThat(DurabilityPolicy.enforcedCount(sim.server("db1").instance()))
+            assertThat(SemiSyncVerdict.of(sim.server("db1").instance()).guaranteedCount())
                     .isOne();
         });
     }
@@ -305,7 +305,7 @@ class DurabilityTest {
 
             sim.await(sim.forceFailover("db2", Optional.of("db3")));
             sim.await("the guarantee", () -> record(sim, "db3").isGuaranteed());
-            assertThat(DurabilityPolicy.enforcedCount(sim.server("db3").instance()))
+            assertThat(SemiSyncVerdict.of(sim.server("db3").instance()).guaranteedCount())
                     .isOne();
             sim.settle();
         });
@@ -409,8 +409,8 @@ class DurabilityTest {
         Acknowledgers record = record(sim, "db1");
         return !record.isGuaranteed()
                 || (record.count()
-                                <= DurabilityPolicy.enforcedCount(
-                                        sim.server("db1").instance())
+                                <= SemiSyncVerdict.of(sim.server("db1").instance())
+                                        .guaranteedCount()
                         && sim.servers().stream()
                                 .filter(server -> server.isUp()
                                         && semiSync(sim, server.name()).replicaActive())

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.hooks.HookPoint;
 import io.quorate.model.Acknowledgers;
-import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerLocation;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.recovery.plan.gate.Gate;
 import io.quorate.recovery.plan.readiness.Readiness;
@@ -125,7 +125,7 @@ class LosslessFailoverTest {
             sim.faults().beforeStatement(statement -> statement.kind() == Statement.Kind.MAKE_WRITABLE, () -> {
                 recordBefore.complete(record(sim, "db2"));
                 countBefore.complete(
-                        DurabilityPolicy.enforcedCount(sim.server("db2").instance()));
+                        SemiSyncVerdict.of(sim.server("db2").instance()).guaranteedCount());
             });
 
             sim.faults().kill("db1");

@@ -4,11 +4,11 @@ import static io.quorate.reconcile.plan.DurabilityPlanner.keys;
 
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.BinlogCoordinates;
-import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.SemiSyncCluster;
+import io.quorate.model.health.SemiSyncVerdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -39,7 +39,10 @@ record AcknowledgerRecords(SemiSyncCluster cluster, List<InstanceKey> chosen, In
                 .plus(chosen)
                 .plus(keys(cluster.mayAcknowledge()))
                 .plus(cluster.hasOtherClients() ? keys(cluster.unreachableReplicas()) : List.of())
-                .withCountAtMost(primary.isReadOnly() ? Integer.MAX_VALUE : DurabilityPolicy.enforcedCount(primary));
+                .withCountAtMost(
+                        primary.isReadOnly()
+                                ? Integer.MAX_VALUE
+                                : SemiSyncVerdict.of(primary).guaranteedCount());
     }
 
     /**
@@ -48,7 +51,7 @@ record AcknowledgerRecords(SemiSyncCluster cluster, List<InstanceKey> chosen, In
      * enough of the remaining replicas have received them.
      */
     Optional<DurabilityStep> strengthen(Acknowledgers record, Optional<SemiSyncCluster> earlier) {
-        int count = DurabilityPolicy.enforcedCount(cluster.primary());
+        int count = SemiSyncVerdict.of(cluster.primary()).guaranteedCount();
         SortedSet<InstanceKey> servers = serversToKeep(cluster, record);
         earlier.ifPresent(before -> servers.addAll(serversToKeep(before, record)));
         int requiredCount = Math.min(
@@ -64,7 +67,7 @@ record AcknowledgerRecords(SemiSyncCluster cluster, List<InstanceKey> chosen, In
             return Optional.of(new DurabilityStep.ProbeAgain());
         }
         Instance primaryBefore = earlier.get().primary();
-        boolean isProven = DurabilityPolicy.enforcedCount(primaryBefore) >= count
+        boolean isProven = SemiSyncVerdict.of(primaryBefore).guaranteedCount() >= count
                 && !earlier.get().hasUnknownClients()
                 && countReceived(cluster.acknowledging(), primaryBefore) >= count;
         return isProven ? Optional.of(new DurabilityStep.StoreRecord(stronger)) : Optional.empty();

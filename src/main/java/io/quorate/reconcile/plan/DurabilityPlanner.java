@@ -126,7 +126,13 @@ public final class DurabilityPlanner {
     /** If the policy blocks writes, a primary that has lost its settings gets them back without waiting for replicas. */
     private Optional<DurabilityStep> restoreRequiredCount(Acknowledgers record) {
         int required = policy.blocksWrites() ? Math.min(record.requiredCount(), policy.countFor(primary)) : 0;
-        return DurabilityPolicy.enforcedCount(primary) < required ? waitFor(required, record) : Optional.empty();
+        return required > 0 && (cluster.awaitedCount() < required || hasOtherSettings())
+                ? waitFor(required, record)
+                : Optional.empty();
+    }
+
+    private boolean hasOtherSettings() {
+        return !SemiSyncSettings.of(primary.semiSync()).equals(DurabilityPolicy.sourceSettings(cluster.awaitedCount()));
     }
 
     private Optional<DurabilityStep> enableReplica(List<Member> chosen, Acknowledgers record) {
@@ -156,7 +162,7 @@ public final class DurabilityPlanner {
         if (ready < awaited) {
             return policy.blocksWrites() ? Optional.empty() : lowerCountIfBlocked(record);
         }
-        if (DurabilityPolicy.enforcedCount(primary) < awaited) {
+        if (awaited > 0 && hasOtherSettings()) {
             return waitFor(awaited, record);
         }
         return Math.min(ready, wanted) > awaited ? raiseCountIfCaughtUp(record) : Optional.empty();

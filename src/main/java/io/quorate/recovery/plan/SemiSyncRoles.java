@@ -9,6 +9,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.SemiSyncCluster;
 import io.quorate.model.Topology;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.SetSemiSync.Side;
@@ -70,11 +71,8 @@ public record SemiSyncRoles(InstanceKey primary, List<InstanceKey> chosen, Optio
                 .forEach(server -> servers.add(server.key()));
         servers.remove(successor.key());
 
-        int wanted = policy.countFor(successor);
-        int required = Math.min(oldRecord.requiredCount(), wanted);
-        int count = successor.semiSync().isAvailable()
-                ? Math.max(Math.min(chosen.size(), wanted), policy.blocksWrites() ? required : 0)
-                : 0;
+        int required = Math.min(oldRecord.requiredCount(), policy.countFor(successor));
+        int count = SemiSyncVerdict.countAfterPromotion(policy, oldPrimary, successor, chosen.size());
         Acknowledgers record = new Acknowledgers(servers, count, Math.max(required, count));
         return Optional.of(new SemiSyncRoles(successor.key(), chosen, Optional.of(record)));
     }

@@ -2,7 +2,6 @@ package io.quorate.recovery.plan.failover;
 
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.ApplierSettings;
-import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -11,6 +10,7 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Restarts;
 import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncCluster;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.RecoveryPolicy;
@@ -49,7 +49,7 @@ public final class AcknowledgerQuorum {
         int enforcedCount = failure.failedMember()
                 .instance()
                 .filter(primary -> !primary.isReadOnly())
-                .map(DurabilityPolicy::enforcedCount)
+                .map(server -> SemiSyncVerdict.of(server).guaranteedCount())
                 .orElse(record.count());
         this.count = Math.max(1, Math.min(record.count(), enforcedCount));
     }

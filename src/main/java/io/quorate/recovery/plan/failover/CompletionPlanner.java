@@ -2,11 +2,11 @@ package io.quorate.recovery.plan.failover;
 
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.Annotations;
-import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.Stage;
@@ -88,7 +88,7 @@ public final class CompletionPlanner {
                 ? storedRecord
                 : Optional.of(storedRecord
                         .orElse(Acknowledgers.NONE)
-                        .withCountAtMost(DurabilityPolicy.enforcedCount(successor)));
+                        .withCountAtMost(SemiSyncVerdict.of(successor).guaranteedCount()));
         Optional<SemiSyncRoles> roles = FailoverRoles.assign(
                         failure,
                         policy,

@@ -7,12 +7,12 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.operations.plan.EventHandover;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.recovery.plan.SemiSyncRoles;
 import io.quorate.text.Plurals;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,12 +24,6 @@ import java.util.stream.Stream;
  * semi-sync and the scheduled events. The target is the replica that becomes the primary.
  */
 final class PrimaryRoleHandover {
-
-    /**
-     * MySQL's default semi-sync timeout. If the new primary's commits could wait longer than this for a missing
-     * acknowledgement, the takeover is refused.
-     */
-    private static final Duration TOLERATED_STALL = Duration.ofSeconds(10);
 
     private final Instance primary;
     private final Instance target;
@@ -159,9 +153,8 @@ final class PrimaryRoleHandover {
         if (semiSyncReplicaCount < requiredCount) {
             String message = "semi-sync needs " + Plurals.of(requiredCount, "acknowledging replica") + ", and "
                     + target.key() + " would have " + semiSyncReplicaCount;
-            if (semiSyncReplicaCount < targetSemiSync.waitForReplicas()
-                    && targetSemiSync.waitsWithoutReplicas()
-                    && targetSemiSync.sourceTimeout().compareTo(TOLERATED_STALL) > 0) {
+            if (!SemiSyncVerdict.asPrimary(targetSemiSync.withSourceEnabled(), semiSyncReplicaCount)
+                    .canCommit()) {
                 refuse(
                         message + ": its commits would hang",
                         "run enable-semi-sync-replica on more replicas, or let the takeover start the old primary");

@@ -7,6 +7,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.SemiSync;
 import io.quorate.model.WriteOutage;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.recovery.plan.Measurement;
@@ -18,12 +19,6 @@ import java.util.Optional;
 
 /** Checks that a new primary can commit. It writes nothing, and never disables semi-sync. */
 final class CommitCheck {
-
-    /**
-     * MySQL's default semi-sync timeout. With a timeout no longer than this, missing acknowledgements are tolerated:
-     * they delay only the first commit, and replication then falls back to asynchronous.
-     */
-    private static final Duration MAX_TOLERATED_SEMI_SYNC_TIMEOUT = Duration.ofSeconds(10);
 
     /**
      * How long to wait for the primary to count its new semi-sync replicas. A replica reports its I/O thread as running
@@ -69,9 +64,7 @@ final class CommitCheck {
                 return Optional.of(cannotCommitMessage("it stopped answering"));
             }
             SemiSync semiSync = server.get().semiSync();
-            if (!semiSync.hasTooFewReplicas()
-                    || !semiSync.waitsWithoutReplicas()
-                    || semiSync.sourceTimeout().compareTo(MAX_TOLERATED_SEMI_SYNC_TIMEOUT) <= 0) {
+            if (SemiSyncVerdict.of(semiSync).canCommit()) {
                 return Optional.empty();
             }
             if (deadline.isExpired()) {
