@@ -5,9 +5,9 @@ import io.quorate.model.ApplierSettings;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
-import io.quorate.model.SemiSyncCluster;
 import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingCode;
+import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.text.Plurals;
 import java.util.ArrayList;
@@ -115,12 +115,11 @@ final class DurabilityFindings {
     /** Names one reason for the lack of replicas that no other finding shows; empty if there is none. */
     private static String obstacle(SemiSyncCluster cluster) {
         return cluster.directReplicas().stream()
-                .flatMap(replica ->
-                        cluster
-                                .choice()
-                                .unsuitability(replica)
-                                .map(reason -> "; " + replica.key() + " " + reason)
-                                .stream())
+                .flatMap(replica -> cluster
+                        .choice()
+                        .unsuitability(replica)
+                        .map(reason -> "; " + replica.key() + " cannot acknowledge, because " + reason)
+                        .stream())
                 .findFirst()
                 .orElse("");
     }

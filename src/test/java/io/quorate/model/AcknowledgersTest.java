@@ -3,6 +3,7 @@ package io.quorate.model;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.health.AcknowledgerChoice;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,8 @@ class AcknowledgersTest {
             lossless          | db1; + db2; + db3; + db4 semi-sync-replica                       | db4 db2
             lossless          | db1; + db2 sql-stopped; + db3; + db4                             | db3 db4
             lossless          | db1; + db2 no-log-updates; + db3; + db4                          | db3 db4
+            lossless          | db1; + db2 semi-sync-replica tag=incomplete-data=x; + db3; + db4 | db3 db4
+            lossless          | db1; + db2 tag=copy-pending=x; + db3                             | db3
             lossless          | db1; + db2 delay=60s; + db3 filtered; + db4                      | db4
             lossless          | db1; + db2 no-binlog; + db3 never-probed; + db4                  | db4
             lossless          | db1; + db2 also-from=other; + db3                                | db3
@@ -58,6 +61,7 @@ class AcknowledgersTest {
         Topology topology = Topologies.parse(servers.replace("; ", "\n"));
         AcknowledgerChoice choice = new AcknowledgerChoice(
                 new DurabilityPolicy(DurabilityPolicy.Mode.of(mode), 1, true),
+                topology,
                 topology.member(key("db1")).flatMap(Member::instance).orElseThrow());
         List<String> hosts = choice.choose(topology.replicasOf(key("db1"))).stream()
                 .map(replica -> replica.key().host())

@@ -4,7 +4,7 @@ import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.SemiSyncCluster;
+import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.recovery.plan.failover.TakeoverCandidates;
 import java.util.List;
 import java.util.Optional;

@@ -8,7 +8,7 @@ import io.quorate.model.Acknowledgers;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.SemiSyncCluster;
+import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.proxy.ClusterProxies;
 import java.time.Duration;
 import java.util.Optional;

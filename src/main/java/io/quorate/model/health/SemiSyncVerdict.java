@@ -1,8 +1,7 @@
 package io.quorate.model.health;
 
-import static io.quorate.model.SemiSyncCluster.semiSync;
+import static io.quorate.model.health.SemiSyncCluster.semiSync;
 
-import io.quorate.model.AcknowledgerChoice;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
@@ -10,7 +9,6 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.SemiSync;
-import io.quorate.model.SemiSyncCluster;
 import io.quorate.model.Topology;
 import java.time.Duration;
 import java.util.Collection;
@@ -129,7 +127,7 @@ public record SemiSyncVerdict(Protection protection, int guaranteedCount, int ne
         }
         int available = (int) followers
                 .filter(replica -> semiSync(replica).isAvailable())
-                .filter(new AcknowledgerChoice(policy, successor)::isSuitable)
+                .filter(new AcknowledgerChoice(policy, topology, successor)::isSuitable)
                 .count();
         int count = policy.isLossless() ? countAfterPromotion(policy, primary, successor, available) : 0;
         return new SemiSyncVerdict(count > 0 ? Protection.LOSSLESS : Protection.ASYNCHRONOUS, count, count, available);

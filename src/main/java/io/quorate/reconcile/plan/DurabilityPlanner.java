@@ -1,7 +1,7 @@
 package io.quorate.reconcile.plan;
 
-import static io.quorate.model.SemiSyncCluster.isConnected;
-import static io.quorate.model.SemiSyncCluster.semiSync;
+import static io.quorate.model.health.SemiSyncCluster.isConnected;
+import static io.quorate.model.health.SemiSyncCluster.semiSync;
 
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.BinlogCoordinates;
@@ -11,9 +11,9 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
-import io.quorate.model.SemiSyncCluster;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.reconcile.plan.DurabilityStep.DisableReplica;
 import io.quorate.reconcile.plan.DurabilityStep.DisableSource;
 import io.quorate.reconcile.plan.DurabilityStep.EnableReplica;

@@ -1,19 +1,18 @@
 package io.quorate.recovery.plan;
 
-import io.quorate.model.AcknowledgerChoice;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.SemiSyncCluster;
 import io.quorate.model.Topology;
+import io.quorate.model.health.AcknowledgerChoice;
+import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.SetSemiSync.Side;
-import io.quorate.operations.plan.provision.PendingCopy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +53,7 @@ public record SemiSyncRoles(InstanceKey primary, List<InstanceKey> chosen, Optio
         if (!policy.isLossless()) {
             return Optional.of(new SemiSyncRoles(successor.key(), List.of(), Optional.empty()));
         }
-        AcknowledgerChoice choice = new AcknowledgerChoice(policy, successor);
+        AcknowledgerChoice choice = new AcknowledgerChoice(policy, topology, successor);
         List<InstanceKey> chosen = Stream.of(preferred, reserves)
                 .flatMap(replicas -> choice.choose(usable(replicas)).stream())
                 .map(Member::key)
@@ -79,8 +78,7 @@ public record SemiSyncRoles(InstanceKey primary, List<InstanceKey> chosen, Optio
 
     private static List<Member> usable(List<Member> replicas) {
         return replicas.stream()
-                .filter(replica -> SemiSyncCluster.semiSync(replica).isAvailable()
-                        && !replica.annotations().tags().containsKey(PendingCopy.TAG))
+                .filter(replica -> SemiSyncCluster.semiSync(replica).isAvailable())
                 .toList();
     }
 

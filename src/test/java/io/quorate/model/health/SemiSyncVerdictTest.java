@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
-import io.quorate.model.SemiSyncCluster;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.model.health.SemiSyncVerdict.Protection;

@@ -9,7 +9,7 @@ import io.quorate.model.RecoveryRecord.Loss;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Restarts;
 import io.quorate.model.SemiSync;
-import io.quorate.model.SemiSyncCluster;
+import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.recovery.plan.Measurement;

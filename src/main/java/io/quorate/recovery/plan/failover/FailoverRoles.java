@@ -2,7 +2,7 @@ package io.quorate.recovery.plan.failover;
 
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
-import io.quorate.model.SemiSyncCluster;
+import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.SemiSyncRoles;
 import io.quorate.recovery.plan.failover.RepointPlan.Move;

@@ -2,8 +2,8 @@ package io.quorate.recovery.plan.takeover;
 
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Member;
-import io.quorate.model.SemiSyncCluster;
 import io.quorate.model.Topology;
+import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.recovery.plan.SemiSyncRoles;
 import java.util.ArrayList;
 import java.util.List;

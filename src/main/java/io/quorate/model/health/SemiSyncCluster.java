@@ -1,5 +1,10 @@
-package io.quorate.model;
+package io.quorate.model.health;
 
+import io.quorate.model.DurabilityPolicy;
+import io.quorate.model.Instance;
+import io.quorate.model.Member;
+import io.quorate.model.SemiSync;
+import io.quorate.model.Topology;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,7 +27,7 @@ public record SemiSyncCluster(Topology topology, Instance primary, DurabilityPol
     }
 
     public AcknowledgerChoice choice() {
-        return new AcknowledgerChoice(policy, primary);
+        return new AcknowledgerChoice(policy, topology, primary);
     }
 
     public List<Member> directReplicas() {

@@ -1,0 +1,85 @@
+package io.quorate.model.health;
+
+import static io.quorate.model.health.SemiSyncCluster.semiSync;
+
+import io.quorate.model.DurabilityPolicy;
+import io.quorate.model.Instance;
+import io.quorate.model.Member;
+import io.quorate.model.Topology;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Chooses the replicas that acknowledge the commits of a lossless primary.
+ *
+ * @param primary the current primary, or the server that is about to be promoted
+ */
+public record AcknowledgerChoice(DurabilityPolicy policy, Topology topology, Instance primary) {
+
+    /**
+     * One more than a commit needs, so that the failure of one replica blocks no write. More would make a failover
+     * depend on more servers, because it must hear from all acknowledging replicas but {@code count - 1}.
+     */
+    public int wantedReplicas() {
+        return policy.countFor(primary) + 1;
+    }
+
+    /**
+     * Returns at most {@link #wantedReplicas} suitable servers, best first. Replicas that already acknowledge keep that role unless another one is clearly better.
+     *
+     * @param candidates servers that are, or are about to be, running direct replicas of the primary
+     */
+    public List<Member> choose(Collection<Member> candidates) {
+        return candidates.stream()
+                .filter(this::isSuitable)
+                .sorted(Comparator.comparing((Member replica) -> !replica.isReplicating())
+                        .thenComparingInt(replica ->
+                                verdict(replica).reasons(Use.ACKNOWLEDGE).size())
+                        .thenComparingInt(replica -> -semiSync(replica).priority())
+                        .thenComparing(replica -> !semiSync(replica).replicaActive())
+                        .thenComparing(Member::promotionRule)
+                        .thenComparing(Member::key))
+                .limit(wantedReplicas())
+                .toList();
+    }
+
+    public boolean isSuitable(Member replica) {
+        return unsuitability(replica).isEmpty();
+    }
+
+    /**
+     * Why the server must not acknowledge, as a clause about it; empty if it may. Does not depend on the
+     * server's current source, or on whether it is running.
+     */
+    public Optional<String> unsuitability(Member replica) {
+        return verdict(replica).obstacles(Use.ACKNOWLEDGE).stream()
+                .map(ServerVerdict.Reason::text)
+                .findFirst()
+                .or(() -> replica.instance().flatMap(this::policyObjection));
+    }
+
+    private ServerVerdict verdict(Member replica) {
+        return ServerVerdict.of(replica, topology);
+    }
+
+    private Optional<String> policyObjection(Instance server) {
+        // A priority on the primary shows that DetectSemiSyncEnforcedQuery is in use.
+        if (primary.semiSync().priority() > 0 && server.semiSync().priority() <= 0) {
+            return Optional.of("it has the semi-sync priority 0");
+        }
+        return policy.mode() == DurabilityPolicy.Mode.LOSSLESS_CROSS_DC ? dataCenterProblem(server) : Optional.empty();
+    }
+
+    private Optional<String> dataCenterProblem(Instance replica) {
+        String primaryDataCenter = primary.location().dataCenter();
+        String dataCenter = replica.location().dataCenter();
+        if (dataCenter.isEmpty() || primaryDataCenter.isEmpty()) {
+            return Optional.of("it is not known to be in another data center");
+        }
+        return dataCenter.equals(primaryDataCenter)
+                ? Optional.of("it is in the primary's data center")
+                : Optional.empty();
+    }
+}
