@@ -102,11 +102,11 @@ final class FenceAction {
     }
 
     private void enforce(Instance server, boolean wasChangedBySql) throws ServerException {
-        if (isPrimaryAgain()) {
+        if (status.isUnresolved() && isPrimaryAgain()) {
             releaseAsPrimary();
             return;
         }
-        if (evidence.isAddressReused(server)) {
+        if (status.isUnresolved() && evidence.isAddressReused(server)) {
             release(" is no longer fenced: its address belongs to the primary of another cluster");
             return;
         }
@@ -127,6 +127,13 @@ final class FenceAction {
                     READ_ONLY_TIMEOUT,
                     services.tasks());
             disableEvents(gateway, server);
+        }
+        if (!status.isUnresolved()) {
+            String message = "The former primary " + key
+                    + " restarted writable and was set read-only. Put read_only = ON in its option file";
+            LOG.warn("{}", message);
+            RepairAudit.record(services, "read-only", key, message);
+            return;
         }
         commitStatusChange(
                 Event.FENCED,

@@ -69,7 +69,7 @@ final class IsolationAction {
                         .flatMap(other -> probe(other).stream())
                         .toList();
         try (ServerGateway gateway = services.gateways().withTimeout(key, REPLY_TIMEOUT)) {
-            // Check before taking the lock, because a locked server is excluded from failure analysis.
+            // Check first, because taking the lock costs a commit and most checks end with waiting.
             Verdict verdict = probeAndDecide(gateway, otherServers);
             if (verdict != Verdict.MAKE_WRITABLE || lease.rejectionReason().isPresent()) {
                 return verdict == Verdict.OBSOLETE;
@@ -78,7 +78,7 @@ final class IsolationAction {
             Outcome lockOutcome = commit(new MetadataChange.LockServers(
                     new TreeSet<>(List.of(key)),
                     services.node(),
-                    "end the isolation fence of " + key,
+                    "end the isolation fence of " + key + Maintenance.LOCK_MARK,
                     now,
                     now.plus(MAX_LOCK_DURATION)));
             if (!(lockOutcome instanceof Outcome.Done lock)) {

@@ -11,6 +11,7 @@ import io.quorate.model.ServerStatus;
 import io.quorate.statemachine.FleetChange;
 import io.quorate.statemachine.FleetState;
 import io.quorate.statemachine.Formats;
+import io.quorate.statemachine.FormerPrimaries;
 import io.quorate.statemachine.MetadataChange;
 import io.quorate.statemachine.ReplicatedState;
 import java.time.Instant;
@@ -89,7 +90,9 @@ public final class LastKnownTopology {
                     && !mustKeepRecord
                     && log.leadership().isLeader()
                     && log.supports(Formats.V2)
-                    && !isUnprovenSubstitute(storedRecord, server)) {
+                    && !isUnprovenSubstitute(storedRecord, server)
+                    // The record is the evidence for setting the server read-only again.
+                    && !FormerPrimaries.hasRestartedWritable(log.state(), observation)) {
                 pendingRecords.put(observation.key(), currentRecord);
                 writeNextBatch();
             } else {
@@ -114,13 +117,15 @@ public final class LastKnownTopology {
     }
 
     /**
-     * Whether the record of a primary is older than the server's last restart. Such a record must be rewritten even if
-     * nothing else has changed. Otherwise a setting that an operator changes later would seem to have been lost in the
-     * restart.
+     * Whether the record of a current or former primary is older than the server's last restart. Such a record must be
+     * rewritten even if nothing else has changed. Otherwise a setting that an operator changes later would seem to
+     * have been lost in the restart.
      */
-    private static boolean predatesRestart(LastKnownServer storedRecord, Observation observation) {
+    private boolean predatesRestart(LastKnownServer storedRecord, Observation observation) {
         return Restarts.mayHaveStartedAfter(observation, storedRecord.seenAt())
-                && PrimaryRole.recordedIn(storedRecord).isPresent()
+                && (PrimaryRole.recordedIn(storedRecord).isPresent()
+                        || FormerPrimaries.statusOf(log.state(), observation.key())
+                                .isPresent())
                 && observation
                         .instance()
                         .filter(storedRecord.identity()::matches)

@@ -7,13 +7,15 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.Flag;
 import io.quorate.model.ServerStatus.State;
+import io.quorate.statemachine.Claims;
+import io.quorate.statemachine.FormerPrimaries;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Keeps fenced servers read-only. Also notices when a former primary or lost replica has rejoined or has become the
- * primary again.
+ * Keeps fenced servers and {@linkplain FormerPrimaries former primaries} read-only. Also notices when a former primary
+ * or lost replica has rejoined or has become the primary again.
  */
 public final class FenceRules {
 
@@ -38,7 +40,17 @@ public final class FenceRules {
     }
 
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
-        return of(facts).flatMap(FenceRules::nextRepair);
+        return fenceAfterRestart(facts).or(() -> of(facts).flatMap(FenceRules::nextRepair));
+    }
+
+    private static Optional<ServerRepair> fenceAfterRestart(ServerFacts facts) {
+        return facts.latestValidObservation()
+                .filter(observation -> !facts.failedPrimaryWaitPeriod().isZero()
+                        && FormerPrimaries.hasRestartedWritable(facts.state(), observation))
+                .map(observation -> new ServerRepair.EnforceFence(
+                        facts.status().orElseThrow(),
+                        observation.instance().orElseThrow(),
+                        /* wasChangedBySql= */ false));
     }
 
     static Optional<ServerRepair> releaseIfPrimaryAgain(ServerFacts facts) {
@@ -125,8 +137,7 @@ public final class FenceRules {
     }
 
     private boolean isRecoveryRunning() {
-        return facts.state().recoveries().running().stream()
-                .anyMatch(recovery -> recovery.failure().key().equals(status.failed()));
+        return Claims.recoveryOn(facts.state(), status.failed()).isPresent();
     }
 
     private boolean isProbedSinceStatusChange() {

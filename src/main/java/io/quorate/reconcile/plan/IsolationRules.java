@@ -5,6 +5,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
+import io.quorate.statemachine.Claims;
 import io.quorate.statemachine.ReplicatedState;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +56,7 @@ public final class IsolationRules {
                         .of(primary)
                         .filter(ServerStatus::isUnresolved)
                         .isPresent()
-                || ServerFacts.isRecoveryRunning(state, cluster);
+                || Claims.recoveryIn(state, cluster).isPresent();
     }
 
     /**

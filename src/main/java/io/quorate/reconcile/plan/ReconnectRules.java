@@ -6,6 +6,7 @@ import io.quorate.model.Observation;
 import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
+import io.quorate.statemachine.Claims;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -58,7 +59,7 @@ final class ReconnectRules {
                         && !facts.activity().isBeingMoved(facts.key())
                         && !facts.activity().isReconnecting(facts.key()))
                 .flatMap(seconds -> clusterIfChangesAllowed(facts))
-                .filter(cluster -> !ServerFacts.isRecoveryRunning(facts.state(), cluster))
+                .filter(cluster -> Claims.recoveryIn(facts.state(), cluster).isEmpty())
                 .map(cluster -> new ServerRepair.RestoreNetTimeout(facts.key()));
     }
 

@@ -12,7 +12,6 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
-import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.settings.RepairKeys;
 import io.quorate.settings.Values;
 import java.time.Duration;
@@ -122,19 +121,17 @@ public final class ReplicationRepairRule {
         Optional<Topology> primaryTopology = facts.clusters().topologyOf(primary);
         return facts.areRecoveriesDisabled()
                 || facts.isDowntimedByOperator()
-                || facts.isInMaintenance()
+                || facts.obstacle(topology).isPresent()
                 || topology.downtimeAt(facts.now()).isPresent()
-                || ServerFacts.isRecoveryRunning(facts.state(), topology)
                 || primaryTopology
                         .filter(cluster -> cluster.downtimeAt(facts.now()).isPresent()
-                                || ServerFacts.isRecoveryRunning(facts.state(), cluster))
+                                || facts.obstacle(cluster).isPresent())
                         .isPresent()
                 || facts.status()
                         .filter(status -> status.isUnresolved()
                                 && (status.role() != ServerStatus.Role.REPLICA || RepointRules.isPending(status)))
                         .isPresent()
                 || facts.tag(ReconnectIntent.TAG).isPresent()
-                || facts.tag(PendingCopy.TAG).isPresent()
                 || facts.activity().isReconnecting(key)
                 || facts.activity().isBeingMoved(key);
     }

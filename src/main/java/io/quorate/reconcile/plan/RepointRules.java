@@ -1,8 +1,8 @@
 package io.quorate.reconcile.plan;
 
 import io.quorate.model.InstanceKey;
-import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
+import io.quorate.statemachine.Claims;
 import io.quorate.statemachine.ReplicatedState;
 import io.quorate.statemachine.ServerStatuses;
 import java.time.Instant;
@@ -58,10 +58,8 @@ public final class RepointRules {
             return Optional.of("its new source is fenced");
         }
         boolean isInvolvedInRecovery = repair.recovery().isRunning()
-                || state.recoveries().running().stream()
-                        .map(RecoveryRecord::failure)
-                        .anyMatch(failure ->
-                                failure.replicas().contains(key) || target.equals(Optional.of(failure.key())));
+                || Claims.recoveryOn(state, key).isPresent()
+                || target.flatMap(source -> Claims.recoveryOn(state, source)).isPresent();
         return isInvolvedInRecovery || isBeingMoved ? Optional.of("a recovery is running") : Optional.empty();
     }
 }

@@ -3,12 +3,14 @@ package io.quorate.reconcile.plan;
 import io.quorate.model.Downtime;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Maintenance;
 import io.quorate.model.Observation;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
+import io.quorate.model.claims.Claim;
+import io.quorate.model.claims.ClaimPriority;
 import io.quorate.policy.Policies;
 import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.statemachine.Claims;
 import io.quorate.statemachine.ReplicatedState;
 import io.quorate.statemachine.ServerStatuses;
 import java.time.Duration;
@@ -111,17 +113,19 @@ public record ServerFacts(
         return downtime != null && downtime.isActiveAt(now) && !downtime.isLostInRecovery();
     }
 
+    /** The claim that keeps a repair from changing the server now. */
+    Optional<Claim> obstacle(Topology cluster) {
+        return Claims.obstacle(state, ClaimPriority.REPAIR, cluster, key, now);
+    }
+
+    /** Whether an operator's maintenance or an operation's lock covers the server. */
     boolean isInMaintenance() {
         return isInMaintenance(state, key, now);
     }
 
     static boolean isInMaintenance(ReplicatedState state, InstanceKey server, Instant now) {
-        Maintenance maintenance = state.metadata().maintenances().get(server);
-        return maintenance != null && maintenance.isActiveAt(now);
-    }
-
-    static boolean isRecoveryRunning(ReplicatedState state, Topology cluster) {
-        return state.recoveries().running().stream()
-                .anyMatch(recovery -> cluster.member(recovery.failure().key()).isPresent());
+        return Claims.onServer(state, server, now)
+                .anyMatch(claim ->
+                        claim.priority() == ClaimPriority.MAINTENANCE || claim.priority() == ClaimPriority.OPERATION);
     }
 }

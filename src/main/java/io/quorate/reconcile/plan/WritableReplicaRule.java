@@ -3,6 +3,7 @@ package io.quorate.reconcile.plan;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.OperationScope;
@@ -12,13 +13,20 @@ import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.server.SwitchReadOnly;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Sets a writable replica read-only where {@code RecoverWritableReplicas} allows it. */
+/**
+ * Sets a writable replica read-only where {@code RecoverWritableReplicas} allows it, or where Quorate itself may have
+ * made the replica writable.
+ */
 final class WritableReplicaRule {
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
+
+    /** How long after a promotion was given up its {@code SET read_only = 0} may still arrive. */
+    private static final Duration LATE_STATEMENT_PERIOD = Duration.ofMinutes(10);
 
     private WritableReplicaRule() {}
 
@@ -26,7 +34,8 @@ final class WritableReplicaRule {
         return facts.latestValidObservation()
                 .filter(WritableReplicaRule::isWritableReplica)
                 .flatMap(observation -> facts.topology())
-                .filter(cluster -> isAllowed(facts, cluster) && needsRepair(facts.key(), cluster))
+                .filter(cluster ->
+                        (isAllowed(facts, cluster) || wasCandidate(facts)) && needsRepair(facts.key(), cluster))
                 .map(cluster -> repair(facts.key()));
     }
 
@@ -37,6 +46,19 @@ final class WritableReplicaRule {
                 // it.
                 && facts.state().clusters().findByName(facts.key().toString()).isEmpty()
                 && facts.isInService(cluster);
+    }
+
+    /** A leader that pauses just before it makes the candidate writable sends that statement when it resumes. */
+    private static boolean wasCandidate(ServerFacts facts) {
+        Optional<InstanceKey> server = Optional.of(facts.key());
+        Instant since = facts.now().minus(LATE_STATEMENT_PERIOD);
+        return facts.state().recoveries().recoveries().stream()
+                .filter(recovery -> recovery.kind().replacesPrimary()
+                        && recovery.ended().filter(since::isBefore).isPresent()
+                        && !recovery.successor().equals(server))
+                .anyMatch(recovery -> recovery.intent()
+                        .flatMap(RecoveryRecord.RecoveryIntent::successor)
+                        .equals(server));
     }
 
     private static ServerRepair repair(InstanceKey key) {
