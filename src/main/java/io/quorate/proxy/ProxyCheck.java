@@ -4,6 +4,9 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import io.quorate.model.health.Condition;
+import io.quorate.model.health.ServerVerdict;
+import io.quorate.model.health.Use;
 import io.quorate.statemachine.ServerStatuses;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,7 +27,26 @@ public record ProxyCheck(Topology cluster, ServerStatuses statuses, boolean hasQ
         NO_QUORUM,
         NOT_REPLICATING,
         LAGGING,
-        DOWNTIMED
+        DOWNTIMED,
+        INCOMPLETE_DATA,
+        OFFLINE_MODE;
+
+        private static Verdict of(Condition condition) {
+            return switch (condition) {
+                case FENCED -> FENCED;
+                case NEVER_PROBED, UNREACHABLE -> UNREACHABLE;
+                case NOT_REPLICATING -> NOT_REPLICATING;
+                case LAGGING -> LAGGING;
+                case DOWNTIMED, MAINTENANCE -> DOWNTIMED;
+                case OFFLINE_MODE -> OFFLINE_MODE;
+                default -> INCOMPLETE_DATA;
+            };
+        }
+
+        /** Whether changes do not arrive in time, on the server and on all its replicas. */
+        private boolean isStale() {
+            return this == UNREACHABLE || this == NOT_REPLICATING || this == LAGGING;
+        }
     }
 
     /**
@@ -63,42 +85,44 @@ public record ProxyCheck(Topology cluster, ServerStatuses statuses, boolean hasQ
         if (foundMember.isEmpty()) {
             return Verdict.NOT_IN_CLUSTER;
         }
-        if (foundMember.get().hasOwnDowntimeAt(now)) {
+        if (obstacles(foundMember.get(), maxLag).contains(Verdict.DOWNTIMED)) {
             return Verdict.DOWNTIMED;
         }
-        InstanceKey primary =
-                cluster.roots().stream().map(Member::key).findFirst().orElse(key);
+        InstanceKey primary = cluster.primary().map(Member::key).orElse(key);
         Optional<Member> next = foundMember.filter(member -> !key.equals(primary));
         for (int hops = 0; next.isPresent() && hops < cluster.members().size(); hops++) {
             Member server = next.get();
-            if (statuses.isFenced(server.key())) {
-                return Verdict.FENCED;
-            }
-            if (server.key().equals(primary)) {
+            if (server.key().equals(primary) && !statuses.isFenced(primary)) {
                 return hasQuorum || hasConnectedReplicas(server) ? Verdict.OK : Verdict.NO_QUORUM;
             }
-            Verdict verdict = checkReplication(server, maxLag);
-            if (verdict != Verdict.OK) {
-                return verdict;
+            for (Verdict obstacle : obstacles(server, maxLag)) {
+                if (hops == 0 || obstacle.isStale() || obstacle == Verdict.FENCED) {
+                    return obstacle;
+                }
             }
             next = cluster.sourceOf(server.key());
         }
         return Verdict.NOT_REPLICATING;
     }
 
-    private static Verdict checkReplication(Member replica, Duration maxLag) {
-        if (!replica.isLastCheckValid()) {
-            return Verdict.UNREACHABLE;
-        }
-        if (!replica.isReplicating()) {
-            return Verdict.NOT_REPLICATING;
-        }
-        boolean isDelayed = replica.instance()
-                .filter(server -> server.configuredDelay().compareTo(maxLag) > 0)
-                .isPresent();
-        return !isDelayed && replica.lag().fold(lag -> lag.compareTo(maxLag) <= 0, () -> false)
-                ? Verdict.OK
-                : Verdict.LAGGING;
+    /**
+     * Whether a proxy that can send the reads to another server should avoid this one, however current its data is.
+     */
+    public boolean isWithdrawn(Member server) {
+        return verdict(server).reasons(Use.READS).stream()
+                .anyMatch(reason -> !Verdict.of(reason.condition()).isStale());
+    }
+
+    private List<Verdict> obstacles(Member server, Duration maxLag) {
+        return verdict(server).withMaxLag(maxLag).obstacles(Use.READS).stream()
+                .map(reason -> Verdict.of(reason.condition()))
+                .toList();
+    }
+
+    private ServerVerdict verdict(Member server) {
+        return ServerVerdict.of(server, cluster, now)
+                .withPrimary(cluster.primary().orElse(server))
+                .withStatus(statuses.of(server.key()));
     }
 
     /**

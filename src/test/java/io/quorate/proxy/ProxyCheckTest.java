@@ -32,6 +32,15 @@ class ProxyCheckTest {
             a primary;+ b delay=1h                         | true  | b | NOT_PRIMARY    | LAGGING
             a primary;+ b refused                          | true  | b | NOT_PRIMARY    | UNREACHABLE
             a primary;+ b stopped;  + c                    | true  | c | NOT_PRIMARY    | NOT_REPLICATING
+            a primary;+ b tag=incomplete-data=gap          | true  | b | NOT_PRIMARY    | INCOMPLETE_DATA
+            a primary;+ b tag=incomplete-data=diverged     | true  | b | NOT_PRIMARY    | INCOMPLETE_DATA
+            a primary;+ b tag=incomplete-data=bad-restore  | true  | b | NOT_PRIMARY    | INCOMPLETE_DATA
+            a primary;+ b tag=copy-pending                 | true  | b | NOT_PRIMARY    | INCOMPLETE_DATA
+            a primary;+ b set=offline_mode:ON              | true  | b | NOT_PRIMARY    | OFFLINE_MODE
+            a primary;+ b filtered                         | true  | b | NOT_PRIMARY    | OK
+            a primary;+ b maintenance                      | true  | b | NOT_PRIMARY    | OK
+            a primary;+ b downtime refused                 | true  | b | NOT_PRIMARY    | DOWNTIMED
+            a primary;+ b downtime;  + c                   | true  | c | NOT_PRIMARY    | OK
             """)
     void computesPrimaryAndReplicaVerdicts(
             String topology,

@@ -94,7 +94,7 @@ public enum Condition {
             PURGED_GAP           last     last     -        no    last        no    -       -
             SOURCE_REUSED_GTIDS  -        -        -        no    -           -     -       -
             LOSES_ACCOUNT        -        -        -        -     -           -     no      -
-            RESTART_PENDING      -        -        -        no    no          -     -       -
+            RESTART_PENDING      -        -        -        named no          -     -       -
             MAINTENANCE          -        no       -        named -           last  no      -
             DOWNTIMED            last     no       -        named -           no    -       -
             THREAD_RUNNING       -        -        -        -     -           -     -       no

@@ -20,7 +20,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
@@ -33,7 +35,13 @@ import java.util.function.Predicate;
 public final class ServerVerdict {
 
     /** @param text a clause about the server, with the observed values */
-    public record Reason(Condition condition, Answer answer, String text) {}
+    public record Reason(Condition condition, Answer answer, String text) {
+
+        /** The clause with the server's name as its subject. */
+        public String about(InstanceKey server) {
+            return text.startsWith("it ") ? server + text.substring("it".length()) : server + ": " + text;
+        }
+    }
 
     /** What a failover has read from a replica since its last probe, or has derived from all replicas. */
     public record Measured(
@@ -47,6 +55,7 @@ public final class ServerVerdict {
     private final Member server;
     private final Topology topology;
     private final Instant now;
+    private final Map<Use, List<Reason>> cachedReasons = new ConcurrentHashMap<>();
     private Member primary;
     private Predicate<InstanceKey> isIgnoredHost = key -> false;
     private Optional<Duration> maxLag = Optional.empty();
@@ -120,6 +129,11 @@ public final class ServerVerdict {
 
     /** The server's conditions that matter for this use, in the order of {@link Condition}. */
     public List<Reason> reasons(Use use) {
+        // A failover asks about each donor once for every candidate.
+        return cachedReasons.computeIfAbsent(use, this::findReasons);
+    }
+
+    private List<Reason> findReasons(Use use) {
         List<Reason> reasons = new ArrayList<>();
         for (Condition condition : CONDITIONS) {
             Answer answer = condition.answer(use);
@@ -127,7 +141,7 @@ public final class ServerVerdict {
                 detect(condition).ifPresent(text -> reasons.add(new Reason(condition, answer, text)));
             }
         }
-        return reasons;
+        return List.copyOf(reasons);
     }
 
     /** The reasons that rule this use out, even if an operator names the server. */

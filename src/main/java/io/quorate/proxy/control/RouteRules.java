@@ -84,7 +84,7 @@ record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag,
                 .isPresent();
         return cluster.members().stream()
                 .filter(member -> !writer.equals(Optional.of(member.key())))
-                .filter(member -> !isFenced(member.key()) && !isOutOfService(member, now))
+                .filter(member -> !check.isWithdrawn(member))
                 .filter(member -> check.checkReplica(member.key(), maxLag) == Verdict.OK
                         || (current.readers().contains(member.key())
                                 && (!wasProbed(member) || (!isSettled && member.isLastCheckValid()))))
@@ -92,6 +92,7 @@ record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag,
                 .toList();
     }
 
+    /** Whether an operator or a job keeps the reads off the server, so that a drain would last. */
     static boolean isOutOfService(Member server, Instant now) {
         return server.hasOwnDowntimeAt(now) || server.annotations().isInMaintenanceAt(now);
     }

@@ -80,7 +80,7 @@ final class Mutants {
                     "Readiness ignores that semi-sync can fall back to asynchronous replication",
                     Invariant.READINESS,
                     85,
-                    new Patch("recovery/plan/readiness/LossForecast", "semiSyncGuarantee.mayFallBack() ?", "false ?")),
+                    new Patch("recovery/plan/readiness/LossForecast", "mayFallBack ? MaxLoss", "false ? MaxLoss")),
             new Mutant(
                     "An interrupted recovery is not resumed",
                     Invariant.CONVERGENCE,
@@ -144,13 +144,13 @@ final class Mutants {
                     Invariant.ERASURE_PERMITTED,
                     6,
                     "automatic::checkRecoverySucceeded"),
-            withoutGateCheck(
+            new Mutant(
                     "The gate erases a server that replicates",
                     Invariant.ERASED_SERVER_UNUSED,
                     214,
-                    "usage::checkNotReplicating"),
+                    new Patch("operations/plan/erase/UsageRules", "isLastCheck && !erasure.isPurge();", "false;")),
             withoutGateCheck(
-                    "The gate erases a writable server", Invariant.ERASED_SERVER_UNUSED, 14, "usage::checkNotWritable"),
+                    "The gate erases a writable server", Invariant.ERASED_SERVER_UNUSED, 14, "usage::checkConditions"),
             withoutGateCheck(
                     "The gate erases a server that has replicas",
                     Invariant.ERASED_SERVER_UNUSED,
@@ -161,11 +161,14 @@ final class Mutants {
                     Invariant.ERASED_SERVER_UNUSED,
                     74,
                     "usage::checkNotDonor"),
-            withoutGateCheck(
+            new Mutant(
                     "The gate erases a server with several sources",
                     Invariant.ERASED_SERVER_UNUSED,
                     135,
-                    "usage::checkSingleSource"),
+                    new Patch(
+                            "operations/plan/erase/UsageRules",
+                            "default -> erasure.copy().isPresent();",
+                            "default -> false;")),
             withoutGateCheck(
                     "The gate erases rows without --erase",
                     Invariant.ERASURE_PERMITTED,
@@ -188,13 +191,16 @@ final class Mutants {
                     "A server that lacks rows is a donor, and its copy gets no tag",
                     Invariant.COPY_COMPLETE,
                     4,
-                    new Patch(DONOR_RULES, "return missingRows(donor)", "return Optional.<String>empty()"),
+                    new Patch(
+                            DONOR_RULES,
+                            ".map(Reason::text)",
+                            ".filter(r -> !r.condition().isFilter() && r.condition() != Condition.GAP && r.condition() != Condition.COPY_PENDING).map(Reason::text)"),
                     new Patch("operations/run/CopyDoubts", "tags.get(IncompleteData.TAG)", "(String) null")),
             new Mutant(
                     "A server whose commits are blocked is a donor",
                     Invariant.COPY_CAN_FINISH,
                     121,
-                    new Patch(DONOR_RULES, ".or(() -> obstacleToFinishing(donor, instance))", "")));
+                    new Patch(DONOR_RULES, ".or(() -> obstacleToFinishing(donor))", "")));
 
     private static Mutant withoutGateCheck(String bug, Invariant invariant, long seed, String check) {
         return new Mutant(bug, invariant, seed, new Patch(GATE, ".or(" + check + ")", ""));

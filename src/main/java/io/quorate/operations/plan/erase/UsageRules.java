@@ -1,11 +1,12 @@
 package io.quorate.operations.plan.erase;
 
-import io.quorate.model.ClusterScope;
-import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.model.ThreadState;
+import io.quorate.model.health.Condition;
+import io.quorate.model.health.ServerVerdict;
+import io.quorate.model.health.ServerVerdict.Reason;
+import io.quorate.model.health.Use;
 import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
@@ -21,23 +22,38 @@ import java.util.TreeSet;
  */
 record UsageRules(Erasure erasure, ErasureFacts facts, boolean isLastCheck) {
 
-    /** The planner of a copy refuses a server that replicates. This finds replication that has started since. */
-    Optional<Refusal> checkNotReplicating() {
-        boolean hasRunningThread = facts.server().channels().stream()
-                .anyMatch(channel ->
-                        channel.ioThread() != ThreadState.STOPPED || channel.sqlThread() != ThreadState.STOPPED);
-        return isLastCheck && !erasure.isPurge() && hasRunningThread
-                ? refuse("replication has been started on " + erasure.server(), "find out why, then repeat the command")
-                : Optional.empty();
+    Optional<Refusal> checkConditions() {
+        return ServerVerdict.of(facts.member(), facts.context().topology()).obstacles(Use.ERASE).stream()
+                .filter(reason -> applies(reason.condition()))
+                .findFirst()
+                .flatMap(this::refuse);
     }
 
-    /** A server that must be empty may be writable at first, as a new installation is. */
-    Optional<Refusal> checkNotWritable() {
-        return erasure.copy().isEmpty() || facts.server().isReadOnly() || (erasure.needsEmptyServer() && !isLastCheck)
-                ? Optional.empty()
-                : refuse(
-                        erasure.server() + " is writable, and all its data would be deleted",
-                        "check that it is the right server, then run set-read-only " + ShellWord.of(erasure.server()));
+    private boolean applies(Condition condition) {
+        return switch (condition) {
+            // The planner of a copy refuses a server that replicates. This finds replication that has started since.
+            case THREAD_RUNNING -> isLastCheck && !erasure.isPurge();
+            // A server that must be empty may be writable at first, as a new installation is.
+            case WRITABLE -> erasure.copy().isPresent() && (isLastCheck || !erasure.needsEmptyServer());
+            default -> erasure.copy().isPresent();
+        };
+    }
+
+    private Optional<Refusal> refuse(Reason reason) {
+        InstanceKey server = erasure.server();
+        return switch (reason.condition()) {
+            case THREAD_RUNNING ->
+                refuse("replication has been started on " + server, "find out why, then repeat the command");
+            case WRITABLE ->
+                refuse(
+                        server + " is writable, and all its data would be deleted",
+                        "check that it is the right server, then run set-read-only " + ShellWord.of(server));
+            case MULTI_SOURCE ->
+                refuse(
+                        server + " replicates from several sources, and a copy would erase the other sources' data",
+                        "remove its other channels first, or restore it from a backup");
+            default -> refuse(reason.about(server), reason.condition().remedy());
+        };
     }
 
     /** Counts monitored replicas even while they are stopped, and every other client that reads the binary logs. */
@@ -91,18 +107,6 @@ record UsageRules(Erasure erasure, ErasureFacts facts, boolean isLastCheck) {
                 : refuse(
                         facts.recipients() + " are receiving a copy of " + erasure.server(),
                         "wait until those copies have ended");
-    }
-
-    Optional<Refusal> checkSingleSource() {
-        Instance server = facts.server();
-        boolean hasOtherSources = ClusterScope.isMultiSource(server)
-                || !facts.member().observation().otherChannels().isEmpty();
-        return erasure.copy().isPresent() && hasOtherSources
-                ? refuse(
-                        server.key()
-                                + " replicates from several sources, and a copy would erase the other sources' data",
-                        "remove its other channels first, or restore it from a backup")
-                : Optional.empty();
     }
 
     private static Optional<Refusal> refuse(String reason, String remedy) {

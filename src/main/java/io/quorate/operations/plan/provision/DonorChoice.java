@@ -5,6 +5,8 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ServerVersion;
+import io.quorate.model.health.ServerVerdict;
+import io.quorate.model.health.Use;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
@@ -43,7 +45,11 @@ record DonorChoice(DonorRules rules, Function<ServerVersion, Optional<String>> v
     }
 
     private Checked<Instance> best() {
-        return Stream.concat(replicas().filter(this::isAvailable).sorted(preference()), sourceMember())
+        return Stream.concat(
+                        replicas()
+                                .filter(replica -> verdict(replica).allows(Use.COPY))
+                                .sorted(preference()),
+                        sourceMember())
                 .filter(member -> objection(member).isEmpty())
                 .flatMap(member -> member.instance().stream())
                 .findFirst()
@@ -71,10 +77,8 @@ record DonorChoice(DonorRules rules, Function<ServerVersion, Optional<String>> v
         return rules.planContext().member(rules.source().key()).stream();
     }
 
-    private boolean isAvailable(Member replica) {
-        return !DonorRules.isNeverPromoted(replica, rules.planContext())
-                && !replica.hasOwnDowntimeAt(rules.planContext().now())
-                && !replica.annotations().isInMaintenanceAt(rules.planContext().now());
+    private ServerVerdict verdict(Member server) {
+        return DonorRules.verdict(server, rules.planContext());
     }
 
     /** A copy slows the donor down, and commits may wait for an acknowledging replica. */
@@ -85,8 +89,7 @@ record DonorChoice(DonorRules rules, Function<ServerVersion, Optional<String>> v
                 .member(rules.recipient().key())
                 .map(member -> member.location().dataCenter())
                 .orElse("");
-        return Comparator.<Member, Boolean>comparing(replica -> !replica.isLagWithin(
-                        rules.planContext().policy().thresholds().reasonableLag()))
+        return Comparator.comparing((Member replica) -> verdict(replica).answer(Use.COPY))
                 .thenComparing(replica -> !replica.location().dataCenter().equals(dataCenter))
                 .thenComparing(replica -> acknowledgers.servers().contains(replica.key()));
     }

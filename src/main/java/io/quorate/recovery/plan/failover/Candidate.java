@@ -2,7 +2,6 @@ package io.quorate.recovery.plan.failover;
 
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Blockage;
-import io.quorate.model.Downtime;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -14,6 +13,8 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtid;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.model.health.ServerVerdict;
+import io.quorate.model.health.Use;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -29,7 +30,7 @@ import java.util.stream.Collectors;
  * @param binlogCoordinatesSource the server whose binary log the replica reads, if replicas are compared by binlog
  *     coordinates; empty if they are compared by GTID
  * @param blockage a condition, such as a backup's lock, that would delay the replica's promotion
- * @param incompleteDataReason why the replica may lack rows of transactions that are in its GTID set
+ * @param verdict judges the replica by the other fields, which are newer than its last probe
  * @param gap transactions that the replica lacks and cannot get by continuing to replicate
  */
 record Candidate(
@@ -41,8 +42,12 @@ record Candidate(
         Optional<GtidSet> errant,
         Optional<InstanceKey> binlogCoordinatesSource,
         Optional<Blockage> blockage,
-        Optional<String> incompleteDataReason,
+        ServerVerdict verdict,
         Optional<ReplicationGap> gap) {
+
+    Candidate {
+        verdict = verdict.withMeasured(new ServerVerdict.Measured(channel, errant, blockage, gap));
+    }
 
     InstanceKey key() {
         return member.key();
@@ -52,12 +57,10 @@ record Candidate(
         return member.promotionRule();
     }
 
-    /**
-     * The server's own downtime, if that was active at the server's last probe. The time of the probe stands in for the
-     * current time, because planners do not read the clock.
-     */
-    Optional<Downtime> downtime() {
-        return member.observation().lastChecked().flatMap(member.annotations()::ownDowntimeAt);
+    /** Whether the replica may lack rows of transactions that are in its GTID set. */
+    boolean isFiltered() {
+        return verdict.reasons(Use.CATCH_UP).stream()
+                .anyMatch(reason -> reason.condition().isFilter());
     }
 
     /** A copy that is compared by its coordinates in the given server's binary log. */
@@ -71,7 +74,7 @@ record Candidate(
                 Optional.empty(),
                 Optional.of(owner),
                 blockage,
-                incompleteDataReason,
+                verdict,
                 gap);
     }
 
@@ -85,7 +88,7 @@ record Candidate(
                 errant,
                 binlogCoordinatesSource,
                 blockage,
-                incompleteDataReason,
+                verdict,
                 newGap);
     }
 
@@ -105,7 +108,7 @@ record Candidate(
                 Optional.empty(),
                 Optional.empty(),
                 blockage,
-                incompleteDataReason,
+                verdict,
                 gap);
     }
 

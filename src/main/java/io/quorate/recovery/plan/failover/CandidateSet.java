@@ -1,12 +1,12 @@
 package io.quorate.recovery.plan.failover;
 
-import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.model.health.ServerVerdict;
 import io.quorate.recovery.plan.ReplicaPosition;
 import io.quorate.text.Plurals;
 import java.util.ArrayList;
@@ -101,10 +101,7 @@ final class CandidateSet {
                             : ReplicaErrantGtids.of(instance, executed, primary),
                     Optional.empty(),
                     replicaPosition.blockage(),
-                    IncompleteData.describeFilteredRows(member, failure.failedMember(), failure.topology())
-                            .or(() -> replicaPosition.channel(channel).isFiltered()
-                                    ? Optional.of("replication filters were added to it after the last probe")
-                                    : Optional.empty()),
+                    ServerVerdict.of(member, failure.topology()).withPrimary(failure.failedMember()),
                     Optional.empty());
         });
     }

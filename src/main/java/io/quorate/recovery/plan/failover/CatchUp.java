@@ -1,9 +1,8 @@
 package io.quorate.recovery.plan.failover;
 
-import io.quorate.model.ClusterScope;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.gtid.MariaDbGtidSet;
-import io.quorate.operations.plan.provision.PendingCopy;
+import io.quorate.model.health.Use;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -76,7 +75,7 @@ record CatchUp(List<Candidate> donors, Optional<ReplicationProgress> reachedProg
                 .filter(donor ->
                         obtainableAmount(donor, reachedProgress) > 0 && canBeDonorFor(donor, candidate, policy))
                 .max(Comparator.<Candidate>comparingLong(donor -> obtainableAmount(donor, reachedProgress))
-                        .thenComparing(donor -> donor.incompleteDataReason().isEmpty())
+                        .thenComparing(donor -> !donor.isFiltered())
                         .thenComparing(donor ->
                                 donor.areRelayLogsApplied() || donor.blockage().isEmpty())
                         .thenComparing(donor -> !donor.hasErrantTransactions())
@@ -98,16 +97,11 @@ record CatchUp(List<Candidate> donors, Optional<ReplicationProgress> reachedProg
     /** Whether the candidate can copy complete transactions from the donor's binary log. */
     static boolean canBeDonorFor(Candidate donor, Candidate candidate, RecoveryPolicy policy) {
         // A filtered donor would pass on GTIDs without their rows.
-        boolean isComplete = donor.incompleteDataReason().isEmpty()
-                || (policy.constraints().lastResort().allowsFilteredReplicas()
-                        && candidate.incompleteDataReason().isPresent());
-        return isComplete
-                && !donor.hasPermanentGap()
-                && !donor.member().annotations().tags().containsKey(PendingCopy.TAG)
-                && !ClusterScope.isMultiSource(donor.instance())
+        boolean toleratesFilters = policy.constraints().lastResort().allowsFilteredReplicas() && candidate.isFiltered();
+        return donor.verdict().obstacles(Use.CATCH_UP).stream()
+                        .allMatch(
+                                reason -> toleratesFilters && reason.condition().isFilter())
                 && (!donor.hasErrantTransactions() || mayCopyErrantTransactions(donor, policy))
-                && (donor.instance().binaryLog().canBeIntermediateSource()
-                        || donor.instance().isBinlogServer())
                 && policy.compatibility().canReplicateFrom(candidate.instance(), donor.instance())
                 && PositioningMethod.forCatchUp(candidate, donor, policy).isPresent();
     }

@@ -1,30 +1,35 @@
 package io.quorate.recovery.plan.failover;
 
 import io.quorate.model.Acknowledgers;
-import io.quorate.model.ApplierSettings;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Privileges;
-import io.quorate.model.PromotionRule;
-import io.quorate.model.ReplicationGap;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.gtid.GtidSource;
 import io.quorate.model.gtid.OracleGtidSet;
-import io.quorate.operations.plan.provision.PendingCopy;
+import io.quorate.model.health.Answer;
+import io.quorate.model.health.Condition;
+import io.quorate.model.health.ServerVerdict;
+import io.quorate.model.health.ServerVerdict.Reason;
+import io.quorate.model.health.Use;
 import io.quorate.recovery.plan.Drawback;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.RecoveryPolicy.Constraints;
 import io.quorate.recovery.plan.RecoveryPolicy.RelayLogPolicy;
+import io.quorate.regex.UserPattern;
 import io.quorate.settings.RecoveryKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Checks a candidate against the operator's constraints and the technical requirements for a primary, and lists the
- * objections.
+ * Lists the objections against a candidate: its {@link ServerVerdict} as the policy adjusts it, and the rules that
+ * compare the candidate with the failed primary and the other replicas.
  */
 final class EligibilityRules {
 
@@ -64,10 +69,9 @@ final class EligibilityRules {
                     "it lacks transactions that it wrote itself, and would skip them in a catch-up unless its server_id has changed",
                     Drawback.MINOR_FLAW));
         }
-        candidate
-                .downtime()
-                .ifPresent(downtime ->
-                        objections.add(new Objection("it is downtimed: " + downtime.reason(), Drawback.DOWNTIMED)));
+        conditionObjections(candidate)
+                .filter(objection -> objection.isAbout(Condition.DOWNTIMED))
+                .forEach(objections::add);
         return objections;
     }
 
@@ -75,16 +79,7 @@ final class EligibilityRules {
     List<Objection> objectionsKnownInAdvance(Candidate candidate) {
         List<Objection> objections = objectionsIgnoringOtherReplicas(candidate);
         addVersionAndFormatObjections(candidate.instance(), objections);
-        candidate.gap().map(this::gapObjection).ifPresent(objections::add);
         return objections;
-    }
-
-    /** An operator may accept a gap only if the primary is unreachable and no replica without a gap is eligible. */
-    private Objection gapObjection(ReplicationGap gap) {
-        if (!gap.isPermanent()) {
-            return new Objection(gap.describe(), Drawback.MINOR_FLAW);
-        }
-        return hasServerWithCompleteData ? Objection.forbidden(gap.describe()) : Objection.overridable(gap.describe());
     }
 
     /**
@@ -104,19 +99,60 @@ final class EligibilityRules {
 
     /** The objections that do not depend on the other replicas. */
     private List<Objection> objectionsIgnoringOtherReplicas(Candidate candidate) {
-        List<Objection> objections = new ArrayList<>();
-        addRuleObjections(candidate, objections);
-        addBinlogObjections(candidate.instance(), objections);
+        List<Objection> objections = conditionObjections(candidate)
+                .filter(objection -> !objection.isAbout(Condition.DOWNTIMED))
+                .collect(Collectors.toCollection(ArrayList::new));
         addLocationObjections(candidate.member(), objections);
-        addProgressObjections(candidate, objections);
+        addLagObjection(candidate, objections);
         addPrivilegeObjection(candidate.instance(), objections);
-        addSettingObjections(candidate.instance(), objections);
         addSemiSyncObjection(candidate.instance(), objections);
-        candidate.incompleteDataReason().map(this::incompleteDataObjection).ifPresent(objections::add);
-        candidate
-                .blockage()
-                .ifPresent(blockage -> objections.add(new Objection(blockage.describe(), Drawback.BLOCKED)));
         return objections;
+    }
+
+    private Stream<Objection> conditionObjections(Candidate candidate) {
+        return candidate
+                .verdict()
+                .withIgnoredHosts(key -> ignoringPattern(key).isPresent())
+                .reasons(Use.FAILOVER)
+                .stream()
+                .map(reason -> {
+                    Objection objection = objection(candidate.key(), reason);
+                    return new Objection(objection.reason(), objection.drawback(), Optional.of(reason.condition()));
+                });
+    }
+
+    private Objection objection(InstanceKey key, Reason reason) {
+        String text = reason.text();
+        if (reason.condition().isFilter()) {
+            return constraints.lastResort().allowsFilteredReplicas()
+                    ? new Objection(text, Drawback.FILTERED)
+                    : Objection.forbidden(text + " ("
+                            + constraints.describeSetting(RecoveryKeys.ALLOW_FILTERED_PROMOTION) + " is off)");
+        }
+        if (reason.answer() == Answer.LAST_RESORT) {
+            return switch (reason.condition()) {
+                case ERRANT_TRANSACTIONS -> minorFlawObjection(text);
+                case DOWNTIMED -> new Objection(text, Drawback.DOWNTIMED);
+                case OFFLINE_MODE, APPLIER_BLOCKED, LOCK_HELD -> new Objection(text, Drawback.BLOCKED);
+                default -> new Objection(text, Drawback.MINOR_FLAW);
+            };
+        }
+        if (reason.condition() == Condition.IGNORED_HOST) {
+            return Objection.forbidden("it matches "
+                    + constraints.describeSetting(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS) + " ("
+                    + ignoringPattern(key).orElseThrow() + ")");
+        }
+        // An operator may accept a gap only if the primary is unreachable and no replica without a gap is eligible.
+        boolean isLastData = reason.condition() == Condition.GAP && !hasServerWithCompleteData;
+        return reason.answer() == Answer.IF_NAMED || isLastData
+                ? Objection.overridable(text)
+                : Objection.forbidden(text);
+    }
+
+    private Optional<UserPattern> ignoringPattern(InstanceKey key) {
+        return constraints.ignoredHosts().stream()
+                .filter(pattern -> pattern.mayBeFoundIn(key.toString()))
+                .findFirst();
     }
 
     private Objection minorFlawObjection(String reason) {
@@ -124,23 +160,6 @@ final class EligibilityRules {
                 ? Objection.overridable(
                         reason + " (" + constraints.describeSetting(RecoveryKeys.PREVENT_LAST_RESORT_PROMOTION) + ")")
                 : new Objection(reason, Drawback.MINOR_FLAW);
-    }
-
-    private Objection incompleteDataObjection(String cause) {
-        String reason = "its data may be incomplete: " + cause;
-        return constraints.lastResort().allowsFilteredReplicas()
-                ? new Objection(reason, Drawback.FILTERED)
-                : Objection.forbidden(reason + " (" + constraints.describeSetting(RecoveryKeys.ALLOW_FILTERED_PROMOTION)
-                        + " is off)");
-    }
-
-    private static void addSettingObjections(Instance instance, List<Objection> objections) {
-        ApplierSettings.errorSkippingSetting(instance)
-                .ifPresent(setting -> objections.add(
-                        new Objection("its applier can skip changes (" + setting + ")", Drawback.MINOR_FLAW)));
-        if (instance.settings().isOn("offline_mode")) {
-            objections.add(new Objection("it refuses clients (offline_mode is ON)", Drawback.BLOCKED));
-        }
     }
 
     /** A policy that blocks writes forbids commits without acknowledgements, once its guarantee has been in force. */
@@ -165,43 +184,6 @@ final class EligibilityRules {
         if (!missing.isEmpty()) {
             objections.add(new Objection(
                     "the topology account lacks " + String.join(", ", missing) + " on it", Drawback.MISSING_PRIVILEGE));
-        }
-    }
-
-    private void addRuleObjections(Candidate candidate, List<Objection> objections) {
-        if (candidate.promotionRule() == PromotionRule.MUST_NOT) {
-            objections.add(
-                    Objection.forbidden("its promotion rule is must_not").withTopic(Objection.Topic.PROMOTION_RULE));
-        }
-        constraints.ignoredHosts().stream()
-                .filter(hostPattern -> hostPattern.mayBeFoundIn(candidate.key().toString()))
-                .findFirst()
-                .ifPresent(hostPattern -> objections.add(Objection.forbidden("it matches "
-                                + constraints.describeSetting(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS) + " ("
-                                + hostPattern
-                                + ")")
-                        .withTopic(Objection.Topic.PROMOTION_RULE)));
-        if (candidate.member().annotations().tags().containsKey(PendingCopy.TAG)) {
-            objections.add(Objection.forbidden("its data may be incomplete, because a copy to it has not finished"));
-        }
-        if (candidate.instance().isBinlogServer()) {
-            objections.add(Objection.forbidden("it is a binlog server"));
-        }
-        if (candidate.instance().channels().stream()
-                        .filter(channel -> channel.source().reattached().isValid())
-                        .count()
-                > 1) {
-            objections.add(
-                    Objection.overridable("it has several replication channels").withTopic(Objection.Topic.CHANNELS));
-        }
-    }
-
-    private void addBinlogObjections(Instance instance, List<Objection> objections) {
-        if (!instance.binaryLog().isEnabled()) {
-            objections.add(Objection.forbidden("it has no binary log").withTopic(Objection.Topic.BINARY_LOG));
-        } else if (!instance.binaryLog().logsReplicaUpdates()) {
-            objections.add(Objection.forbidden("it does not log replicated transactions (log_replica_updates is off)")
-                    .withTopic(Objection.Topic.BINARY_LOG));
         }
     }
 
@@ -237,20 +219,6 @@ final class EligibilityRules {
                     "it is in region '" + candidateLocation.region() + "', not in '" + failedLocation.region() + "' ("
                             + constraints.describeSetting(RecoveryKeys.PREVENT_CROSS_REGION_MASTER_FAILOVER) + ")"));
         }
-    }
-
-    private void addProgressObjections(Candidate candidate, List<Objection> objections) {
-        if (candidate.isDelayed()) {
-            objections.add(Objection.overridable("it has a configured delay of "
-                            + candidate.channel().configuredDelay().toSeconds() + " s")
-                    .withTopic(Objection.Topic.DELAY));
-        }
-        if (candidate.hasErrantTransactions()) {
-            objections.add(minorFlawObjection("it has errant transactions: "
-                            + candidate.errant().orElseThrow().toLine())
-                    .withTopic(Objection.Topic.ERRANT_TRANSACTIONS));
-        }
-        addLagObjection(candidate, objections);
     }
 
     private void addBacklogObjection(Candidate candidate, List<Objection> objections) {

@@ -1,29 +1,23 @@
 package io.quorate.recovery.plan.failover;
 
+import io.quorate.model.health.Condition;
 import io.quorate.recovery.plan.Drawback;
+import java.util.List;
+import java.util.Optional;
 
-/** A reason against promoting a replica. */
-public record Objection(String reason, Drawback drawback, Topic topic) {
-
-    /**
-     * What the objection is about. A caller that runs overlapping checks of its own uses the topic to avoid reporting a
-     * problem twice.
-     */
-    public enum Topic {
-        PROMOTION_RULE,
-        BINARY_LOG,
-        DELAY,
-        ERRANT_TRANSACTIONS,
-        CHANNELS,
-        OTHER
-    }
+/**
+ * A reason against promoting a replica.
+ *
+ * @param condition empty if the objection comes from a policy, or from a comparison with other servers
+ */
+public record Objection(String reason, Drawback drawback, Optional<Condition> condition) {
 
     Objection(String reason, Drawback drawback) {
-        this(reason, drawback, Topic.OTHER);
+        this(reason, drawback, Optional.empty());
     }
 
-    Objection withTopic(Topic newTopic) {
-        return new Objection(reason, drawback, newTopic);
+    public boolean isAbout(Condition... conditions) {
+        return condition.filter(List.of(conditions)::contains).isPresent();
     }
 
     static Objection forbidden(String reason) {

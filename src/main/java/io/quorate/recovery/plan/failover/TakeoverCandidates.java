@@ -4,6 +4,11 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.Topology;
+import io.quorate.model.health.Answer;
+import io.quorate.model.health.Condition;
+import io.quorate.model.health.ServerVerdict;
+import io.quorate.model.health.ServerVerdict.Reason;
+import io.quorate.model.health.Use;
 import io.quorate.recovery.plan.CandidateVerdict;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.ReplicaPosition;
@@ -47,6 +52,13 @@ public final class TakeoverCandidates {
         }
     }
 
+    /** What rules out the target of a takeover, beyond the {@link #blockingObjections} that a failover has too. */
+    public static List<Reason> takeoverObstacles(ServerVerdict target) {
+        return target.obstacles(Use.TAKEOVER).stream()
+                .filter(reason -> reason.condition().answer(Use.FAILOVER) != Answer.NO)
+                .toList();
+    }
+
     /** The objections that an operator cannot override. */
     public List<Objection> blockingObjections(InstanceKey replica) {
         return objectionsMatching(replica, objection -> !objection.isOverridable());
@@ -58,7 +70,7 @@ public final class TakeoverCandidates {
      */
     public List<Objection> overridableObjections(InstanceKey replica) {
         return objectionsMatching(
-                replica, objection -> objection.isOverridable() && objection.topic() != Objection.Topic.CHANNELS);
+                replica, objection -> objection.isOverridable() && !objection.isAbout(Condition.MULTI_SOURCE));
     }
 
     /** Whether an automatic failover could promote the replica, if only as a last resort. */
@@ -85,7 +97,7 @@ public final class TakeoverCandidates {
     /** The best of the replicas that the filter accepts. */
     public Optional<InstanceKey> bestCandidate(Predicate<Member> filter) {
         Comparator<Candidate> order = Comparator.<Candidate, Boolean>comparing(
-                        c -> c.downtime().isPresent())
+                        c -> c.verdict().has(Condition.DOWNTIMED))
                 .thenComparing(Candidate::promotionRule)
                 .thenComparing(c -> !c.member().location().hasSameDataCenterAndEnvironment(primaryLocation))
                 .thenComparing(TakeoverCandidates::isLagging)

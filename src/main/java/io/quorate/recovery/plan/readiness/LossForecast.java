@@ -7,6 +7,9 @@ import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
 import io.quorate.model.Topology;
+import io.quorate.model.health.SemiSyncCluster;
+import io.quorate.model.health.SemiSyncVerdict;
+import io.quorate.model.health.SemiSyncVerdict.Protection;
 import io.quorate.recovery.plan.failover.RestartedReplicas;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +22,11 @@ record LossForecast(MaxLoss maxLoss, String sentence) {
 
     static LossForecast of(ReadinessEvaluator.ClusterSnapshot snapshot, ReadinessForecast primaryForecast) {
         Topology topology = snapshot.topology();
-        SemiSyncGuarantee semiSyncGuarantee = SemiSyncGuarantee.of(topology);
-        SemiSync primarySemiSync = semiSyncGuarantee.primarySettings();
+        SemiSync primarySemiSync =
+                topology.primary().map(SemiSyncCluster::semiSync).orElse(SemiSync.NONE);
+        Protection protection = SemiSyncVerdict.of(primarySemiSync).protection();
+        boolean waitsForAcknowledgements = protection != Protection.ASYNCHRONOUS
+                && primarySemiSync.sourceClients() >= primarySemiSync.waitForReplicas();
         SuccessorForecast successorForecast = primaryForecast.successorForecast();
         List<InstanceKey> unusableDonors = successorForecast.inFlightRisk().unusableDonors();
         List<Instance> acknowledgingReplicas = acknowledgingReplicas(topology, primaryForecast);
@@ -33,14 +39,19 @@ record LossForecast(MaxLoss maxLoss, String sentence) {
         boolean hasEnoughUsableReplicas =
                 primarySemiSync.sourceClients() - usableCount < primarySemiSync.waitForReplicas()
                         && successorForecast.losses().isEmpty();
-        if (semiSyncGuarantee.waitsForAcknowledgements() && hasEnoughUsableReplicas && unprotectedChanges.isEmpty()) {
+        if (waitsForAcknowledgements && hasEnoughUsableReplicas && unprotectedChanges.isEmpty()) {
+            boolean mayFallBack = protection == Protection.MAY_FALL_BACK;
             return new LossForecast(
-                    semiSyncGuarantee.mayFallBack() ? MaxLoss.SEMI_SYNC_FALLBACK : MaxLoss.NONE,
-                    semiSyncGuarantee.risk() + restartCaveat(usableReplicas));
+                    mayFallBack ? MaxLoss.SEMI_SYNC_FALLBACK : MaxLoss.NONE,
+                    "no acknowledged commit would be lost"
+                            + (mayFallBack ? " while semi-sync is active, but it can fall back to asynchronous" : "")
+                            + ": commits wait for " + primarySemiSync.waitForReplicas() + " of "
+                            + primarySemiSync.sourceClients() + " semi-synchronous replicas"
+                            + restartCaveat(usableReplicas));
         }
         List<String> parts = new ArrayList<>();
-        if (!semiSyncGuarantee.waitsForAcknowledgements()) {
-            parts.add(semiSyncGuarantee.risk());
+        if (!waitsForAcknowledgements) {
+            parts.add("transactions that no replica has received: replication is asynchronous");
         } else if (!hasEnoughUsableReplicas) {
             parts.add("transactions that no reachable replica has received: only " + usableCount + " of "
                     + primarySemiSync.sourceClients()

@@ -6,6 +6,10 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.SemiSync;
 import io.quorate.model.Topology;
+import io.quorate.model.health.Condition;
+import io.quorate.model.health.SemiSyncCluster;
+import io.quorate.model.health.SemiSyncVerdict;
+import io.quorate.model.health.ServerVerdict;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.operations.plan.EventHandover;
 import io.quorate.recovery.plan.CandidateVerdict;
@@ -20,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Finds the weaknesses of a cluster that an operator should fix before a failure. */
@@ -54,9 +59,9 @@ final class ReadinessWarnings {
                 .successorForecast()
                 .successor()
                 .ifPresent(successor -> warnings.checkPrimaryFailover(readinessForecast, successor)));
-        SemiSyncGuarantee.of(topology)
-                .fallbackWarnings()
-                .forEach(sentence -> warnings.add(Kind.IMPATIENT_SEMI_SYNC, sentence));
+        topology.primary()
+                .filter(primary -> SemiSyncCluster.semiSync(primary).sourceEnabled())
+                .ifPresent(primary -> warnings.checkSemiSyncFallback());
         sourceForecasts.forEach(warnings::checkIntermediateSource);
         topology.members().stream().filter(Member::isLastCheckValid).forEach(warnings::checkServer);
         return warnings.collectedWarnings;
@@ -76,6 +81,32 @@ final class ReadinessWarnings {
                         Kind.NO_ISOLATION_FENCE,
                         "FenceIsolatedPrimary is on, but " + primary.key()
                                 + " would stay writable in an isolated data center: " + problem));
+    }
+
+    /** Checks every server that has semi-sync, because each may become the primary. */
+    private void checkSemiSyncFallback() {
+        checkSemiSync(
+                SemiSyncVerdict::hasShortTimeout,
+                "semi-sync falls back to asynchronous after rpl_semi_sync_source_timeout, which is less than an hour");
+        checkSemiSync(
+                semiSync -> !semiSync.waitsWithoutReplicas(),
+                "commits do not wait at all once too few replicas are connected:"
+                        + " rpl_semi_sync_source_wait_no_replica is OFF");
+    }
+
+    private void checkSemiSync(Predicate<SemiSync> isUnsafe, String problem) {
+        List<String> servers = topology.members().stream()
+                .filter(server -> SemiSyncCluster.semiSync(server).isAvailable()
+                        && isUnsafe.test(SemiSyncCluster.semiSync(server)))
+                .map(server -> server.key().toString())
+                .toList();
+        if (!servers.isEmpty()) {
+            add(Kind.IMPATIENT_SEMI_SYNC, problem + " on " + String.join(", ", servers));
+        }
+    }
+
+    private ServerVerdict verdict(Member server) {
+        return ServerVerdict.of(server, topology).withPrimary(topology.primary().orElse(server));
     }
 
     private void checkServer(Member member) {
@@ -116,10 +147,8 @@ final class ReadinessWarnings {
                     }
                     // A server in offline_mode also counts as BLOCKED but gets a warning of its own, so look for a real
                     // lock.
-                    boolean isLocked = topology.member(successor)
-                            .flatMap(Member::instance)
-                            .flatMap(instance -> instance.impairments().blockage())
-                            .isPresent();
+                    ServerVerdict verdict = verdict(topology.member(successor).orElseThrow());
+                    boolean isLocked = verdict.has(Condition.APPLIER_BLOCKED) || verdict.has(Condition.LOCK_HELD);
                     if (isLocked && chosenVerdict.drawbacks().contains(Drawback.BLOCKED)) {
                         add(Kind.SLOW_PROMOTION, "the promotion would wait for a lock; " + chosenVerdict.describe());
                     }
@@ -230,10 +259,8 @@ final class ReadinessWarnings {
 
     private void checkBinaryLogs(InstanceKey primary) {
         List<String> withoutBinlog = topology.replicasOf(primary).stream()
-                .filter(replica -> replica.instance()
-                        .filter(i ->
-                                !i.binaryLog().isEnabled() || !i.binaryLog().logsReplicaUpdates())
-                        .isPresent())
+                .filter(replica -> verdict(replica).has(Condition.NO_BINARY_LOG)
+                        || verdict(replica).has(Condition.NO_REPLICA_UPDATES))
                 .map(replica -> replica.key().toString())
                 .toList();
         if (!withoutBinlog.isEmpty()) {

@@ -4,6 +4,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.SemiSync;
 import io.quorate.model.Topology;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.recovery.plan.CandidateVerdict;
 import io.quorate.recovery.plan.RecoveryPlan;
 import io.quorate.recovery.plan.RecoveryPolicy;
@@ -15,7 +16,6 @@ import io.quorate.recovery.plan.gate.Gate;
 import io.quorate.settings.DurabilityKeys;
 import io.quorate.text.Plurals;
 import io.quorate.text.ShellWord;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -24,9 +24,6 @@ import java.util.stream.Stream;
  * check passes only if the failover would succeed regardless of which replica received the last transactions.
  */
 final class SuccessorCheck {
-
-    /** A recovery waits this long for the new primary to be able to commit. */
-    private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
 
     private SuccessorCheck() {}
 
@@ -82,10 +79,10 @@ final class SuccessorCheck {
                 .flatMap(replica -> replica.channel().stream())
                 .filter(channel -> !channel.isStoppedByOperator())
                 .count();
-        return (successorSemiSync.sourceEnabled() || successorSemiSync.priority() > 0)
-                && successorSemiSync.waitsWithoutReplicas()
-                && successorSemiSync.sourceTimeout().compareTo(COMMIT_TIMEOUT) > 0
-                && acknowledgingCount < successorSemiSync.waitForReplicas();
+        return !SemiSyncVerdict.asPrimary(
+                        successorSemiSync.priority() > 0 ? successorSemiSync.withSourceEnabled() : successorSemiSync,
+                        acknowledgingCount)
+                .canCommit();
     }
 
     static Check refused(Refusal refusal, PrimaryFailure failure, RecoveryPolicy policy) {

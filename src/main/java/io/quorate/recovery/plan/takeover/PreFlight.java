@@ -9,25 +9,29 @@ import io.quorate.model.Member;
 import io.quorate.model.PersistedConflicts;
 import io.quorate.model.SemiSync;
 import io.quorate.model.WallTime;
+import io.quorate.model.health.Condition;
+import io.quorate.model.health.ServerVerdict;
+import io.quorate.model.health.ServerVerdict.Reason;
 import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.ReplicationCompatibility;
 import io.quorate.recovery.plan.failover.Objection;
-import io.quorate.recovery.plan.failover.Objection.Topic;
 import io.quorate.recovery.plan.failover.TakeoverCandidates;
 import io.quorate.text.Plurals;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Checks a takeover before any server is changed, and reports all obstacles at once, each with the observed value and a
  * remedy. Risks that an operator may accept become notes.
  */
 final class PreFlight {
+
+    private static final Refusal GROUP_MEMBER = new Refusal(
+            RefusalCode.GROUP_MEMBER,
+            "the primary or the target is a member of a replication group, which elects its own primary",
+            "use group_replication_set_as_primary");
 
     private final TakeoverPair pair;
     private final TakeoverRequest request;
@@ -50,7 +54,6 @@ final class PreFlight {
                 new TakeoverCandidates(takeoverProbe.topology(), primary.key(), policy.recovery());
         checkTarget(candidates);
         checkLocation();
-        checkLag();
         checkReverseReplication(candidates.blockingObjections(target.key()));
         checkAccount();
         checkSemiSync();
@@ -91,18 +94,18 @@ final class PreFlight {
                 .ifPresent(recoveryDescription -> addObstacle(
                         RefusalCode.RECOVERY_RUNNING, recoveryDescription, "wait for it to finish, or acknowledge it"));
         takeoverProbe.topology().members().stream()
-                .filter(member -> member.annotations().isInMaintenanceAt(takeoverProbe.now()))
-                .filter(this::isAffected)
+                .filter(member -> isAffected(member) && !member.key().equals(target.key()))
+                .filter(member -> verdict(member).has(Condition.MAINTENANCE))
                 .forEach(member -> addObstacle(
                         RefusalCode.LOCKED,
                         member.key() + " is in maintenance, or locked by another operation",
-                        "run end-maintenance, or wait for the operation to finish"));
-        Optional<Downtime> downtime = pair.target().annotations().ownDowntimeAt(takeoverProbe.now());
-        downtime.ifPresent(activeDowntime -> addObstacle(
-                RefusalCode.WRONG_STATE,
-                target.key() + " is downtimed until " + WallTime.text(activeDowntime.ends()) + ": "
-                        + activeDowntime.reason(),
-                "run end-downtime, or choose another target"));
+                        Condition.MAINTENANCE.remedy()));
+    }
+
+    private ServerVerdict verdict(Member server) {
+        return ServerVerdict.of(server, takeoverProbe.topology(), takeoverProbe.now())
+                .withPrimary(pair.primary())
+                .withMaxLag(policy.operations().thresholds().maintenanceLag());
     }
 
     private boolean isAffected(Member member) {
@@ -118,29 +121,20 @@ final class PreFlight {
                     target.key() + " may not be promoted: " + objection.reason(),
                     "choose another target");
             obstacles.add(
-                    objection.topic() == Topic.PROMOTION_RULE
+                    objection.isAbout(Condition.MUST_NOT, Condition.IGNORED_HOST)
                             ? refusal.because(Cause.TARGET_BANNED.of(target.key()))
                             : refusal);
         }
         candidates.overridableObjections(target.key()).stream()
-                .filter(objection -> target.configuredDelay().isZero() || objection.topic() != Topic.DELAY)
-                .filter(objection -> !target.gtid().hasErrant() || objection.topic() != Topic.ERRANT_TRANSACTIONS)
+                .filter(objection -> target.configuredDelay().isZero() || !objection.isAbout(Condition.DELAYED))
+                .filter(objection -> !target.gtid().hasErrant() || !objection.isAbout(Condition.ERRANT_TRANSACTIONS))
                 .forEach(objection -> notes.add(target.key() + " is accepted although " + objection.reason()));
-        if (!pair.targetChannel().isReplicating()) {
-            obstacles.add(new Refusal(
-                            RefusalCode.WRONG_STATE,
-                            target.key() + " does not replicate: I/O thread "
-                                    + pair.targetChannel().ioThread() + ", SQL thread "
-                                    + pair.targetChannel().sqlThread(),
-                            "run start-replica on it")
-                    .because(Cause.TARGET_LAGS.of(target.key())));
-        }
-
-        if (Stream.of(primary, target).anyMatch(i -> i.group().isPresent())) {
-            addObstacle(
-                    RefusalCode.GROUP_MEMBER,
-                    "the primary or the target is a member of a replication group, which elects its own primary",
-                    "use group_replication_set_as_primary");
+        TakeoverCandidates.takeoverObstacles(verdict(pair.target())).stream()
+                .filter(reason -> reason.condition() != Condition.LAGGING
+                        || target.configuredDelay().isZero())
+                .forEach(reason -> obstacles.add(refusal(reason)));
+        if (primary.group().isPresent() && target.group().isEmpty()) {
+            obstacles.add(GROUP_MEMBER);
         }
         if (!pair.primary().observation().otherChannels().isEmpty()) {
             addObstacle(
@@ -157,22 +151,29 @@ final class PreFlight {
         }
     }
 
-    private void checkLag() {
-        Duration limit = policy.operations().thresholds().maintenanceLag();
-        Duration delay = target.configuredDelay();
-        if (!delay.isZero()) {
-            addObstacle(
-                    RefusalCode.REPLICATION_LAG,
-                    target.key() + " has a configured delay of " + delay.toSeconds() + " s",
-                    "set the delay to 0 with delay-replication first");
-        } else if (pair.targetChannel().isReplicating() && !pair.target().isLagWithin(limit)) {
-            obstacles.add(new Refusal(
-                            RefusalCode.REPLICATION_LAG,
-                            target.key() + " lags by " + target.lag() + ", but at most " + limit.toSeconds()
-                                    + " s of lag is allowed (ReasonableMaintenanceReplicationLagSeconds)",
-                            "wait until it has caught up")
-                    .because(Cause.TARGET_LAGS.of(target.key())));
-        }
+    private Refusal refusal(Reason reason) {
+        String text = reason.about(target.key());
+        String remedy = reason.condition().remedy();
+        return switch (reason.condition()) {
+            case GROUP_MEMBER -> GROUP_MEMBER;
+            case MAINTENANCE -> new Refusal(RefusalCode.LOCKED, text, remedy);
+            case DELAYED -> new Refusal(RefusalCode.REPLICATION_LAG, text, remedy);
+            case LAGGING ->
+                new Refusal(RefusalCode.REPLICATION_LAG, text + " (ReasonableMaintenanceReplicationLagSeconds)", remedy)
+                        .because(Cause.TARGET_LAGS.of(target.key()));
+            case NOT_REPLICATING ->
+                new Refusal(RefusalCode.WRONG_STATE, text, remedy).because(Cause.TARGET_LAGS.of(target.key()));
+            case DOWNTIMED -> {
+                Downtime downtime =
+                        pair.target().downtimeAt(takeoverProbe.now()).orElseThrow();
+                yield new Refusal(
+                        RefusalCode.WRONG_STATE,
+                        target.key() + " is downtimed until " + WallTime.text(downtime.ends()) + ": "
+                                + downtime.reason(),
+                        remedy + ", or choose another target");
+            }
+            default -> new Refusal(RefusalCode.WRONG_STATE, text, "choose another target");
+        };
     }
 
     /** Checks that the old primary can replicate from the new one: versions, binary logs and server IDs. */
@@ -224,12 +225,14 @@ final class PreFlight {
      * promoted nor be replicated from.
      */
     private static boolean isReported(Cause cause, List<Objection> reportedObjections) {
-        // checkLag reports every configured delay.
+        // checkTarget reports every configured delay.
         if (cause == Cause.DELAYED_SOURCE) {
             return true;
         }
         return (cause == Cause.NO_BINARY_LOG || cause == Cause.NO_REPLICA_UPDATES)
-                && reportedObjections.stream().anyMatch(objection -> objection.topic() == Topic.BINARY_LOG);
+                && reportedObjections.stream()
+                        .anyMatch(
+                                objection -> objection.isAbout(Condition.NO_BINARY_LOG, Condition.NO_REPLICA_UPDATES));
     }
 
     private void checkAccount() {
