@@ -104,6 +104,11 @@ public record ReplicationChannel(
         return ioThread == ThreadState.STOPPED && !ioError.isPresent() && !sqlError.isPresent();
     }
 
+    /** Whether the SQL thread was stopped without an error, as backup tools do, while the I/O thread was not. */
+    public boolean isOnlySqlThreadStopped() {
+        return !sqlThread.isRunning() && !sqlError.isPresent() && ioThread != ThreadState.STOPPED;
+    }
+
     /**
      * Whether the channel is evidence that its source is unreachable: the SQL thread runs, and the I/O thread reports a
      * connection error.

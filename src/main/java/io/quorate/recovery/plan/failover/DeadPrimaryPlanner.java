@@ -86,8 +86,7 @@ public final class DeadPrimaryPlanner {
         }
         return refusal.or(() -> refusalForLackOfQuorum(failure, readFailures))
                 .<Preparation>map(r -> r)
-                .orElseGet(() -> new FreezeSteps(policy.lostServers().repointTimeout(), waitsForAllRelayLogs())
-                        .freeze(candidateSet));
+                .orElseGet(() -> freezeSteps().freeze(candidateSet));
     }
 
     /** A failover that is refused before it changes a server is retried soon, and succeeds once the replicas are back. */
@@ -115,8 +114,7 @@ public final class DeadPrimaryPlanner {
                 .map(Candidate::key)
                 .filter(failure.stoppedByRecovery()::contains)
                 .toList();
-        Freeze fullFreeze =
-                new FreezeSteps(policy.lostServers().repointTimeout(), waitsForAllRelayLogs()).freeze(candidateSet);
+        Freeze fullFreeze = freezeSteps().freeze(candidateSet);
         return new Freeze(Plan.EMPTY, Plan.EMPTY, fullFreeze.undoPlan().restrictTo(restartable::contains));
     }
 
@@ -155,16 +153,28 @@ public final class DeadPrimaryPlanner {
                         .orElse(true));
     }
 
-    private boolean waitsForAllRelayLogs() {
-        return policy.constraints().relayLogPolicy() == RelayLogPolicy.REFUSE;
+    private FreezeSteps freezeSteps() {
+        return new FreezeSteps(
+                policy.lostServers().repointTimeout(), policy.constraints().relayLogPolicy() == RelayLogPolicy.REFUSE);
     }
 
     /**
-     * The plan for a dry run, with the latest probes as the measurement. If all replicas were seen to be disconnected
-     * from the primary, their positions count as final.
+     * The plan for a dry run, with the positions that the {@link Freeze} is expected to read. If all replicas were seen
+     * to be disconnected from the primary, their positions count as final.
      */
     public PlanResult preview(PrimaryFailure failure) {
-        return decide(failure, Measurement.of(latestPositions(failure)), failure.areAllReplicasDisconnected());
+        return decide(failure, Measurement.of(expectedPositions(failure)), failure.areAllReplicasDisconnected());
+    }
+
+    /** After a real failure, the next probe shows whether a backlog gets applied, so that is not assumed. */
+    private Map<InstanceKey, ReplicaPosition> expectedPositions(PrimaryFailure failure) {
+        Map<InstanceKey, ReplicaPosition> positions = latestPositions(failure);
+        boolean isSimulated = failure.reprobedPositions().isEmpty();
+        for (Candidate candidate : CandidateSet.of(failure, positions).candidates()) {
+            positions.computeIfPresent(
+                    candidate.key(), (key, latest) -> freezeSteps().expectedPosition(candidate, latest, isSimulated));
+        }
+        return positions;
     }
 
     /** Makes the plan from the positions of the stopped replicas. */
@@ -337,9 +347,18 @@ public final class DeadPrimaryPlanner {
         return new PromotionSteps(policy, failure).detach(detachable);
     }
 
-    /** Ranks the failed primary's replicas that match the filter, using their latest probes. */
+    /** Ranks the failed primary's replicas that match the filter, as {@link #preview} does. */
     Selection selection(PrimaryFailure failure, Predicate<InstanceKey> filter) {
-        Map<InstanceKey, ReplicaPosition> positions = latestPositions(failure);
+        return selection(failure, filter, expectedPositions(failure));
+    }
+
+    /** Ranks the replicas by their latest probes, for an operation that has no {@link Freeze}. */
+    Selection selectionWithoutFreeze(PrimaryFailure failure, Predicate<InstanceKey> filter) {
+        return selection(failure, filter, latestPositions(failure));
+    }
+
+    private Selection selection(
+            PrimaryFailure failure, Predicate<InstanceKey> filter, Map<InstanceKey, ReplicaPosition> positions) {
         positions.keySet().removeIf(filter.negate());
         CandidateSet candidateSet = CandidateSet.of(failure, positions);
         return new Selection(

@@ -53,8 +53,8 @@ public record FailoverRanking(RecoveryPolicy policy) implements ReplicaRanking {
                 .filter(filter)
                 .collect(Collectors.toSet());
         PrimaryFailure failure = new PrimaryFailure(ProbeSkew.compensate(topology, source), source, Optional.empty());
-        Selection selection =
-                new DeadPrimaryPlanner(policyFor(member.get())).selection(failure, directReplicas::contains);
+        Selection selection = new DeadPrimaryPlanner(policyFor(member.get()))
+                .selectionWithoutFreeze(failure, directReplicas::contains);
         Stream<InstanceKey> rankedKeys = selection.ranked().stream().map(Candidate::key);
         if (selection.eligible().isEmpty()) {
             return new Result(rankedKeys.toList(), Optional.empty(), Optional.empty());

@@ -1,13 +1,18 @@
 package io.quorate.recovery.plan.failover;
 
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ThreadState;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
 import io.quorate.recovery.plan.Freeze;
+import io.quorate.recovery.plan.ReplicaPosition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Builds the steps that stop the replicas' I/O threads and read their positions. */
 final class FreezeSteps {
@@ -78,11 +83,8 @@ final class FreezeSteps {
                 isNonBlocking
                         ? Step.StopReplication.withShortTimeout(candidate.key(), channel, Step.Threads.IO)
                         : new Step.StopReplication(candidate.key(), channel, Step.Threads.IO));
-        boolean reportsRetrievedGtids = candidate.executed().isPresent()
-                && candidate.channel().retrievedGtids().isPresent();
-        boolean canApply = candidate.channel().sqlThread().isRunning() && !candidate.isDelayed();
         Step readPositionsStep = new Step.ReadPositions(candidate.key());
-        if (canApply && (waitsForAllReplicas || !reportsRetrievedGtids)) {
+        if (awaitsRelayLogs(candidate)) {
             Duration timeout = waitsForAllReplicas || canApplyInTime(candidate) ? applyTimeout : BRIEF_APPLY_TIMEOUT;
             steps.add(new Step.AwaitRelayLogsApplied(candidate.key(), channel, timeout));
         }
@@ -90,6 +92,53 @@ final class FreezeSteps {
         // Read the position even if the replica fails to stop or to finish applying, because it may hold transactions
         // that no other replica has.
         return new ServerSteps(candidate.key(), ServerSteps.FailurePolicy.MARK_LOST, steps, List.of(readPositionsStep));
+    }
+
+    private boolean awaitsRelayLogs(Candidate candidate) {
+        return (candidate.channel().sqlThread().isRunning() || keepsRelayLogsByStarting(candidate))
+                && !candidate.isDelayed()
+                && (waitsForAllReplicas || !reportsRetrievedGtids(candidate));
+    }
+
+    private static boolean reportsRetrievedGtids(Candidate candidate) {
+        return candidate.executed().isPresent()
+                && candidate.channel().retrievedGtids().isPresent();
+    }
+
+    /**
+     * The position that the steps for this replica are expected to read.
+     *
+     * @param expectsProgress whether to assume that a small backlog is applied while the steps wait for it
+     */
+    ReplicaPosition expectedPosition(Candidate candidate, ReplicaPosition latest, boolean expectsProgress) {
+        ReplicationChannel channel = keepsRelayLogsByStarting(candidate)
+                ? candidate
+                        .channel()
+                        .withSourceAndThreads(
+                                candidate.channel().source(),
+                                candidate.channel().ioThread(),
+                                ThreadState.RUNNING)
+                : candidate.channel();
+        Optional<GtidSet> applied = candidate
+                .executed()
+                .filter(executed -> expectsProgress
+                        && awaitsRelayLogs(candidate)
+                        && latest.blockage().isEmpty())
+                .flatMap(executed -> channel.retrievedGtids()
+                        .filter(retrieved -> retrieved.countNotIn(executed) < CandidateOrder.LARGE_BACKLOG)
+                        .map(executed::union));
+        return new ReplicaPosition(
+                latest.key(),
+                latest.channels().stream()
+                        .map(other -> other.name().equals(channel.name()) ? channel : other)
+                        .toList(),
+                applied.or(latest::executed),
+                latest.blockage());
+    }
+
+    /** Starting the SQL thread comes too late if the I/O thread has stopped too. */
+    private static boolean keepsRelayLogsByStarting(Candidate candidate) {
+        return wouldLoseRelayLogs(candidate) && candidate.channel().isOnlySqlThreadStopped();
     }
 
     /**

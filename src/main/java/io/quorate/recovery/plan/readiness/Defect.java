@@ -1,6 +1,5 @@
 package io.quorate.recovery.plan.readiness;
 
-import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.Severity;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -60,18 +59,19 @@ public record Defect(String sentence, String remedy) {
                 .flatMap(Member::instance)
                 .flatMap(server ->
                         ofClientRejection(server, successor + " would be promoted, but clients could not write to it"))
-                .or(() -> ReplicaHealth.findStallDiagnosis(successor, snapshot.diagnoses())
+                .or(() -> ReplicaHealth.findLastingStall(successor, snapshot)
                         .map(diagnosis -> new Defect(
                                 "the expected successor " + ReplicaHealth.describe(diagnosis)
-                                        + describeAlternatives(successorForecast, snapshot.diagnoses()),
+                                        + describeAlternatives(successorForecast, snapshot),
                                 diagnosisRemedy(snapshot))));
     }
 
-    private static String describeAlternatives(SuccessorForecast successorForecast, List<Diagnosis> diagnoses) {
+    private static String describeAlternatives(
+            SuccessorForecast successorForecast, ReadinessEvaluator.ClusterSnapshot snapshot) {
         List<InstanceKey> healthyCandidates = successorForecast.candidates().stream()
                 .filter(verdict -> !verdict.isIneligible())
                 .map(CandidateVerdict::key)
-                .filter(key -> ReplicaHealth.findStallDiagnosis(key, diagnoses).isEmpty())
+                .filter(key -> ReplicaHealth.findLastingStall(key, snapshot).isEmpty())
                 .toList();
         return healthyCandidates.isEmpty()
                 ? ""

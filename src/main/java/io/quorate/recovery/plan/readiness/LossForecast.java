@@ -4,7 +4,6 @@ import io.quorate.model.ApplierSettings;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
 import io.quorate.model.Topology;
 import io.quorate.model.health.SemiSyncCluster;
@@ -96,10 +95,9 @@ record LossForecast(MaxLoss maxLoss, String sentence) {
             InstanceKey key = replica.key();
             if (restartedReplicas.contains(key)) {
                 exclusions.add(key + " restarted after the primary's last probe and may have lost its relay logs");
-            } else if (replica.usesMariaDbGtid() && !isApplying(replica)) {
+            } else if (replica.usesMariaDbGtid() && !keepsRelayLogs(replica)) {
                 exclusions.add(key + " discards its relay logs when its stopped SQL thread is started in a failover");
-            } else if (ReplicaHealth.findStallDiagnosis(key, snapshot.diagnoses())
-                    .isPresent()) {
+            } else if (ReplicaHealth.findLastingStall(key, snapshot).isPresent()) {
                 exclusions.add(key + " does not apply what it acknowledges");
             } else if (!primaryForecast
                     .successorForecast()
@@ -112,10 +110,10 @@ record LossForecast(MaxLoss maxLoss, String sentence) {
         return usableReplicas;
     }
 
-    private static boolean isApplying(Instance replica) {
+    /** A failover starts a stopped SQL thread before it stops the I/O thread, so that MariaDB keeps the relay logs. */
+    private static boolean keepsRelayLogs(Instance replica) {
         return replica.channel()
-                .map(ReplicationChannel::sqlThread)
-                .filter(thread -> thread.isRunning())
+                .filter(channel -> channel.sqlThread().isRunning() || channel.isOnlySqlThreadStopped())
                 .isPresent();
     }
 

@@ -3,7 +3,10 @@ package io.quorate.recovery.plan.readiness;
 import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.DiagnosisCode;
 import io.quorate.analysis.ServerRole;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.ReplicationChannel;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,6 +19,18 @@ final class ReplicaHealth {
         return diagnoses.stream()
                 .filter(diagnosis -> diagnosis.key().equals(replica) && isStalled(diagnosis.code()))
                 .findFirst();
+    }
+
+    /** As {@link #findStallDiagnosis}, but empty if a failover would end the stall by starting the SQL thread. */
+    static Optional<Diagnosis> findLastingStall(InstanceKey replica, ReadinessEvaluator.ClusterSnapshot snapshot) {
+        boolean wouldBeStarted = snapshot.topology()
+                .member(replica)
+                .flatMap(Member::instance)
+                .flatMap(Instance::channel)
+                .filter(ReplicationChannel::isOnlySqlThreadStopped)
+                .isPresent();
+        return findStallDiagnosis(replica, snapshot.diagnoses())
+                .filter(diagnosis -> !wouldBeStarted || diagnosis.code() != DiagnosisCode.STUCK_REPLICA);
     }
 
     /**

@@ -332,8 +332,10 @@ class DeadPrimaryPlannerTest {
     @Test
     void unappliedRelayLogsExcludeACandidateIfThePolicySaysSo() {
         String topologyText = "db1 primary refused\n+ db2 gtid=1-890 retrieved=1-905\n+ db3 gtid=1-900";
-        RecoveryPlan plan =
-                Plans.plan(topologyText, DEFAULT.with(Constraints.NONE.withRelayLogPolicy(RelayLogPolicy.REFUSE)));
+        PrimaryFailure failure = Plans.failure(topologyText).withReprobedPositionsFromTopology();
+        RecoveryPlan plan = Plans.plan(
+                new DeadPrimaryPlanner(DEFAULT.with(Constraints.NONE.withRelayLogPolicy(RelayLogPolicy.REFUSE)))
+                        .decide(failure, Measurement.of(failure.reprobedPositions())));
         assertThat(plan.successor()).isEqualTo(key("db3"));
         assertThat(plan.stepsUntilWritable().toString()).contains("catch up from db2:3306");
     }

@@ -48,7 +48,7 @@ class ReadinessAssumptionsTest {
             SYNC after-commit;+ b ACK;+ c ACK                                | READY     | NONE       | UNSAFE_SETTING
             SYNC seen=9s;+ b ACK uptime=3s;+ c ACK                           | READY     | UNRECEIVED |
             SYNC seen=9s;+ b ACK uptime=3s set=sync_relay_log:1;+ c ACK      | READY     | NONE       |
-            SYNC mariadb;+ b ACK mariadb;+ c ACK mariadb sql-stopped         | READY     | UNRECEIVED | UNHEALTHY_REPLICA
+            SYNC mariadb;+ b ACK mariadb;+ c ACK mariadb sql-stopped         | READY     | NONE       | UNHEALTHY_REPLICA
             SYNC;+ b ACK;+ c ACK set=replica_skip_errors:1062                | READY     | UNRECEIVED | UNSAFE_SETTING
             SYNC;+ b ACK;+ c ACK set=replica_exec_mode:IDEMPOTENT            | READY     | UNRECEIVED | UNSAFE_SETTING
             SYNC;+ b ACK;+ c ACK server-id=2                                 | READY     | UNRECEIVED | UNSAFE_SETTING
