@@ -3,7 +3,6 @@ package io.quorate.reconcile;
 import io.quorate.model.Blockage;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RepairProgress;
-import io.quorate.model.RepairProgress.Problem;
 import io.quorate.model.RepairProgress.State;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
@@ -57,7 +56,7 @@ final class ReplicationRepairAction {
             store(before.with(State.WAITING, reasonToWait.get()));
             return repair.retryDelay();
         }
-        boolean isRepoint = operation.problem() == Problem.FORMER_PRIMARY;
+        boolean isRepoint = operation.discardsRelayLogs();
         RepairProgress attempt =
                 before.withNextAttempt().withStoppedThreads(isRepoint || before.mayHaveStoppedThreads());
         // Commit first, so that the attempt counts even if this node dies, and the next leader can finish a repoint.
@@ -125,7 +124,9 @@ final class ReplicationRepairAction {
             case WRITABLE -> "Set the writable replica " + key + " read-only; check it for errant transactions";
             case FORMER_PRIMARY ->
                 "Repointed " + key + " from the former primary " + operation.source() + " to " + operation.primary();
-            case STOPPED -> "Restarted replication on " + key;
+            case STOPPED ->
+                "Restarted replication on " + key
+                        + (operation.discardsRelayLogs() ? " and fetched its unreadable relay logs again" : "");
         };
         LOG.warn("{}", message);
         RepairAudit.record(services, AUDIT_TYPE, key, message);

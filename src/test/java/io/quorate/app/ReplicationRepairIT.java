@@ -15,6 +15,11 @@ import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.ServerSpec;
 import io.quorate.sandbox.StallableLink;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -24,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -32,6 +38,8 @@ class ReplicationRepairIT {
 
     private static final Map<String, ?> SETTINGS =
             Map.of("InstancePollSeconds", 1, "RepairReplication", true, "RepairGraceSeconds", 1);
+
+    private static final int DAMAGED_BYTES = 8192;
 
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
@@ -144,6 +152,38 @@ class ReplicationRepairIT {
                     .until(() -> lost.queryOne(count).equals(successor.queryOne(count)));
             assertThat(repairAudits(fixture)).containsExactly(lost.key());
         }
+    }
+
+    @Test
+    void fetchesADamagedRelayLogAgainWhileALosslessClusterCommits() throws IOException {
+        try (DurabilityFixture fixture = new DurabilityFixture(ServerDistribution.MYSQL_8_4, 2, servers -> SETTINGS)) {
+            FailoverFixture cluster = fixture.cluster;
+            SandboxServer replica = cluster.server("replica2");
+            fixture.allowLoadingPlugins();
+            fixture.setPolicy(Map.of("durability", "lossless"));
+            fixture.awaitGuarantee(cluster.primary(), List.of(cluster.server("replica1"), replica), 1);
+
+            replica.execute("STOP REPLICA SQL_THREAD");
+            awaitThat("the relay log has a backlog")
+                    .until(() -> statusNumber(replica, "Read_Source_Log_Pos")
+                            > statusNumber(replica, "Exec_Source_Log_Pos") + 3 * DAMAGED_BYTES);
+            Path relayLog = replica.dataFolder()
+                    .resolve(replica.replication().status("Relay_Log_File").orElseThrow());
+            long offset = statusNumber(replica, "Relay_Log_Pos") + DAMAGED_BYTES;
+            try (FileChannel file = FileChannel.open(relayLog, StandardOpenOption.WRITE)) {
+                file.write(ByteBuffer.allocate(DAMAGED_BYTES), offset);
+            }
+            replica.execute("START REPLICA SQL_THREAD");
+
+            awaitThat("the repair").until(() -> repairAudits(cluster).contains(replica.key()));
+            awaitRepaired(cluster, replica);
+            fixture.awaitMoreRows();
+            SandboxTopology.awaitCaughtUp(replica, cluster.primary(), Duration.ofMinutes(1));
+        }
+    }
+
+    private static long statusNumber(SandboxServer replica, String column) {
+        return Long.parseLong(replica.replication().status(column).orElseThrow());
     }
 
     private static void whileRepairsAreOff(FailoverFixture fixture, Runnable action) {

@@ -7,11 +7,13 @@ import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.RepairProgress.Problem;
 import io.quorate.model.ReplicationChannel.Positioning;
+import io.quorate.model.SemiSync;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.OperationScope;
@@ -24,12 +26,14 @@ import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.Threads;
 import io.quorate.operations.plan.move.Rejoin;
+import io.quorate.operations.plan.move.Repoint;
 import io.quorate.operations.plan.server.SwitchReadOnly;
 import io.quorate.statemachine.ServerStatuses;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * The operation that repairs one problem of a replica. Its checks run twice: {@link ReplicationRepairRule} applies
@@ -38,6 +42,7 @@ import java.util.Set;
  * @param source the source that the replica had when the rule saw the problem
  * @param primary the current primary of the replica's cluster
  * @param mayResume whether threads that stopped without an error may be started, because Quorate stopped them
+ * @param discardsRelayLogs whether the repair is a repoint, to the primary or to the same source
  * @param stopsReceivingOnly whether this is the first half of a repoint; see {@link #firstHalf}
  */
 public record ReplicaRepair(
@@ -46,6 +51,7 @@ public record ReplicaRepair(
         InstanceKey source,
         InstanceKey primary,
         boolean mayResume,
+        boolean discardsRelayLogs,
         boolean stopsReceivingOnly)
         implements Operation {
 
@@ -71,12 +77,20 @@ public record ReplicaRepair(
      * is refused, and changes nothing, if the repoint would be refused.
      */
     public ReplicaRepair firstHalf() {
-        return new ReplicaRepair(problem, key, source, primary, mayResume, /* stopsReceivingOnly= */ true);
+        return new ReplicaRepair(
+                problem, key, source, primary, mayResume, discardsRelayLogs, /* stopsReceivingOnly= */ true);
     }
 
     /** The repoint that follows {@link #firstHalf}. */
     public ReplicaRepair secondHalf() {
-        return new ReplicaRepair(problem, key, source, primary, /* mayResume= */ true, /* stopsReceivingOnly= */ false);
+        return new ReplicaRepair(
+                problem,
+                key,
+                source,
+                primary,
+                /* mayResume= */ true,
+                discardsRelayLogs,
+                /* stopsReceivingOnly= */ false);
     }
 
     /**
@@ -130,8 +144,11 @@ public record ReplicaRepair(
                 .check(replica -> obstacle(context.topology(), context.member(primary)))
                 .plan(replica -> switch (problem) {
                     case WRITABLE -> new SwitchReadOnly(key, true).plan(context);
-                    case FORMER_PRIMARY -> planRepoint(replica, context);
-                    case STOPPED -> planRestart(replica, context);
+                    case FORMER_PRIMARY -> planRepoint(new Rejoin(key, primary)::plan, replica, context);
+                    case STOPPED ->
+                        discardsRelayLogs
+                                ? planRepoint(this::planRefetch, replica, context)
+                                : planRestart(replica, context);
                 });
     }
 
@@ -140,7 +157,7 @@ public record ReplicaRepair(
         boolean remains = switch (problem) {
             case WRITABLE -> !replica.instance().isReadOnly();
             case FORMER_PRIMARY -> true;
-            case STOPPED -> stopped.threads().isPresent();
+            case STOPPED -> stopped.threads().isPresent() && stopped.needsRefetch() == discardsRelayLogs;
         };
         return remains && replica.source().equals(source) && (mayResume || !stopped.isDeliberate())
                 ? Optional.empty()
@@ -174,8 +191,12 @@ public record ReplicaRepair(
                 stopped.lastingSqlError()
                         .or(stopped::lastingIoError)
                         .map(ReplicaRepair::lasting)
-                        .or(() -> stopped.isIoStopped() ? checkSource(topology, member) : Optional.empty())
-                        .or(() -> checkRelayLogsOnMariaDb(topology, replica, workingPrimary));
+                        .or(() -> stopped.isIoStopped() || discardsRelayLogs
+                                ? checkSource(topology, member)
+                                : Optional.empty())
+                        .or(() -> discardsRelayLogs
+                                ? checkRefetch(topology, replica, workingPrimary)
+                                : checkRelayLogsOnMariaDb(topology, replica, workingPrimary));
         };
     }
 
@@ -208,6 +229,30 @@ public record ReplicaRepair(
                         .check(server -> checkNotOnlyAcknowledger(topology, replica))
                         .refusal()
                 : workingPrimary.refusal();
+    }
+
+    /** What the relay logs hold is known only once the I/O thread has stopped, and that must not block commits. */
+    private Optional<Refusal> checkRefetch(Topology topology, Instance replica, Checked<Instance> workingPrimary) {
+        if (StoppedThreads.of(replica).isIoStopped()) {
+            // A commit reaches a replica a moment before the primary shows it as executed.
+            return workingPrimary
+                    .check(server ->
+                            checkHasRetrieved(server, replica).flatMap(refusal -> waitBecause(refusal.reason())))
+                    .check(server -> checkNotOnlyAcknowledger(topology, replica))
+                    .refusal();
+        }
+        Member sourceMember = topology.member(source).orElseThrow();
+        SemiSync settings = sourceMember.instance().orElseThrow().semiSync();
+        boolean isNeeded = settings.sourceEnabled()
+                && replica.semiSync().replicaEnabled()
+                && SemiSyncVerdict.without(
+                                        Set.of(key),
+                                        sourceMember,
+                                        topology.replicasOf(source),
+                                        /* blocksWrites= */ false)
+                                .availableCount()
+                        < settings.waitForReplicas();
+        return isNeeded ? waitBecause("commits wait for its acknowledgements") : workingPrimary.refusal();
     }
 
     /** The primary may fail before the replica has fetched the commits again that only this replica acknowledged. */
@@ -257,7 +302,7 @@ public record ReplicaRepair(
     }
 
     /** Starts only the stopped threads, and leaves semi-sync as it is. */
-    private PlanningResult planRestart(Replica replica, PlanContext context) {
+    private PlanningResult.Ready planRestart(Replica replica, PlanContext context) {
         String channel = replica.channel().name();
         Step start = new Step.StartReplication(
                 key, channel, StoppedThreads.of(replica.instance()).threads().orElseThrow());
@@ -269,15 +314,29 @@ public record ReplicaRepair(
                         key, channel, context.policy().replicaTimeout()));
     }
 
-    private PlanningResult planRepoint(Replica replica, PlanContext context) {
-        Rejoin rejoin = new Rejoin(key, primary);
+    /** Setting the same source while both threads are stopped discards the relay logs. */
+    private PlanningResult planRefetch(PlanContext context) {
+        return context.requireReplica(key)
+                .plan(replica -> new Repoint(key, Optional.empty())
+                        .plan(context)
+                        .fold(
+                                repoint -> new PlanningResult.Ready(
+                                        repoint.plan()
+                                                .then(planRestart(replica, context)
+                                                        .plan()),
+                                        repoint.prediction()),
+                                refusal -> refusal));
+    }
+
+    private PlanningResult planRepoint(
+            Function<PlanContext, PlanningResult> repoint, Replica replica, PlanContext context) {
         if (!stopsReceivingOnly) {
             return replica.channel().ioThread() == ThreadState.STOPPED
-                    ? rejoin.plan(context)
+                    ? repoint.apply(context)
                     : Refusal.of(RefusalCode.TOPOLOGY_CHANGED, "its I/O thread has just been started");
         }
         Step stop = new Step.StopReplication(key, replica.channel().name(), Threads.IO);
-        return rejoin.plan(withIoThreadStopped(replica, context))
+        return repoint.apply(withIoThreadStopped(replica, context))
                 .fold(ready -> SingleServerPlans.ready("Stop receiving from " + source, key, stop), refusal -> refusal);
     }
 

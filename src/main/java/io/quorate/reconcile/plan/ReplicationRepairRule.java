@@ -152,8 +152,16 @@ public final class ReplicationRepairRule {
         if (progress.state() == State.FAILED) {
             return Optional.empty();
         }
+        boolean discardsRelayLogs = problem == Problem.FORMER_PRIMARY
+                || (problem == Problem.STOPPED && StoppedThreads.of(server).needsRefetch());
         ReplicaRepair operation = new ReplicaRepair(
-                problem, key, server.upstream().orElseThrow(), primary, mayResume(), /* stopsReceivingOnly= */ false);
+                problem,
+                key,
+                server.upstream().orElseThrow(),
+                primary,
+                mayResume(),
+                discardsRelayLogs,
+                /* stopsReceivingOnly= */ false);
         String subject = problem + " " + progress.attempts();
         Optional<Refusal> obstacle = obstacle(operation);
         Optional<Refusal> lastingObstacle = obstacle.filter(refusal -> !ReplicaRepair.isTemporary(refusal));

@@ -27,6 +27,9 @@ record StoppedThreads(ReplicationChannel channel, Duration uptime) {
 
     private static final Set<Integer> POSITION_REJECTED_ERRORS = Set.of(1236, 13114);
 
+    /** The SQL thread could not read its relay log. MySQL 8.0 and later use the second number. */
+    private static final Set<Integer> RELAY_LOG_ERRORS = Set.of(1594, 13121);
+
     private static final Pattern MARIADB_RETRY_LIMIT =
             Pattern.compile("retry-time: (\\d{1,9}) +maximum-retries: (\\d{1,9}) ");
 
@@ -68,10 +71,15 @@ record StoppedThreads(ReplicationChannel channel, Duration uptime) {
                 && uptime.toSeconds() < Long.parseLong(limit.group(1)) * (Long.parseLong(limit.group(2)) - 1);
     }
 
+    /** Whether the relay logs are unreadable, and GTIDs tell the source what to send again. */
+    boolean needsRefetch() {
+        return isSqlStopped() && RELAY_LOG_ERRORS.contains(channel.sqlError().number()) && channel.usesGtid();
+    }
+
     /** Why the SQL thread would stop again; empty if it runs or may be restarted. */
     Optional<String> lastingSqlError() {
         ReplicationError error = channel.sqlError();
-        return isSqlStopped() && error.isPresent() && !TRANSIENT_SQL_ERRORS.contains(error.number())
+        return isSqlStopped() && error.isPresent() && !TRANSIENT_SQL_ERRORS.contains(error.number()) && !needsRefetch()
                 ? Optional.of("its SQL thread stopped with error " + error.number()
                         + ", which is not transient, and Quorate never skips a transaction")
                 : Optional.empty();
