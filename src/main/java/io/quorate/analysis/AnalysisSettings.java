@@ -3,6 +3,7 @@ package io.quorate.analysis;
 import io.quorate.regex.UserPattern;
 import io.quorate.settings.ClassificationKeys;
 import io.quorate.settings.DiscoveryKeys;
+import io.quorate.settings.DurabilityKeys;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.settings.Values;
 import java.time.Duration;
@@ -99,7 +100,9 @@ public record AnalysisSettings(
                 values.get(RecoveryKeys.FAILURE_CONFIRMATION_ATTEMPTS),
                 values.duration(RecoveryKeys.FAILURE_CONFIRMATION_SECONDS),
                 values.get(RecoveryKeys.FAILURE_CONFIRMATION_REPLICAS),
-                values.duration(RecoveryKeys.PRIMARY_STALL_SECONDS));
+                values.duration(RecoveryKeys.PRIMARY_STALL_SECONDS),
+                values.overrides().containsKey(RecoveryKeys.PRIMARY_STALL_SECONDS.name()),
+                DurabilityKeys.policyIn(values));
     }
 
     private static void requirePositive(String name, Duration value) {

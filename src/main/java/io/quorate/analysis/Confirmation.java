@@ -1,5 +1,6 @@
 package io.quorate.analysis;
 
+import io.quorate.model.DurabilityPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +19,16 @@ import java.util.List;
  *     replicas; at least 1 ({@code FailureConfirmationReplicas})
  * @param stallTimeout how long a primary that may still acknowledge commits must be unresponsive
  *     ({@code PrimaryStallSeconds}); see {@link StallPolicy}
+ * @param isStallTimeoutBinding whether the cluster's policy sets {@code stallTimeout}, so that it applies to any primary
+ * @param durability decides whether a successor could commit
  */
-public record Confirmation(int attempts, Duration window, int replicas, Duration stallTimeout) {
+public record Confirmation(
+        int attempts,
+        Duration window,
+        int replicas,
+        Duration stallTimeout,
+        boolean isStallTimeoutBinding,
+        DurabilityPolicy durability) {
 
     private static final Duration DEFAULT_STALL_TIMEOUT = Duration.ofSeconds(8);
 
@@ -33,7 +42,7 @@ public record Confirmation(int attempts, Duration window, int replicas, Duration
 
     /** Uses the default of {@code PrimaryStallSeconds}. */
     public Confirmation(int attempts, Duration window, int replicas) {
-        this(attempts, window, replicas, DEFAULT_STALL_TIMEOUT);
+        this(attempts, window, replicas, DEFAULT_STALL_TIMEOUT, false, DurabilityPolicy.UNMANAGED);
     }
 
     public Confirmation {

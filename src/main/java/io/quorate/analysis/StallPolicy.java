@@ -1,34 +1,42 @@
 package io.quorate.analysis;
 
+import static io.quorate.model.health.SemiSyncCluster.semiSync;
+
 import io.quorate.model.Acknowledgers;
+import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
+import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.model.health.SemiSyncVerdict.Protection;
+import io.quorate.model.health.ServerVerdict;
+import io.quorate.model.health.Use;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * How long to wait before an unresponsive primary is replaced. A primary that is only stalled may resume and
  * acknowledge commits that the new primary lacks. The wait is skipped only if semi-sync would block those commits once
- * the reachable replicas have been stopped.
+ * the reachable replicas have been stopped, and if the failover would not turn a short stall into a lasting outage.
  *
  * @param delay how long the primary must be unresponsive before a failover. Even with a delay of zero, collecting the
  *     replicas' evidence takes about two seconds
  */
 public record StallPolicy(Kind kind, Duration delay) {
 
-    /** Whether a replaced primary could acknowledge a commit, and why. */
+    /** Why the wait applies or is skipped. */
     public enum Kind {
         CANNOT_ACKNOWLEDGE(
                 "lossless semi-sync keeps the primary from acknowledging commits once its replicas are stopped"),
@@ -36,7 +44,9 @@ public record StallPolicy(Kind kind, Duration delay) {
         NOT_LOSSLESS("the semi-sync wait point is not AFTER_SYNC"),
         MAY_FALL_BACK(
                 "semi-sync may fall back to asynchronous: its timeout is under an hour, or wait_no_replica is OFF"),
-        UNCONTROLLED_REPLICAS("semi-sync replicas that Quorate cannot stop could acknowledge commits");
+        UNCONTROLLED_REPLICAS("semi-sync replicas that Quorate cannot stop could acknowledge commits"),
+        SUCCESSOR_CANNOT_COMMIT("a successor could have too few acknowledging replicas to commit"),
+        SET_BY_POLICY("the cluster's policy sets stallSeconds");
 
         private final String reason;
 
@@ -54,6 +64,12 @@ public record StallPolicy(Kind kind, Duration delay) {
             Topology topology, InstanceKey primary, AnalysisSettings settings, Predicate<Member> canBeStopped) {
         Kind kind = classify(topology, primary, canBeStopped);
         Confirmation confirmation = settings.confirmation();
+        if (kind == Kind.CANNOT_ACKNOWLEDGE && confirmation.isStallTimeoutBinding()) {
+            kind = Kind.SET_BY_POLICY;
+        } else if (kind == Kind.CANNOT_ACKNOWLEDGE
+                && !canEverySuccessorCommit(topology, primary, confirmation.durability())) {
+            kind = Kind.SUCCESSOR_CANNOT_COMMIT;
+        }
         boolean isConfirmationWindowSufficient =
                 kind == Kind.CANNOT_ACKNOWLEDGE || confirmation.window().compareTo(confirmation.stallTimeout()) > 0;
         return new StallPolicy(
@@ -101,7 +117,7 @@ public record StallPolicy(Kind kind, Duration delay) {
 
     private static Kind classify(Topology topology, InstanceKey primary, Predicate<Member> canBeStopped) {
         SemiSync primarySemiSync =
-                topology.member(primary).map(StallPolicy::semiSync).orElse(SemiSync.NONE);
+                topology.member(primary).map(SemiSyncCluster::semiSync).orElse(SemiSync.NONE);
         // A durability policy stores the count 0 before it disables semi-sync, so the last probe may not show that yet.
         boolean isGuaranteeWithdrawn = topology.member(primary)
                 .flatMap(Acknowledgers::of)
@@ -122,6 +138,25 @@ public record StallPolicy(Kind kind, Duration delay) {
                 : Kind.UNCONTROLLED_REPLICAS;
     }
 
+    /** The successor is chosen only after the replicas have been stopped, so any of them may be promoted. */
+    private static boolean canEverySuccessorCommit(Topology topology, InstanceKey key, DurabilityPolicy policy) {
+        Member primary = topology.member(key).orElseThrow();
+        Set<InstanceKey> stoppedReplicas = topology.replicasOf(key).stream()
+                .filter(replica -> !replica.annotations().tags().containsKey(ForcedReconnect.TAG)
+                        && replica.instance()
+                                .flatMap(Instance::channel)
+                                .filter(ReplicationChannel::isStoppedByOperator)
+                                .isPresent())
+                .map(Member::key)
+                .collect(Collectors.toSet());
+        return topology.replicasOf(key).stream()
+                .filter(replica -> ServerVerdict.of(replica, topology).allows(Use.FAILOVER))
+                .flatMap(replica -> replica.instance().stream())
+                .allMatch(successor -> SemiSyncVerdict.afterFailover(
+                                topology, primary, successor, policy, stoppedReplicas)
+                        .canCommit());
+    }
+
     /**
      * Counts the semi-sync replicas that could still acknowledge commits after a failover: known replicas that cannot
      * be stopped, plus semi-sync clients of the primary that Quorate does not monitor.
@@ -131,6 +166,10 @@ public record StallPolicy(Kind kind, Duration delay) {
         List<Member> semiSyncReplicas = replicas.stream()
                 .filter(replica ->
                         semiSync(replica).replicaEnabled() || semiSync(replica).replicaActive())
+                // An unreachable replica leaves the record only after it has left the primary.
+                .filter(replica -> replica.isLastCheckValid()
+                        || !record.isGuaranteed()
+                        || record.servers().contains(replica.key()))
                 .toList();
         // Count distinct server IDs, because one server may be monitored under two names.
         long knownClients = semiSyncReplicas.stream()
@@ -151,9 +190,5 @@ public record StallPolicy(Kind kind, Duration delay) {
                 .flatMap(Instance::channel)
                 .filter(channel -> isReconnecting || channel.ioThread() != ThreadState.STOPPED)
                 .isPresent();
-    }
-
-    private static SemiSync semiSync(Member member) {
-        return member.instance().map(Instance::semiSync).orElse(SemiSync.NONE);
     }
 }

@@ -55,8 +55,8 @@ public final class RecoveryKeys {
             .from(Origin.QUORATE)
             .perCluster("stallSeconds")
             .doc("How long to wait for an unresponsive primary before a failover. Quorate does not wait if"
-                    + " the primary refuses connections, or if lossless semi-sync already prevents the primary from"
-                    + " acknowledging commits.");
+                    + " the primary refuses connections. With lossless semi-sync, it waits only if the successor could"
+                    + " not commit, or if the cluster's own policy sets `stallSeconds`.");
     public static final Key<List<String>> RECOVERY_IGNORE_HOSTNAME_FILTERS = AREA.patterns(
                     "RecoveryIgnoreHostnameFilters")
             .doc("Servers whose failures are ignored. Matched against the host name without the port.");

@@ -8,6 +8,6 @@ public final class ConfirmationFixtures {
     private ConfirmationFixtures() {}
 
     public static Confirmation withStallTimeout(Confirmation base, Duration value) {
-        return new Confirmation(base.attempts(), base.window(), base.replicas(), value);
+        return new Confirmation(base.attempts(), base.window(), base.replicas(), value, false, base.durability());
     }
 }

@@ -198,7 +198,9 @@ public record Scenario(
                 setting("attempts=").map(Integer::valueOf).orElse(defaults.attempts()),
                 setting("window=").map(Topologies::duration).orElse(defaults.window()),
                 setting("confirming-replicas=").map(Integer::valueOf).orElse(defaults.replicas()),
-                setting("stall=").map(Topologies::duration).orElse(defaults.stallTimeout()));
+                setting("stall=").map(Topologies::duration).orElse(defaults.stallTimeout()),
+                false,
+                defaults.durability());
     }
 
     /** Returns the rest of the first setting that starts with the prefix. */

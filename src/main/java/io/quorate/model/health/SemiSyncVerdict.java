@@ -115,7 +115,7 @@ public record SemiSyncVerdict(Protection protection, int guaranteedCount, int ne
                 .filter(replica -> replica.isLastCheckValid()
                         && replica.instance()
                                 .flatMap(Instance::channel)
-                                .filter(channel -> !channel.isStoppedByOperator())
+                                .filter(channel -> channel.sqlThread().isRunning() || !channel.isStoppedByOperator())
                                 .isPresent());
         SemiSync settings = successor.semiSync();
         if (!policy.isManaged() || !SemiSyncCluster.isSupported(primary)) {

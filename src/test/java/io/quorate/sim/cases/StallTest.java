@@ -1,13 +1,23 @@
 package io.quorate.sim.cases;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.Acknowledgers;
 import io.quorate.settings.DiscoveryKeys;
+import io.quorate.settings.DurabilityKeys;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.Simulation;
+import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
+import io.quorate.statemachine.ClusterChange;
 import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A primary that stalls briefly stays the primary. Its replicas reconnect before their retry interval ends. */
 class StallTest {
@@ -46,6 +56,77 @@ class StallTest {
             sim.start();
 
             assertPrimaryKeepsItsRoleAfterAStall(sim, cluster);
+        });
+    }
+
+    private static SimCluster startLossless(Simulation sim, Flavor flavor, String... replicas) {
+        SimCluster cluster = new SimCluster(sim, flavor, replicas);
+        sim.configure(DurabilityKeys.DURABILITY, "lossless");
+        sim.start();
+        sim.sleep(SimCluster.OBSERVATION_PERIOD);
+        assertThat(Acknowledgers.of(cluster.member("primary")).map(Acknowledgers::count))
+                .contains(1);
+        return cluster;
+    }
+
+    private static void assertCommitsResumeAfterAStall(Simulation sim, SimCluster cluster, Duration stall) {
+        sim.faults().beginOutage("primary", Outage.HANG);
+        cluster.awaitFailingFor("primary", stall);
+        sim.faults().endOutage("primary");
+
+        cluster.awaitMoreRows(20);
+        cluster.assertNothingWasDone();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aLosslessPairOutlastsAShortStallBecauseItsSuccessorCouldNotCommit(Flavor flavor) {
+        Simulation.run(sim ->
+                assertCommitsResumeAfterAStall(sim, startLossless(sim, flavor, "replica1"), Duration.ofSeconds(4)));
+    }
+
+    @Test
+    void aStoppedReplicaCannotAcknowledgeForTheSuccessor() {
+        Simulation.run(sim -> {
+            SimCluster cluster = startLossless(sim, Flavor.MYSQL, REPLICAS);
+            cluster.stopReplication("replica2");
+            sim.sleep(SimCluster.OBSERVATION_PERIOD);
+
+            assertCommitsResumeAfterAStall(sim, cluster, Duration.ofSeconds(4));
+        });
+    }
+
+    @Test
+    void theStallSecondsOfAClustersPolicyApplyWithLosslessSemiSync() {
+        Simulation.run(sim -> {
+            SimCluster cluster = startLossless(sim, Flavor.MYSQL, REPLICAS);
+            String id = sim.cluster("primary").id().orElseThrow();
+            sim.commit(new ClusterChange.SetPolicy(id, false, new TreeMap<>(Map.of("stallSeconds", "30"))));
+
+            assertCommitsResumeAfterAStall(sim, cluster, Duration.ofSeconds(20));
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aDeadReplicaThatHasLeftTheRecordDoesNotBringBackTheWait(Flavor flavor) {
+        Simulation.run(sim -> {
+            SimCluster cluster = startLossless(sim, flavor, "replica1", "replica2", "replica3");
+            sim.faults()
+                    .kill(Acknowledgers.of(cluster.member("primary"))
+                            .orElseThrow()
+                            .servers()
+                            .first()
+                            .host());
+            sim.sleep(SimCluster.OBSERVATION_PERIOD.multipliedBy(2));
+
+            sim.faults().beginOutage("primary", Outage.HANG);
+            cluster.awaitFailingFor("primary", Duration.ZERO);
+
+            assertThat(sim.waitUntil(
+                            () -> cluster.writableServers().stream().anyMatch(name -> !name.equals("primary")),
+                            Duration.ofSeconds(5)))
+                    .isTrue();
         });
     }
 

@@ -56,7 +56,7 @@ class PredictionTest {
             LOSSLESS clients=1;+ b filtered;+ c ACK              | READY     | NONE                 | CANNOT_ACKNOWLEDGE
             LOSSLESS clients=3;+ b ACK;+ c ACK                   | READY     | UNRECEIVED           | UNCONTROLLED_REPLICAS
             LOSSLESS clients=2;+ b ACK filtered;+ c ACK          | NOT_READY | UNRECEIVED_BY_DONORS | CANNOT_ACKNOWLEDGE
-            LOSSLESS clients=1;+ b ACK LOSSLESS                  | NOT_READY | UNRECEIVED           | CANNOT_ACKNOWLEDGE
+            LOSSLESS clients=1;+ b ACK LOSSLESS                  | NOT_READY | UNRECEIVED           | SUCCESSOR_CANNOT_COMMIT
             """)
     void reportsTheMaximumLossAndTheStallPolicy(
             String servers, Readiness.State state, MaxLoss loss, StallPolicy.Kind stallPolicyKind) {
