@@ -172,6 +172,22 @@ class DeclarationsOverHttpTest {
         assertThat(export("")).doesNotContain(Acknowledgers.TAG);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "stallSeconds: 5, 1",
+        "durability: unmanaged, 1",
+        "durability: async, 0",
+        "durability: lossless-cross-dc, 0"
+    })
+    void warnsThatCommitsStillWaitWhenALosslessClusterBecomesUnmanaged(String policy, int warningCount) {
+        apply("clusters: [{alias: shop, policy: {durability: lossless}}]");
+
+        assertThat(apply("clusters: [{alias: shop, policy: {" + policy + "}}]")
+                        .json()
+                        .path("warnings"))
+                .hasSize(warningCount);
+    }
+
     @Test
     void aDeclaredRuleReplacesAnOlderTemporaryRuleAndOutlivesALaterOne() {
         node.log.propose(new MetadataChange.RegisterCandidate(key("pay2"), PromotionRule.PREFER, TestNode.NOW));

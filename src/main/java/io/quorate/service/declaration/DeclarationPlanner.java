@@ -6,6 +6,7 @@ import static io.quorate.service.declaration.DeclarationParser.PROMOTION_RULE;
 import static io.quorate.service.declaration.DeclarationParser.TAGS;
 
 import io.quorate.api.v2.DeclarationDocuments.DeclaredChange;
+import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.ReservedTags;
@@ -128,6 +129,25 @@ final class DeclarationPlanner {
                 record(Optional.empty(), POLICY + "." + name, Optional.of(text), Optional.empty());
             }
         });
+        Map<String, String> declaredSettings = new TreeMap<>();
+        policy.byName()
+                .forEach(
+                        (name, value) -> declaredSettings.put(name, value.text().strip()));
+        if (durability(cluster.settings()).isLossless()
+                && !durability(declaredSettings).isManaged()) {
+            messages.warn(
+                    declared.line(),
+                    cluster.label() + " becomes unmanaged, but semi-sync stays on with a timeout of 49 days. Quorate no"
+                            + " longer enables it on a restarted replica, so commits can hang. Keep 'durability', or"
+                            + " apply 'durability: async' first to turn semi-sync off");
+        }
+    }
+
+    private DurabilityPolicy durability(Map<String, String> clusterSettings) {
+        return clusters.configuredPolicy()
+                .forCluster(clusterSettings)
+                .recovery()
+                .durability();
     }
 
     /** YAML also spells a boolean {@code True} or {@code TRUE}. */
