@@ -1,5 +1,6 @@
 package io.quorate.findings;
 
+import io.quorate.analysis.DiagnosisCode;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.ApplierSettings;
 import io.quorate.model.DurabilityPolicy;
@@ -14,33 +15,39 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The rules about a lossless cluster whose guarantee does not hold, or could fail. */
+/** The rules about commits that semi-sync blocks, and about a lossless guarantee that does not hold or could fail. */
 final class DurabilityFindings {
 
     private DurabilityFindings() {}
 
-    /** Reports nothing about an unreachable primary, or about a read-only server without replicas. */
+    /** Reports nothing about an unreachable primary, a replication group, or a read-only server without replicas. */
     static List<DraftFinding> evaluate(ClusterFacts facts) {
-        Member primary =
-                facts.durability().isLossless() ? facts.topology().primary().orElse(null) : null;
+        Member primary = facts.topology().primary().orElse(null);
         if (primary == null
                 || !primary.isLastCheckValid()
                 || facts.isLeftBehind(primary.key())
+                || primary.instance().flatMap(Instance::group).isPresent()
                 || (facts.cluster().size() == 1
                         && primary.instance().filter(Instance::isReadOnly).isPresent())) {
             return List.of();
         }
-        SemiSyncCluster cluster =
-                SemiSyncCluster.of(facts.topology(), facts.durability()).orElse(null);
-        if (cluster == null) {
-            return List.of(degraded(
+        List<DraftFinding> findings = new ArrayList<>();
+        SemiSyncCluster cluster = SemiSyncCluster.of(facts.topology(), facts.durability())
+                .filter(managed -> facts.durability().isLossless())
+                .orElse(null);
+        if (areCommitsBlocked(facts, primary)) {
+            findings.add(blocked(facts, primary, cluster == null ? "" : obstacle(cluster)));
+        } else if (cluster != null) {
+            shortfall(facts, cluster, primary).ifPresent(findings::add);
+        } else if (facts.durability().isLossless()) {
+            findings.add(degraded(
                     facts,
-                    "Quorate does not manage semi-sync on " + primary.key()
-                            + ", which has a source or belongs to a replication group",
+                    "Quorate does not manage semi-sync on " + primary.key() + ", which has a source",
                     "Set the cluster's durability to unmanaged."));
         }
-        List<DraftFinding> findings = new ArrayList<>();
-        shortfall(facts, cluster, primary).ifPresent(findings::add);
+        if (cluster == null) {
+            return findings;
+        }
         for (Member replica : cluster.acknowledging()) {
             replica.instance()
                     .flatMap(DurabilityFindings::unsafeSetting)
@@ -66,6 +73,36 @@ final class DurabilityFindings {
         return findings;
     }
 
+    /** The replicas' probes must agree with the primary's, which can be older than their reconnect. */
+    private static boolean areCommitsBlocked(ClusterFacts facts, Member primary) {
+        SemiSyncVerdict verdict = SemiSyncVerdict.of(SemiSyncCluster.semiSync(primary));
+        long acknowledging = facts.topology().replicasOf(primary.key()).stream()
+                .filter(SemiSyncCluster::isAcknowledging)
+                .count();
+        boolean isLocked = facts.diagnosisOf(primary.key())
+                .filter(diagnosis -> diagnosis.code() == DiagnosisCode.LOCKED_SEMI_SYNC_PRIMARY)
+                .isPresent();
+        return (isLocked || (!verdict.canCommit() && acknowledging < verdict.neededCount()))
+                && primary.instance().filter(Instance::isReadOnly).isEmpty();
+    }
+
+    /** No downtime silences this finding, because planned work on replicas is not meant to stop the applications. */
+    private static DraftFinding blocked(ClusterFacts facts, Member primary, String obstacle) {
+        String advice;
+        if (!facts.durability().isManaged()) {
+            advice = "Enable semi-sync on a replica, or set durability=async or lossless in the cluster's policy.";
+        } else if (facts.durability().isLossless() && facts.durability().blocksWrites()) {
+            advice =
+                    "Bring a replica back and end its maintenance, or set onTooFewReplicas=continue in the cluster's policy.";
+        } else {
+            advice = "End any maintenance of the primary, and check the leader's log.";
+        }
+        return DraftFinding.of(
+                FindingCode.DURABILITY_DEGRADED,
+                "The commits of " + primary.key() + " wait, because too few replicas acknowledge them" + obstacle + ".",
+                Actions.instruction(Kind.SHOW_READINESS, advice));
+    }
+
     private static Optional<DraftFinding> shortfall(ClusterFacts facts, SemiSyncCluster cluster, Member primary) {
         DurabilityPolicy policy = cluster.policy();
         int wanted = policy.countFor(cluster.primary());
@@ -83,16 +120,14 @@ final class DurabilityFindings {
                                         + ", so a failover can lose commits",
                                 "Check that the plugin files are in plugin_dir, and grant Quorate INSERT on mysql.plugin. The audit log has the server's error."));
             }
-            boolean isBlocked = cluster.acknowledging().size() < cluster.awaitedCount();
             // A replica that Quorate cannot reach may still be acknowledging.
-            String effectOnCommits = cluster.primary().semiSync().hasTooFewReplicas()
-                    ? "its commits wait"
-                    : "its commits may be waiting";
+            boolean isBlocked = cluster.acknowledging().size() < cluster.awaitedCount();
             return Optional.of(degraded(
                     facts,
                     primary.key() + " has " + ready + " of the " + Plurals.of(wanted, "acknowledging replica")
                             + " that the policy " + policy.mode().word() + " needs, so "
-                            + (isBlocked ? effectOnCommits : "a failover can lose commits") + obstacle(cluster),
+                            + (isBlocked ? "its commits may be waiting" : "a failover can lose commits")
+                            + obstacle(cluster),
                     isBlocked && policy.blocksWrites()
                             ? "Bring a replica back, or set onTooFewReplicas=continue in the cluster's policy."
                             : "Bring a replica back or add one. If the replicas are running, check the leader's log."));
@@ -101,7 +136,7 @@ final class DurabilityFindings {
             return Optional.of(degraded(
                     facts,
                     "Lossless semi-sync is not in force on " + primary.key() + ", so a failover can lose commits",
-                    "End any downtime or maintenance, enable recoveries, and check the leader's log."));
+                    "End any maintenance, and check the leader's log."));
         }
         return wanted < policy.acknowledgements()
                 ? Optional.of(degraded(

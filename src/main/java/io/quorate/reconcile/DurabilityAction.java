@@ -7,6 +7,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
+import io.quorate.model.claims.Claim;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
@@ -86,7 +87,7 @@ final class DurabilityAction {
             return;
         }
         try (connections) {
-            converge();
+            converge(probeNow);
         } finally {
             schedule.end(primary, services.tasks().instant());
             if (!changedServers.isEmpty()) {
@@ -96,7 +97,7 @@ final class DurabilityAction {
         }
     }
 
-    private void converge() {
+    private void converge(Consumer<Set<InstanceKey>> probeNow) {
         Set<List<Object>> madeChanges = new HashSet<>();
         Optional<SemiSyncCluster> earlier = Optional.empty();
         boolean mayContinue = probe();
@@ -111,6 +112,8 @@ final class DurabilityAction {
             } else if (step instanceof ServerChange change) {
                 boolean isRepeated = !madeChanges.add(identityOf(change));
                 attempt(change, isRepeated);
+                // Findings compare the published probes with the record, which may change next.
+                probeNow.accept(new TreeSet<>(List.of(change.server(), primary)));
                 earlier = Optional.empty();
                 mayContinue = probe();
             } else {
@@ -155,7 +158,7 @@ final class DurabilityAction {
         return state.recoveries().recoveries().stream()
                         .filter(recovery ->
                                 recovery.ended().filter(startedAt::isAfter).isEmpty())
-                        .noneMatch(recovery -> DurabilityRules.involves(recovery, cluster.topology()))
+                        .noneMatch(recovery -> Claim.of(recovery).covers(cluster.topology()))
                 && !DurabilityRules.isPrimaryInDoubt(state, primary)
                 && services.policies()
                         .of(cluster.topology().name())
@@ -166,11 +169,12 @@ final class DurabilityAction {
     }
 
     private boolean mayChange(InstanceKey server) {
-        return !DurabilityRules.isSuspended(
-                        services.log().state(),
-                        cluster,
-                        server,
-                        services.tasks().instant())
+        return DurabilityRules.obstacle(
+                                services.log().state(),
+                                cluster.topology(),
+                                server,
+                                services.tasks().instant())
+                        .isEmpty()
                 && isUndisturbed();
     }
 

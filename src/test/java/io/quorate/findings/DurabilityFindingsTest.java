@@ -4,10 +4,14 @@ import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Acknowledgers;
+import io.quorate.model.ClusterDowntime;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.findings.Finding;
+import io.quorate.model.findings.FindingCode;
+import io.quorate.statemachine.ClusterChange;
 import io.quorate.statemachine.MetadataChange;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +27,9 @@ class DurabilityFindingsTest {
             async             | 0 | db1; + db2                                                    |
             lossless          | 1 | db1 LOSSLESS clients=1; + db2 ACK                             |
             lossless          | 0 | db1; + db2                                                    | durability_degraded
+            lossless          | 0 | db1 group=g; + db2 group=g                                    |
+            unmanaged         | 0 | db1 LOSSLESS clients=1; + db2 ACK                             |
+            unmanaged         | 0 | db1 semi-sync-active semi-sync-timeout=10s clients=0; + db2   |
             lossless          | 0 | db1 writable                                                  | durability_degraded
             lossless          | 0 | db1 LOSSLESS clients=1; + db2 ACK                             | durability_degraded
             lossless          | 1 | db1 LOSSLESS clients=0; + db2 ACK refused                     | durability_degraded
@@ -53,5 +60,28 @@ class DurabilityFindingsTest {
                 .map(Finding::code)
                 .filteredOn(found -> found.startsWith("durability"))
                 .isEqualTo(code == null ? List.of() : List.of(code));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"lossless, 0, false", "unmanaged, 0, false", "async, 0, false", "lossless, 1, true"})
+    void aDowntimeSilencesAMissingGuaranteeButNotBlockedCommits(String mode, int clients, boolean isSilenced) {
+        TestFleet fleet = new TestFleet();
+        fleet.setDurability(new DurabilityPolicy(DurabilityPolicy.Mode.of(mode), 1, true));
+        fleet.observe(
+                "db1 " + LOSSLESS_PRIMARY + " clients=" + clients + "\n+ db2" + " semi-sync-replica".repeat(clients));
+        fleet.apply(new ClusterChange.SetDowntime(
+                fleet.log
+                        .state()
+                        .clusters()
+                        .findByMember(key("db1"))
+                        .orElseThrow()
+                        .id(),
+                Optional.of(new ClusterDowntime(
+                        "alice", "patch", fleet.now(), fleet.now().plusSeconds(600)))));
+
+        assertThat(fleet.ports.findings().report().clusters().get(0).findings())
+                .filteredOn(finding -> finding.is(FindingCode.DURABILITY_DEGRADED))
+                .map(Finding::isSilenced)
+                .containsExactly(isSilenced);
     }
 }

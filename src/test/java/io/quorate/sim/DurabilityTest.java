@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.AuditRecord;
+import io.quorate.model.ClusterDowntime;
+import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.PendingRestart;
 import io.quorate.model.SemiSync;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.health.SemiSyncVerdict;
@@ -17,8 +20,10 @@ import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
 import io.quorate.statemachine.ClusterChange;
+import io.quorate.statemachine.MetadataChange;
 import io.quorate.statemachine.RecoveryChange;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +33,7 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -45,13 +51,12 @@ class DurabilityTest {
         sim.start();
     }
 
+    private static String clusterId(Simulation sim) {
+        return sim.state().clusters().findByMember(sim.key("db2")).orElseThrow().id();
+    }
+
     private static void setPolicy(Simulation sim, String name, String value) {
-        String id = sim.state()
-                .clusters()
-                .findByMember(sim.key("db2"))
-                .orElseThrow()
-                .id();
-        sim.commit(new ClusterChange.SetPolicy(id, false, new TreeMap<>(Map.of(name, value))));
+        sim.commit(new ClusterChange.SetPolicy(clusterId(sim), false, new TreeMap<>(Map.of(name, value))));
     }
 
     private static Acknowledgers record(Simulation sim, String primary) {
@@ -263,15 +268,116 @@ class DurabilityTest {
         });
     }
 
+    /** The ways in which an operator keeps Quorate from changing roles. */
+    enum Restraint {
+        CLUSTER_DOWNTIME,
+        SERVER_DOWNTIMES,
+        DISABLED_RECOVERIES,
+        PRIMARY_IN_MAINTENANCE;
+
+        void begin(Simulation sim) {
+            Instant now = sim.clock().instant();
+            Instant end = now.plus(Duration.ofHours(1));
+            switch (this) {
+                case CLUSTER_DOWNTIME ->
+                    sim.commit(new ClusterChange.SetDowntime(
+                            clusterId(sim), Optional.of(new ClusterDowntime("tester", "patch", now, end))));
+                case SERVER_DOWNTIMES ->
+                    sim.servers()
+                            .forEach(server -> sim.commit(new MetadataChange.BeginDowntime(
+                                    new Downtime(sim.key(server.name()), "tester", "patch", now, end))));
+                case DISABLED_RECOVERIES -> sim.commit(new RecoveryChange.SetRecoveriesDisabled(true));
+                case PRIMARY_IN_MAINTENANCE -> beginMaintenance(sim, "db1");
+            }
+        }
+    }
+
+    private static void beginMaintenance(Simulation sim, String host) {
+        sim.commit(new MetadataChange.BeginMaintenance(
+                sim.key(host), "tester", "patch", sim.clock().instant(), Optional.empty()));
+    }
+
+    private static void restart(Simulation sim, String host) {
+        sim.faults().kill(host);
+        sim.faults().endOutage(host);
+        sim.sleep(SEVERAL_PROBES);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Restraint.class)
+    void commitsContinueWhileAnOperatorRestartsTheReplicas(Restraint restraint) {
+        Simulation.run(sim -> {
+            startLossless(sim, "db2", "db3");
+            restraint.begin(sim);
+            restart(sim, "db2");
+            restart(sim, "db3");
+
+            sim.await("the commit", write(sim)::isAcknowledged);
+            awaitRecord(sim, "db1", 1, "db2", "db3");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "PRIMARY_IN_MAINTENANCE", mode = EnumSource.Mode.EXCLUDE)
+    void continueReleasesCommitsWhileRolesMustNotChange(Restraint restraint) {
+        Simulation.run(sim -> {
+            startLossless(sim, "db2", "db3");
+            restraint.begin(sim);
+            sim.faults().kill("db2");
+            sim.faults().kill("db3");
+            Write write = write(sim);
+            setPolicy(sim, "onTooFewReplicas", "continue");
+
+            sim.await("the commit", write::isAcknowledged);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "PRIMARY_IN_MAINTENANCE", mode = EnumSource.Mode.EXCLUDE)
+    void commitsResumeSoonAfterAnOperatorRestartsThePrimary(Restraint restraint) {
+        Simulation.run(sim -> {
+            startLossless(sim, "db2", "db3");
+            sim.servers().forEach(server -> server.setConnectRetry(Duration.ofMinutes(1)));
+            restraint.begin(sim);
+            sim.faults().kill("db1");
+            sim.sleep(Duration.ofSeconds(2));
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(sim.waitUntil(write(sim)::isAcknowledged, Duration.ofSeconds(1)))
+                    .isTrue();
+            awaitRecord(sim, "db1", 1, "db2", "db3");
+        });
+    }
+
     @Test
-    void disabledRecoveriesStopTheChangesButNotTheRecord() {
+    void maintenanceStopsTheChangesOfThatServerButNotTheRecord() {
         Simulation.run(sim -> {
             startLossless(sim, "db2", "db3", "db4");
-            sim.commit(new RecoveryChange.SetRecoveriesDisabled(true));
+            beginMaintenance(sim, "db4");
             sim.server("db4").enableSemiSyncReplica();
             awaitRecord(sim, "db1", 1, "db2", "db3", "db4");
             sim.sleep(SEVERAL_PROBES);
             assertThat(semiSync(sim, "db4").replicaEnabled()).isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"continue, 0", "block, 1"})
+    void theLastAcknowledgerIsReleasedBeforeItsRestartOnlyIfWritesMayContinue(String onTooFewReplicas, int count) {
+        Simulation.run(sim -> {
+            sim.configure(DurabilityKeys.ON_TOO_FEW_REPLICAS, onTooFewReplicas);
+            start(sim, "db2");
+            setPolicy(sim, "durability", "lossless");
+            awaitRecord(sim, "db1", 1, "db2");
+
+            sim.commit(new MetadataChange.PutTag(sim.key("db2"), PendingRestart.TAG, "job"));
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(SemiSyncVerdict.of(semiSync(sim, "db1")).neededCount()).isEqualTo(count);
+            sim.await("the commit", write(sim)::isAcknowledged);
+
+            sim.commit(new MetadataChange.DeleteTag(sim.key("db2"), PendingRestart.TAG));
+            awaitRecord(sim, "db1", 1, "db2");
         });
     }
 

@@ -9,7 +9,9 @@ import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.PendingRestart;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.Restarts;
 import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.gtid.GtidSet;
@@ -26,6 +28,7 @@ import io.quorate.reconcile.plan.DurabilityStep.RemoveRecord;
 import io.quorate.reconcile.plan.DurabilityStep.StoreRecord;
 import io.quorate.reconcile.plan.DurabilityStep.WaitForReplicas;
 import io.quorate.statemachine.ReplicatedState;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +41,9 @@ import java.util.stream.Stream;
  * and asks again, so an interrupted series of steps needs no cleanup.
  */
 public final class DurabilityPlanner {
+
+    /** The default of {@code SOURCE_CONNECT_RETRY}. */
+    private static final Duration CONNECT_RETRY = Duration.ofSeconds(60);
 
     private final SemiSyncCluster cluster;
     private final Optional<SemiSyncCluster> earlier;
@@ -110,8 +116,9 @@ public final class DurabilityPlanner {
         return restoreRequiredCount(record)
                 .or(this::disableSourceOnReplica)
                 .or(() -> enableReplica(chosen, record))
-                .or(() -> adjustCount(record))
+                .or(() -> adjustCount(chosen, record))
                 .or(this::releaseCommits)
+                .or(() -> reconnectAfterRestart(record))
                 .or(() -> disableReplicaSide(server -> isSurplus(server, chosen)))
                 .or(() -> records.strengthen(record, earlier))
                 .or(this::prepareForPromotion);
@@ -149,7 +156,26 @@ public final class DurabilityPlanner {
                         : new LoadPlugins(replica.key()));
     }
 
-    private Optional<DurabilityStep> adjustCount(Acknowledgers record) {
+    /** After a restart of the primary, its replicas would not connect before their retry interval ends. */
+    private Optional<DurabilityStep> reconnectAfterRestart(Acknowledgers record) {
+        boolean isNeeded = cluster.readyCount() < policy.countFor(primary)
+                && servers()
+                        .filter(this::isPrimary)
+                        .anyMatch(
+                                server -> Restarts.mayHaveStartedAfter(server.observation(), now.minus(CONNECT_RETRY)));
+        return cluster.mayAcknowledge().stream()
+                .filter(replica ->
+                        isNeeded && mayChange(replica.key()) && cluster.choice().isSuitable(replica))
+                .<DurabilityStep>flatMap(replica -> replica
+                        .instance()
+                        .flatMap(Instance::channel)
+                        .filter(ReplicationChannel::isFailingToConnect)
+                        .map(channel -> new EnableReplica(replica.key(), channel, record))
+                        .stream())
+                .findFirst();
+    }
+
+    private Optional<DurabilityStep> adjustCount(List<Member> chosen, Acknowledgers record) {
         if (!mayChange(primary.key())) {
             return Optional.empty();
         }
@@ -160,7 +186,13 @@ public final class DurabilityPlanner {
             return waitFor(wanted, record);
         }
         if (ready < awaited) {
-            return policy.blocksWrites() ? Optional.empty() : lowerCountIfBlocked(record);
+            if (policy.blocksWrites()) {
+                return Optional.empty();
+            }
+            // A job restarts an acknowledging replica only once commits no longer depend on it.
+            boolean isRestartWaiting =
+                    chosen.size() < awaited && cluster.acknowledging().stream().anyMatch(PendingRestart::isSetOn);
+            return isRestartWaiting ? waitFor(ready, record) : lowerCountIfBlocked(record);
         }
         if (awaited > 0 && hasOtherSettings()) {
             return waitFor(awaited, record);
@@ -317,7 +349,9 @@ public final class DurabilityPlanner {
     }
 
     private boolean mayChange(InstanceKey server) {
-        return !postponedServers.contains(server) && !DurabilityRules.isSuspended(state, cluster, server, now);
+        return !postponedServers.contains(server)
+                && DurabilityRules.obstacle(state, cluster.topology(), server, now)
+                        .isEmpty();
     }
 
     private boolean isPrimary(Member server) {

@@ -3,17 +3,20 @@ package io.quorate.reconcile.plan;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.Annotations;
 import io.quorate.model.DurabilityPolicy;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
+import io.quorate.model.claims.Claim;
+import io.quorate.model.claims.ClaimPriority;
 import io.quorate.model.health.SemiSyncCluster;
-import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.statemachine.Claims;
 import io.quorate.statemachine.ReplicatedState;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -43,10 +46,12 @@ public final class DurabilityRules {
         boolean hasRecord = facts.tag(Acknowledgers.TAG).isPresent();
         if ((!durability.isManaged() && !hasRecord)
                 || policy.scope().isObserveOnly()
-                || facts.state().recoveries().running().stream().anyMatch(recovery -> involves(recovery, topology))) {
+                || Claims.recoveryIn(facts.state(), topology).isPresent()) {
             return Optional.empty();
         }
-        if (!durability.isManaged() || isConfirmedCoPrimary(facts, topology)) {
+        if (!durability.isManaged()
+                || isConfirmedCoPrimary(facts, topology)
+                || facts.reachableInstance(facts.key()).flatMap(Instance::group).isPresent()) {
             // A record that is no longer maintained would mislead a failover.
             return hasRecord && !isPrimaryInDoubt(facts.state(), facts.key())
                     ? Optional.of(new ServerRepair.RemoveTag(facts.key(), Acknowledgers.TAG))
@@ -95,12 +100,6 @@ public final class DurabilityRules {
                 key -> topology.member(key).map(Member::annotations).orElse(Annotations.NONE));
     }
 
-    /** Also true for the part of the cluster that a running failover has already moved to the new primary. */
-    public static boolean involves(RecoveryRecord recovery, Topology topology) {
-        return Stream.concat(Stream.of(recovery.failure().key()), recovery.failure().replicas().stream())
-                .anyMatch(server -> topology.member(server).isPresent());
-    }
-
     /**
      * Whether the server was or may have been replaced, or an isolated node has fenced it. Changing its semi-sync
      * settings could then report waiting commits as successful.
@@ -115,16 +114,17 @@ public final class DurabilityRules {
                 || ServerFacts.tag(state, primary, IsolationFence.TAG).isPresent();
     }
 
-    /** Whether the server must be left alone. The primary's record is kept up to date regardless. */
-    public static boolean isSuspended(ReplicatedState state, SemiSyncCluster cluster, InstanceKey server, Instant now) {
-        return state.recoveries().areRecoveriesDisabled()
-                || state.recoveries().serverStatuses().isFenced(server)
-                || ServerFacts.tag(state, server, PendingCopy.TAG).isPresent()
-                || Stream.of(server, cluster.primary().key())
-                        .anyMatch(key -> ServerFacts.isInMaintenance(state, key, now)
-                                || cluster.topology()
-                                        .member(key)
-                                        .filter(member -> member.isDowntimedAt(now))
-                                        .isPresent());
+    /**
+     * Why the server must be left alone; empty if it may be changed. Downtimes and disabled recoveries are no reason,
+     * because commits hang if nothing maintains semi-sync. Nor is a job, which waits for its server to be replaced as
+     * an acknowledger.
+     */
+    public static Optional<String> obstacle(ReplicatedState state, Topology topology, InstanceKey server, Instant now) {
+        return state.recoveries().serverStatuses().isFenced(server)
+                ? Optional.of(server + " is fenced")
+                : Claims.obstacles(state, ClaimPriority.REPAIR, topology, List.of(server), now)
+                        .filter(claim -> claim.priority() != ClaimPriority.JOB)
+                        .map(Claim::describe)
+                        .findFirst();
     }
 }
