@@ -125,6 +125,13 @@ final class ErrantCheck {
                 .withServerIds(writers.stream().map(Instance::serverId).toList());
     }
 
+    private static boolean isBeingPromoted(Instance server, Function<InstanceKey, List<RecoveryRecord>> recoveries) {
+        List<RecoveryRecord> running = server.upstream().map(recoveries).orElse(List.of()).stream()
+                .filter(RecoveryRecord::isRunning)
+                .toList();
+        return Promotions.isBeingPromoted(server.key(), running);
+    }
+
     private static Lineage ancestorLineage(
             Instance instance,
             Map<InstanceKey, Observation> latestObservations,
@@ -145,8 +152,10 @@ final class ErrantCheck {
                     .or(() -> ancestorObservation.flatMap(
                             s -> Promotions.replacedPrimaryOf(s, recoveries.apply(s.key()))));
         }
-        if (ancestorKey.isPresent() && ancestorKey.get().equals(instance.key())) {
-            // With circular replication, the server's own transactions come back to it and are not errant.
+        // With circular replication, the server's own transactions come back to it. A takeover makes its target
+        // writable before it removes that server's source.
+        if (ancestorKey.equals(Optional.of(instance.key()))
+                || (!instance.isReadOnly() && isBeingPromoted(instance, recoveries))) {
             GtidSource.parseUuid(instance.serverUuid()).ifPresent(uuids::add);
             serverIds.add(instance.serverId());
         }

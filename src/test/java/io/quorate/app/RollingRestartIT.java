@@ -25,6 +25,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +44,9 @@ class RollingRestartIT {
 
     @TempDir
     Path folder;
+
+    /** The codes of the findings that appeared while the job ran. */
+    private final Set<String> findingCodes = new TreeSet<>();
 
     @BeforeAll
     static void requireHaProxy() {
@@ -100,6 +105,23 @@ class RollingRestartIT {
             assertThat(primary).isSameAs(servers.primary());
             assertThat(primary.queryColumn("SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_source_no_tx'", "Value"))
                     .contains("0");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aHealthyLosslessMariaDbClusterRaisesNoFalseAlarm() throws Exception {
+        try (SandboxTopology servers = TestServers.topology(ServerDistribution.MARIADB_11_4)
+                        .replicas(2)
+                        .start();
+                ServiceManager manager = ServiceManager.start(servers.servers(), folder, stopped -> {})) {
+            Map<String, Object> settings = new HashMap<>(shippedHook(manager));
+            settings.put("Durability", "lossless");
+            settings.put("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'");
+
+            runUnderLoad(servers, manager, settings, "rolling-restart", ALIAS, "--back");
+
+            assertThat(findingCodes).doesNotContain("errant_transactions", "durability_degraded");
         }
     }
 
@@ -186,9 +208,12 @@ class RollingRestartIT {
         builder.environment().put("QUORATE_API", node.operator().uri());
         Process client = builder.start();
         try {
-            boolean hasEnded = client.waitFor(10, TimeUnit.MINUTES);
+            long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(10);
+            while (!client.waitFor(100, TimeUnit.MILLISECONDS) && System.nanoTime() < deadline) {
+                findingCodes.addAll(node.operator().read("v2/findings").findValuesAsText("code"));
+            }
             System.out.println(Files.readString(output));
-            assertThat(hasEnded).isTrue();
+            assertThat(client.isAlive()).isFalse();
             assertThat(manager.failure()).isEmpty();
             assertThat(client.exitValue()).as(Files.readString(output)).isZero();
         } finally {

@@ -12,8 +12,10 @@ import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.PastRecoveries;
+import io.quorate.statemachine.RecoveryChange;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +59,18 @@ class ErrantCheckTest {
                 db1 gtid=db1:1-1000
                 + db3 gtid=db1:1-1001,db3:1-2
                 """)).isEqualTo("db3:1-2");
+    }
+
+    @Test
+    void writesOnTheTargetOfARunningTakeoverAreNotErrantOnceItIsWritable() {
+        String uid = pastRecoveries.addRunning(RecoveryKind.TAKEOVER, "db1");
+        log.propose(new RecoveryChange.RecordIntent(
+                uid, 1, new RecoveryRecord.RecoveryIntent(List.of(), Optional.of(DB3))));
+
+        assertThat(errantGtidsOfDb3("db1 gtid=db1:1-1000\n+ db3 writable gtid=db1:1-1001,db3:1-2"))
+                .isEmpty();
+        assertThat(errantGtidsOfDb3("db1 gtid=db1:1-1000\n+ db3 gtid=db1:1-1001,db3:1-2"))
+                .isEqualTo("db3:1-2");
     }
 
     @Test
