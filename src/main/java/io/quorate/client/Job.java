@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * A job and its progress.
  *
- * @param state one of scheduled, running, paused, stopped, cancelling, succeeded, cancelled and expired
+ * @param state one of scheduled, running, paused, stopped, cancelling, succeeded, failed, cancelled and expired
  * @param message why the job is in its state
  * @param isWorking whether the leader is working on the job; a paused or stopped job first finishes its running steps
  * @param work the steps on each cluster; empty for a job from a list

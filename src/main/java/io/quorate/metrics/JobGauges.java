@@ -1,6 +1,7 @@
 package io.quorate.metrics;
 
 import io.quorate.api.v2.DrillReportDocument;
+import io.quorate.api.v2.JobDocument;
 import io.quorate.model.WallTime;
 import io.quorate.model.jobs.Job;
 import io.quorate.readmodel.FleetView;
@@ -24,7 +25,7 @@ final class JobGauges {
                                 "kind",
                                 job.kind().apiName(),
                                 "state",
-                                job.state().apiName()),
+                                JobDocument.stateOf(job).apiName()),
                         Collectors.counting()))
                 .forEach((labels, count) -> gauges.set("jobs", "Stored jobs.", count, labels.toArray(String[]::new)));
         view.state().jobRegistry().open().forEach(this::setProgress);

@@ -9,7 +9,7 @@ import { jobTable, jobTitle, startTime, stepProgress, toneOf, workView } from ".
 import { article, button, callout, facts, filters, loaded, time } from "../views/widgets.js";
 
 const REFRESH_MS = 1000;
-const STATES = ["open", "scheduled", "running", "paused", "stopped", "succeeded", "cancelled", "expired"];
+const STATES = ["open", "scheduled", "running", "paused", "stopped", "succeeded", "failed", "cancelled", "expired"];
 
 /** @type {(actions: Actions, commands: Command[]) => View} */
 function buttons(actions, commands) {

@@ -3,6 +3,7 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.v2.DrillReportDocument;
+import io.quorate.api.v2.JobDocument;
 import io.quorate.hooks.HookPoint;
 import io.quorate.jobs.plan.drill.DrillResult;
 import io.quorate.jobs.plan.drill.DrillResult.Verdict;
@@ -114,7 +115,7 @@ class DrillTest {
             assertThat(run(sim, request).state()).isEqualTo(JobState.STOPPED);
             jobs.resume(1, false);
 
-            assertThat(jobs.awaitRest(1).state().hasEnded()).isTrue();
+            assertThat(JobDocument.of(jobs.awaitRest(1)).state().apiName()).isEqualTo("failed");
             assertThat(lastDrill(sim, "db1").verdict()).isEqualTo(Verdict.INCOMPLETE.apiName());
         });
     }
@@ -149,6 +150,15 @@ class DrillTest {
             assertThat(run(sim, request).state()).isEqualTo(JobState.STOPPED);
 
             assertThat(lastDrill(sim, "db1").verdict()).isEqualTo(Verdict.FAILED.apiName());
+            assertPrimary(sim, "db1");
+
+            sim.hooks().set(HookPoint.PRE_GRACEFUL_TAKEOVER, Duration.ZERO, values -> true);
+            SimJobs jobs = new SimJobs(sim);
+            jobs.resume(1, true);
+            assertThat(jobs.awaitRest(1).state()).isEqualTo(JobState.STOPPED);
+            jobs.resume(1, true);
+
+            assertThat(JobDocument.of(jobs.awaitRest(1)).state().apiName()).isEqualTo("failed");
             assertPrimary(sim, "db1");
         });
     }

@@ -27,7 +27,7 @@ public record JobDocument(
         String title,
 
         @ApiDoc("A stopped job met something unexpected, and waits for resume or cancel. The states succeeded,"
-                + " cancelled and expired are final.")
+                + " failed (a drill that did not pass), cancelled and expired are final.")
         JobState state,
 
         @ApiDoc("Why the job is in its state.") Optional<String> message,
@@ -171,7 +171,7 @@ public record JobDocument(
                 job.id(),
                 job.kind().apiName(),
                 title(request),
-                job.state(),
+                stateOf(job),
                 text(Stream.concat(drillsNotPassed(job).stream(), text(job.message()).stream())
                         .collect(Collectors.joining("; "))),
                 isWorking,
@@ -189,7 +189,11 @@ public record JobDocument(
                 work);
     }
 
-    /** A drill's job can succeed although the drill did not pass, if an operator resumes the job. */
+    /** The state to show. The log stores a drill that an operator has resumed to its end as succeeded. */
+    public static JobState stateOf(Job job) {
+        return drillsNotPassed(job).isPresent() ? JobState.FAILED : job.state();
+    }
+
     private static Optional<String> drillsNotPassed(Job job) {
         long count = DrillReportDocument.latestByClusterId(List.of(job)).values().stream()
                 .filter(report ->

@@ -16,10 +16,12 @@ public enum JobState {
     SUCCEEDED,
     CANCELLED,
     /** The job could not start in time, and changed nothing. */
-    EXPIRED;
+    EXPIRED,
+    /** How a drill is shown that has run to its end without passing. It is stored as {@link #SUCCEEDED}. */
+    FAILED;
 
     public boolean hasEnded() {
-        return this == SUCCEEDED || this == CANCELLED || this == EXPIRED;
+        return this == SUCCEEDED || this == CANCELLED || this == EXPIRED || this == FAILED;
     }
 
     public String apiName() {

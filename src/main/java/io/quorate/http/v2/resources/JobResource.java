@@ -106,7 +106,7 @@ record JobResource(FleetLookup fleet, Jobs jobs) {
     private static boolean isInState(Job job, String state) {
         return state.equals(OPEN)
                 ? !job.state().hasEnded()
-                : job.state().apiName().equals(state);
+                : JobDocument.stateOf(job).apiName().equals(state);
     }
 
     private CompletionStage<Reply> start(Call call) {
