@@ -60,7 +60,7 @@ public final class LiveFindings implements FindingQueries {
     private final InstantSource clock;
     private final Supplier<FindingSettings> settings;
     private final FailoverObstacles obstacles = new FailoverObstacles();
-    private final JobFindings jobFindings = new JobFindings();
+    private final JobFindings jobFindings;
     private final Map<String, Instant> sinceById = new ConcurrentHashMap<>();
     private volatile HistoryIndex historyIndex =
             new HistoryIndex(RecoveryHistory.EMPTY, ServerStatuses.EMPTY, List.of());
@@ -73,6 +73,7 @@ public final class LiveFindings implements FindingQueries {
         this.readiness = ports.recovery().readinessQueries();
         this.alerts = ports.alerts();
         this.clock = ports.clock();
+        this.jobFindings = new JobFindings(ports.recovery().jobs());
         this.settings = settings;
     }
 

@@ -9,6 +9,7 @@ import io.quorate.log.OutcomeUnknown;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.claims.Claim;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;
 import io.quorate.model.jobs.JobState;
@@ -16,10 +17,11 @@ import io.quorate.operations.executor.StepGuard;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.statemachine.Change;
+import io.quorate.statemachine.Claims;
 import io.quorate.statemachine.Outcome;
+import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** One job's access to one cluster, during one leadership. */
 class ClusterContext implements JobContext {
@@ -128,18 +130,12 @@ class ClusterContext implements JobContext {
 
     /** A recovery, failover or takeover that is running in the cluster. */
     Optional<RecoveryRecord> runningRecovery() {
-        Optional<ClusterView> view = view();
-        InstanceKey expectedPrimary = work().expectedPrimary();
-        return services().log().state().recoveries().running().stream()
-                .filter(recovery -> Stream.concat(
-                                Stream.of(recovery.failure().key()), recovery.failure().replicas().stream())
-                        .anyMatch(server -> server.equals(expectedPrimary)
-                                || view.flatMap(cluster -> cluster.member(server))
-                                        .isPresent()))
-                .findFirst();
+        ReplicatedState state = services().log().state();
+        return view().flatMap(cluster -> Claims.recoveryIn(state, cluster.topology()))
+                .or(() -> Claims.recoveryOn(state, work().expectedPrimary()));
     }
 
     static String describeRunning(RecoveryRecord recovery) {
-        return "recovery " + recovery.id() + " of " + recovery.failure().key() + " is running";
+        return Claim.of(recovery).describe();
     }
 }

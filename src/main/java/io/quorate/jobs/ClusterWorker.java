@@ -114,16 +114,12 @@ final class ClusterWorker {
     private StepResult runStep(StepAttempt attempt) {
         try {
             JobStep step = attempt.step();
-            return step.type().equals(JobStep.TAKEOVER) ? takeoverOf(attempt).run() : definition.run(attempt);
+            return step.type().equals(JobStep.TAKEOVER) ? attempt.takeOver() : definition.run(attempt);
         } catch (JobInterrupted e) {
             throw e;
         } catch (RuntimeException e) {
             return StepResult.stop(describeError(e));
         }
-    }
-
-    private static TakeoverStep takeoverOf(StepAttempt attempt) {
-        return new TakeoverStep(attempt, attempt.work().expectedPrimary(), TakeoverStep.requestOf(attempt.step()));
     }
 
     /**
@@ -143,7 +139,7 @@ final class ClusterWorker {
             return false;
         }
         StepAttempt attempt = new StepAttempt(assignment, index, step.progress().attempts());
-        Optional<StepResult> result = takeoverOf(attempt).resultOfEarlierAttempt();
+        Optional<StepResult> result = new TakeoverStep(attempt).resultOfEarlierAttempt();
         result.ifPresent(attempt::end);
         return result.isPresent();
     }
@@ -181,6 +177,9 @@ final class ClusterWorker {
                 .filter(finding -> !definition.expects(finding, work))
                 .toList();
         return StepCheck.surprise(cluster, work, findings, unconfirmed)
+                .or(() -> definition.planner().obstacles(context.job().request(), cluster, step).stream()
+                        .filter(obstacle -> !step.progress().hasBegun())
+                        .findFirst())
                 .or(() -> context.runningRecovery().map(ClusterContext::describeRunning));
     }
 

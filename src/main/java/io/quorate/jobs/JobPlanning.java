@@ -4,9 +4,11 @@ import io.quorate.jobs.plan.ClusterPlan;
 import io.quorate.jobs.plan.ClusterSnapshot;
 import io.quorate.jobs.plan.RequestCheck;
 import io.quorate.jobs.plan.StepCheck;
+import io.quorate.jobs.plan.TakeoverTargets;
 import io.quorate.model.Member;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingSeverity;
+import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;
 import io.quorate.model.jobs.JobPreview;
 import io.quorate.model.jobs.JobRequest;
@@ -17,6 +19,7 @@ import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.recovery.run.RecoveryOutcome;
 import io.quorate.statemachine.JobRegistry;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -81,6 +84,20 @@ public final class JobPlanning {
         return new JobPreview(request, planId(request, entries), List.of(), entries);
     }
 
+    /** Why the scheduled job would stop on the cluster, unless something changes before its time. Queries no server. */
+    public Optional<String> forecast(Job job, ClusterView view) {
+        Instant startTime = job.request().schedule().orElseThrow().at();
+        return services.snapshotOf(view)
+                .flatMap(cluster -> services.rights()
+                        .denialOnClusterOf(job.principal(), cluster.primary().key())
+                        .or(() -> services.definitionOf(job.kind())
+                                .flatMap(definition -> StepCheck.forecast(
+                                        cluster.notBefore(startTime),
+                                        job.cluster(cluster.id()).orElseThrow(),
+                                        job.request(),
+                                        definition.planner()))));
+    }
+
     private static JobPreview invalid(JobRequest request, List<String> problems) {
         return new JobPreview(request, "", problems, List.of());
     }
@@ -141,17 +158,14 @@ public final class JobPlanning {
         }
         if (obstacles.isEmpty()) {
             obstacles.addAll(definition.preflight(request, cluster, plan.steps()));
-            addTakeoverPreflight(view, plan.steps().get(0), notes, obstacles);
+            work.firstTakeover().ifPresent(step -> addTakeoverPreflight(view, step, notes, obstacles));
         }
         return Optional.of(new JobPreview.Entry(work, notes, obstacles));
     }
 
-    /** Only a first step can be checked now: a later takeover depends on the steps before it. */
+    /** Only the first takeover can be checked now: a later one depends on it. */
     private void addTakeoverPreflight(ClusterView view, JobStep first, List<String> notes, List<String> obstacles) {
-        if (first.effect() != JobStep.Effect.PROMOTES_SERVER) {
-            return;
-        }
-        RecoveryOutcome outcome = services.takeOver(view, TakeoverStep.requestOf(first), /* isDryRun= */ true);
+        RecoveryOutcome outcome = services.takeOver(view, TakeoverTargets.requestOf(first), /* isDryRun= */ true);
         if (outcome instanceof RecoveryOutcome.Refused refused) {
             refused.refusals().forEach(refusal -> obstacles.add(refusal.message()));
         } else if (outcome instanceof RecoveryOutcome.Previewed previewed) {
@@ -167,7 +181,9 @@ public final class JobPlanning {
                 .map(JobPreview.Entry::work)
                 .forEach(work -> {
                     text.append('\n').append(List.of(work.clusterId(), work.primary(), work.acceptedFindings()));
-                    work.steps().forEach(step -> text.append(List.of(step.type(), step.server())));
+                    work.steps()
+                            .forEach(step -> text.append(List.of(step.type(), step.server()))
+                                    .append(String.join(",", step.arguments().keySet())));
                 });
         return UUID.nameUUIDFromBytes(text.toString().getBytes(StandardCharsets.UTF_8))
                 .toString()

@@ -4,7 +4,6 @@ import io.quorate.jobs.plan.ClusterSnapshot;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.jobs.JobStep;
 import io.quorate.model.jobs.WorkState;
-import io.quorate.recovery.plan.takeover.TakeoverRequest;
 import io.quorate.statemachine.JobChange;
 import io.quorate.statemachine.Outcome;
 import java.util.Map;
@@ -63,8 +62,8 @@ final class StepAttempt extends ClusterContext implements StepContext {
     }
 
     @Override
-    public StepResult takeOver(InstanceKey from, TakeoverRequest request) {
-        return new TakeoverStep(this, from, request).run();
+    public StepResult takeOver() {
+        return new TakeoverStep(this).run();
     }
 
     @Override

@@ -1,8 +1,6 @@
 package io.quorate.jobs;
 
-import io.quorate.model.InstanceKey;
 import io.quorate.model.jobs.JobStep;
-import io.quorate.recovery.plan.takeover.TakeoverRequest;
 import java.util.Map;
 import java.util.Optional;
 
@@ -19,10 +17,10 @@ public interface StepContext extends JobContext {
     void record(String message, Map<String, String> results);
 
     /**
-     * Moves the primary role to the request's designated target, unless an earlier attempt of this step has done so.
+     * Moves the primary role to the step's server, unless an earlier attempt of this step has done so.
      * Returns once this node sees the new topology. Records the recovery's UID as the result {@code recovery}.
      */
-    StepResult takeOver(InstanceKey from, TakeoverRequest request);
+    StepResult takeOver();
 
     /**
      * Describes a failure of the cluster's primary, or a recovery in the cluster. A step that waits long should stop

@@ -1,15 +1,14 @@
 package io.quorate.jobs;
 
 import io.quorate.concurrent.Deadline;
+import io.quorate.jobs.plan.TakeoverTargets;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.jobs.JobKind;
 import io.quorate.model.jobs.JobSchedule;
-import io.quorate.model.jobs.JobStep;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.readmodel.ClusterView;
-import io.quorate.recovery.plan.takeover.TakeoverRequest;
 import io.quorate.recovery.run.RecoveryOutcome;
 import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
@@ -33,18 +32,11 @@ final class TakeoverStep {
     private final StepAttempt attempt;
     private final InstanceKey from;
     private final InstanceKey target;
-    private final TakeoverRequest request;
 
-    TakeoverStep(StepAttempt attempt, InstanceKey from, TakeoverRequest request) {
+    TakeoverStep(StepAttempt attempt) {
         this.attempt = attempt;
-        this.from = from;
-        this.target = request.designatedTarget().orElseThrow();
-        this.request = request;
-    }
-
-    static TakeoverRequest requestOf(JobStep step) {
-        return new TakeoverRequest(
-                Optional.of(step.server()), /* mayChooseTarget= */ false, /* startsOldPrimary= */ true);
+        this.from = attempt.work().expectedPrimary();
+        this.target = attempt.step().server();
     }
 
     StepResult run() {
@@ -75,7 +67,9 @@ final class TakeoverStep {
             return StepResult.stop("the takeover was due at " + missed.get().localTime()
                     + ", and its start window has closed; cancel the job and start a new one");
         }
-        return resultOf(attempt.assignment.services().takeOver(cluster, request, /* isDryRun= */ false));
+        return resultOf(attempt.assignment
+                .services()
+                .takeOver(cluster, TakeoverTargets.requestOf(attempt.step()), /* isDryRun= */ false));
     }
 
     /** Empty if no recovery has replaced the primary since the step began, or the job has stopped for that already. */

@@ -88,6 +88,10 @@ class JobRightsTest {
             if (isRevoked) {
                 sim.commit(new UserChange.RevokeApiToken(TOKEN_ID));
             }
+            sim.sleep(Duration.ofSeconds(10));
+            assertThat(jobs.findings("db1").stream()
+                            .anyMatch(finding -> finding.code().equals("job_blocked")))
+                    .isEqualTo(isRevoked);
             sim.faults().crashLeader(Duration.ofSeconds(5));
 
             Job job = jobs.awaitRest(id);

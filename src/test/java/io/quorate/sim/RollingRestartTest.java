@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RollingRestartTest {
 
     private static final Duration HOOK_TIME = Duration.ofSeconds(2);
-    private static final Map<String, String> UPGRADE = Map.of("version", "8.4");
+    static final Map<String, String> UPGRADE = Map.of("version", "8.4");
 
     private static void addCluster(Simulation sim) {
         sim.addCluster("db1", "db2", "db3");
@@ -56,7 +56,7 @@ class RollingRestartTest {
     }
 
     /** Unlike the shipped hook, this one restarts the server whenever it runs. */
-    private static void addHook(Simulation sim) {
+    static void addHook(Simulation sim) {
         sim.configure(HookKeys.RESTART_PROCESSES, List.of(HookDefinition.ofPlainString("restart")));
         sim.hooks().set(HookPoint.RESTART, HOOK_TIME, values -> {
             ServerRestart restart = (ServerRestart) values;
@@ -96,7 +96,7 @@ class RollingRestartTest {
         });
     }
 
-    private static void assertState(Job job, JobState state) {
+    static void assertState(Job job, JobState state) {
         assertThat(job.state()).as(job.message()).isEqualTo(state);
     }
 
@@ -106,7 +106,7 @@ class RollingRestartTest {
                 .noneMatch(downtime -> downtime.reason().startsWith("job"));
     }
 
-    private static void assertEachRestartedOnce(Simulation sim, Job job, String primary) {
+    static void assertEachRestartedOnce(Simulation sim, Job job, String primary) {
         assertState(job, JobState.SUCCEEDED);
         sim.settle();
         assertThat(sim.servers()).allSatisfy(server -> {

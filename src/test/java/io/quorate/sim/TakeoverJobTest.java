@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.api.v2.ProblemCode;
 import io.quorate.hooks.HookPoint;
 import io.quorate.model.AuditRecord;
+import io.quorate.model.Downtime;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.Finding;
+import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobKind;
 import io.quorate.model.jobs.JobPreview;
@@ -21,6 +23,7 @@ import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.SimJobs.LeaderLoss;
 import io.quorate.sim.server.SimServer;
 import io.quorate.statemachine.JobChange;
+import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -98,6 +101,46 @@ class TakeoverJobTest {
             jobs.resume(1, false);
             assertThat(jobs.awaitRest(1).state()).isEqualTo(JobState.SUCCEEDED);
             assertThat(jobs.findings("db1")).extracting(Finding::code).doesNotContain("job_stopped");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"excluded", "other primary", "maintenance", "downtime", "delayed"})
+    void aJobThatCanNoLongerSucceedIsAWarningBeforeItsTime(String change) {
+        beforeTheStart((sim, jobs) -> {
+            assertThat(jobs.findings("db1")).extracting(Finding::code).doesNotContain("job_blocked");
+            Instant now = sim.clock().instant();
+            switch (change) {
+                case "excluded" -> sim.setPromotionRule("db2", PromotionRule.MUST_NOT);
+                case "other primary" -> sim.await(sim.takeOver("db1", Optional.of("db3")));
+                case "maintenance" ->
+                    sim.commit(new MetadataChange.BeginMaintenance(sim.key("db3"), "dba", "", now, Optional.empty()));
+                case "downtime" ->
+                    sim.commit(new MetadataChange.BeginDowntime(
+                            new Downtime(sim.key("db2"), "dba", "", now, now.plusSeconds(600))));
+                default -> sim.server("db2").setSqlDelay(Duration.ofHours(1));
+            }
+            sim.sleep(Duration.ofSeconds(15));
+
+            assertThat(jobs.get(1).state()).isEqualTo(JobState.SCHEDULED);
+            assertThat(jobs.findings("db1"))
+                    .filteredOn(finding -> finding.code().equals("job_blocked"))
+                    .extracting(Finding::effectiveSeverity)
+                    .containsExactly(FindingSeverity.WARNING);
+            assertThat(jobs.awaitRest(1).state()).isEqualTo(JobState.STOPPED);
+        });
+    }
+
+    @Test
+    void aDowntimeThatEndsBeforeTheStartIsNoObstacle() {
+        beforeTheStart((sim, jobs) -> {
+            Instant now = sim.clock().instant();
+            sim.commit(new MetadataChange.BeginDowntime(
+                    new Downtime(sim.key("db2"), "dba", "", now, now.plusSeconds(30))));
+            sim.sleep(Duration.ofSeconds(15));
+
+            assertThat(jobs.findings("db1")).extracting(Finding::code).doesNotContain("job_blocked");
+            assertThat(jobs.awaitRest(1).state()).isEqualTo(JobState.SUCCEEDED);
         });
     }
 

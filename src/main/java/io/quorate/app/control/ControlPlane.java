@@ -247,7 +247,7 @@ public final class ControlPlane {
     }
 
     public JobCommands jobs() {
-        return request -> dependencies.services().tasks().fork(() -> jobPlanning.preview(request));
+        return new JobSetup.Commands(jobPlanning, dependencies.services().tasks());
     }
 
     public ClusterProxies proxies() {

@@ -1,17 +1,38 @@
 package io.quorate.app.control;
 
+import io.quorate.concurrent.Tasks;
 import io.quorate.jobs.JobDefinition;
+import io.quorate.jobs.JobPlanning;
 import io.quorate.jobs.TakeoverJob;
 import io.quorate.jobs.drill.DrillJob;
 import io.quorate.jobs.plan.EvacuationPlanner;
 import io.quorate.jobs.plan.TakeoverJobPlanner;
 import io.quorate.jobs.rolling.RollingRestart;
+import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobKind;
+import io.quorate.model.jobs.JobPreview;
+import io.quorate.model.jobs.JobRequest;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.service.port.JobCommands;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
-/** Lists the kinds of job that a node runs. */
+/** Lists the kinds of job that a node runs, and offers their planning to the services. */
 final class JobSetup {
+
+    record Commands(JobPlanning planning, Tasks tasks) implements JobCommands {
+        @Override
+        public CompletionStage<JobPreview> preview(JobRequest request) {
+            return tasks.fork(() -> planning.preview(request));
+        }
+
+        @Override
+        public Optional<String> forecast(Job job, ClusterView cluster) {
+            return planning.forecast(job, cluster);
+        }
+    }
 
     private JobSetup() {}
 
@@ -21,8 +42,7 @@ final class JobSetup {
         definitions.add(new RollingRestart(
                 dependencies.services().gateways(),
                 new ConfiguredRestartHooks(dependencies.configuration()),
-                controlPlane.proxies(),
-                controlPlane.takeovers()));
+                controlPlane.proxies()));
         definitions.add(new TakeoverJob(JobKind.EVACUATE, new EvacuationPlanner()));
         definitions.add(new DrillJob(
                 dependencies.services().gateways(),

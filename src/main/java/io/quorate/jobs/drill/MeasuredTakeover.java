@@ -11,7 +11,6 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.mysql.CanaryConnection;
 import io.quorate.mysql.sql.ServerException;
-import io.quorate.recovery.plan.takeover.TakeoverRequest;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -48,7 +47,7 @@ final class MeasuredTakeover {
     StepResult run() {
         Optional<DrillResult> earlier = DrillResult.ofStep(context.step());
         if (earlier.isPresent()) {
-            StepResult takeover = takeOver();
+            StepResult takeover = context.takeOver();
             return takeover.isDone() ? StepResult.done(earlier.get().describe()) : takeover;
         }
         Optional<Instance> oldPrimary = probe(from);
@@ -80,7 +79,7 @@ final class MeasuredTakeover {
         context.record(
                 "the canary is writing", DrillResult.interrupted(access.route()).toResults());
         canary.expectTakeover();
-        StepResult takeover = takeOver();
+        StepResult takeover = context.takeOver();
         boolean hasResumed = takeover.isDone() && await(() -> canary.writesOnTarget() >= PROOF_WRITES, writer);
         canary.stop();
         boolean wasUninterrupted = tasks.await(writer);
@@ -101,11 +100,6 @@ final class MeasuredTakeover {
         return result.verdict() == DrillResult.Verdict.FAILED
                 ? StepResult.stop(result.details())
                 : StepResult.done(result.describe());
-    }
-
-    private StepResult takeOver() {
-        return context.takeOver(
-                from, new TakeoverRequest(Optional.of(to), /* mayChooseTarget= */ false, /* startsOldPrimary= */ true));
     }
 
     /** False without the leader's lease, and once a failover has promoted a third server. */

@@ -15,10 +15,10 @@ import java.util.List;
  * @param jobs the stored jobs of all clusters, oldest first
  */
 public record ClusterSnapshot(
-        String id,
-        String alias,
-        Topology topology,
-        Member primary,
-        ClusterPolicy policy,
-        List<Job> jobs,
-        Instant now) {}
+        String id, String alias, Topology topology, Member primary, ClusterPolicy policy, List<Job> jobs, Instant now) {
+
+    /** The same cluster at a later time, by which downtimes and maintenances may have ended. */
+    public ClusterSnapshot notBefore(Instant time) {
+        return time.isAfter(now) ? new ClusterSnapshot(id, alias, topology, primary, policy, jobs, time) : this;
+    }
+}

@@ -3,6 +3,7 @@ package io.quorate.jobs.plan;
 import io.quorate.model.Member;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobRequest;
+import io.quorate.model.jobs.JobStep;
 import java.util.List;
 
 /** Plans one kind of job. Implementations are pure functions. */
@@ -25,4 +26,9 @@ public interface JobPlanner {
     }
 
     ClusterPlan plan(JobRequest request, ClusterSnapshot cluster);
+
+    /** Repeats the checks of {@link #plan} for a step that has not begun. A takeover checks itself. */
+    default List<String> obstacles(JobRequest request, ClusterSnapshot cluster, JobStep step) {
+        return List.of();
+    }
 }

@@ -1,76 +1,146 @@
 package io.quorate.jobs.plan;
 
 import io.quorate.model.DurabilityPolicy;
-import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.health.Condition;
 import io.quorate.model.health.SemiSyncCluster;
+import io.quorate.model.health.SemiSyncVerdict;
+import io.quorate.model.health.ServerVerdict;
+import io.quorate.model.jobs.JobStep;
 import io.quorate.recovery.plan.failover.TakeoverCandidates;
+import io.quorate.text.Plurals;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
-/** Decides whether a cluster can still fail over and commit while one of its servers is down. */
-public final class SpareServerCheck {
+/**
+ * Decides whether a cluster can still fail over and commit while one of its servers is down.
+ *
+ * @param unavailable other servers that do not count, whatever their last probe shows
+ */
+public record SpareServerCheck(ClusterSnapshot cluster, InstanceKey server, Set<InstanceKey> unavailable) {
 
-    private SpareServerCheck() {}
+    /** The conditions that an operator can end, after which a replica may be a spare. */
+    private static final List<Condition> OUT_OF_SERVICE = List.of(
+            Condition.NEVER_PROBED,
+            Condition.UNREACHABLE,
+            Condition.NOT_REPLICATING,
+            Condition.COPY_PENDING,
+            Condition.MAINTENANCE,
+            Condition.DOWNTIMED);
 
-    /**
-     * Why the server must stay in service; empty if the cluster can spare it.
-     *
-     * @param unavailable other servers that do not count, whatever their last probe shows
-     */
-    public static Optional<String> obstacle(ClusterSnapshot cluster, InstanceKey server, Set<InstanceKey> unavailable) {
+    /** What a cluster without a spare replica gives up while the server is down. A preview names it. */
+    public enum Risk {
+        NO_FAILOVER("withoutFailover", "no failover is possible"),
+        FEWER_ACKNOWLEDGEMENTS(
+                "withFewerAcknowledgements",
+                "commits lack the declared acknowledgements, as onTooFewReplicas=continue allows, and are lost if the"
+                        + " primary fails");
+
+        /** The name of the step's argument that accepts the risk. It is stored, so it must not change. */
+        public final String argument;
+
+        public final String effect;
+
+        Risk(String argument, String effect) {
+            this.argument = argument;
+            this.effect = effect;
+        }
+
+        public boolean isAcceptedBy(JobStep step) {
+            return step.argument(argument).isPresent();
+        }
+    }
+
+    /** The risks that the cluster's layout makes unavoidable, and that its policy permits. */
+    public Set<Risk> unavoidableRisks() {
+        Set<Risk> risks = EnumSet.noneOf(Risk.class);
+        if (otherReplicas().allMatch(this::isInService)) {
+            lastCandidate().ifPresent(reason -> risks.add(Risk.NO_FAILOVER));
+            lastAcknowledger()
+                    .filter(reason -> mayDegrade())
+                    .ifPresent(reason -> risks.add(Risk.FEWER_ACKNOWLEDGEMENTS));
+        }
+        return risks;
+    }
+
+    /** Why the step must not take the server out of service; empty if it may. */
+    public Optional<String> obstacle(JobStep step) {
         if (cluster.topology().roots().stream().anyMatch(root -> root.key().equals(server))) {
             return Optional.of(server + " is the primary");
         }
-        Predicate<Member> remains = other -> !other.key().equals(server) && !unavailable.contains(other.key());
-        return lastCandidate(cluster, server, remains).or(() -> lastAcknowledger(cluster, server, remains));
-    }
-
-    private static Optional<String> lastCandidate(
-            ClusterSnapshot cluster, InstanceKey server, Predicate<Member> remains) {
-        InstanceKey primary = cluster.primary().key();
-        TakeoverCandidates rules = new TakeoverCandidates(
-                cluster.topology(), primary, cluster.policy().recovery());
-        List<Member> candidates = cluster.topology().replicasOf(primary).stream()
-                .filter(replica -> replica.isLastCheckValid()
-                        && replica.isReplicating()
-                        && rules.allowsAutomaticPromotion(replica.key()))
-                .toList();
-        boolean hasSpare = candidates.stream()
-                .filter(remains)
-                .anyMatch(other -> !other.hasOwnDowntimeAt(cluster.now())
-                        && !other.annotations().isInMaintenanceAt(cluster.now()));
-        return !hasSpare && contains(candidates, server)
-                ? Optional.of(server + " is the last replica that a failover could promote; add or fix another replica")
-                : Optional.empty();
-    }
-
-    private static Optional<String> lastAcknowledger(
-            ClusterSnapshot cluster, InstanceKey server, Predicate<Member> remains) {
-        Optional<Instance> primary = cluster.primary().instance();
-        if (primary.isEmpty()) {
+        if (cluster.primary().instance().isEmpty()) {
             return Optional.of("the semi-sync state of " + cluster.primary().key() + " is unknown");
         }
-        DurabilityPolicy policy = cluster.policy().recovery().durability();
-        SemiSyncCluster semiSync = new SemiSyncCluster(cluster.topology(), primary.get(), policy);
-        int required = Math.max(
-                primary.get().semiSync().sourceEnabled()
-                        ? primary.get().semiSync().waitForReplicas()
-                        : 0,
-                policy.isLossless() ? policy.countFor(primary.get()) : 0);
-        long remaining = (policy.isLossless() ? semiSync.suitableAcknowledging() : semiSync.acknowledging())
-                .stream().filter(remains).count();
-        return remaining < required && contains(semiSync.acknowledging(), server)
-                ? Optional.of("commits need " + required + " acknowledging " + (required == 1 ? "replica" : "replicas")
-                        + ", and without " + server + " there would be " + remaining
-                        + "; enable semi-sync on another replica")
+        return lastCandidate()
+                .filter(reason -> !Risk.NO_FAILOVER.isAcceptedBy(step))
+                .or(() -> mayDegradeIn(step) ? Optional.empty() : lastAcknowledger());
+    }
+
+    /** Whether the preview has named the loss of acknowledgements, and the policy still permits it. */
+    public boolean mayDegradeIn(JobStep step) {
+        return Risk.FEWER_ACKNOWLEDGEMENTS.isAcceptedBy(step) && mayDegrade();
+    }
+
+    private boolean mayDegrade() {
+        return durability().isLossless() && !durability().blocksWrites();
+    }
+
+    private Optional<String> lastCandidate() {
+        TakeoverCandidates rules = new TakeoverCandidates(
+                cluster.topology(), cluster.primary().key(), cluster.policy().recovery());
+        boolean isCandidate = rules.allowsAutomaticPromotion(server)
+                && cluster.topology()
+                        .member(server)
+                        .filter(replica -> replica.isLastCheckValid() && replica.isReplicating())
+                        .isPresent();
+        boolean hasSpare = otherReplicas()
+                .filter(other -> rules.allowsAutomaticPromotion(other.key()))
+                .anyMatch(this::isInService);
+        return isCandidate && !hasSpare
+                ? Optional.of(server + " is the last replica that a failover could promote; return the other replicas"
+                        + " to service, or add a replica")
                 : Optional.empty();
     }
 
-    private static boolean contains(List<Member> servers, InstanceKey server) {
-        return servers.stream().anyMatch(member -> member.key().equals(server));
+    private Optional<String> lastAcknowledger() {
+        Set<InstanceKey> absent = new TreeSet<>(unavailable);
+        absent.add(server);
+        return cluster.primary()
+                .instance()
+                .map(primary -> new SemiSyncCluster(cluster.topology(), primary, durability()))
+                .filter(semiSync ->
+                        semiSync.acknowledging().stream().map(Member::key).anyMatch(server::equals))
+                .map(semiSync -> SemiSyncVerdict.forPlannedAbsence(absent, semiSync))
+                .filter(verdict -> !verdict.canCommit())
+                .map(verdict -> "commits need " + Plurals.of(verdict.neededCount(), "acknowledging replica")
+                        + ", and without " + server + " there would be " + verdict.availableCount() + "; " + remedy());
+    }
+
+    private String remedy() {
+        if (!durability().isLossless()) {
+            return "enable semi-sync on another replica, or run disable-semi-sync-source on "
+                    + cluster.primary().key();
+        }
+        return "return the other replicas to service, or add a replica"
+                + (durability().blocksWrites() ? "; or set onTooFewReplicas=continue, and start a new job" : "");
+    }
+
+    private Stream<Member> otherReplicas() {
+        return cluster.topology().replicasOf(cluster.primary().key()).stream()
+                .filter(replica -> !replica.key().equals(server));
+    }
+
+    private boolean isInService(Member replica) {
+        ServerVerdict verdict = ServerVerdict.of(replica, cluster.topology(), cluster.now());
+        return !unavailable.contains(replica.key()) && OUT_OF_SERVICE.stream().noneMatch(verdict::has);
+    }
+
+    private DurabilityPolicy durability() {
+        return cluster.policy().recovery().durability();
     }
 }

@@ -2,8 +2,10 @@ package io.quorate.jobs.plan;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.findings.Finding;
+import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.jobs.JobCluster;
+import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobStep;
 import java.util.List;
 import java.util.Optional;
@@ -13,11 +15,9 @@ import java.util.TreeSet;
 /** Decides whether a cluster is as a job expects it before the next step. */
 public final class StepCheck {
 
-    /** These are critical for an intermediate source, even if the job itself has taken that server down. */
-    private static final Set<String> CAUSED_BY_A_STOPPED_SERVER = Set.of("source_unreachable");
-
     /** These say nothing about the servers. */
-    private static final Set<String> ABOUT_JOBS = Set.of("job_stopped", "job_expired");
+    private static final List<FindingCode> ABOUT_JOBS =
+            List.of(FindingCode.JOB_STOPPED, FindingCode.JOB_EXPIRED, FindingCode.JOB_BLOCKED);
 
     private StepCheck() {}
 
@@ -30,12 +30,29 @@ public final class StepCheck {
     public static Optional<String> surprise(
             ClusterSnapshot cluster, JobCluster work, List<Finding> findings, Set<InstanceKey> unconfirmed) {
         JobStep step = work.steps().get(work.nextStep().orElseThrow());
+        // No finding holds up the return of a server, because the cluster may need that server to recover.
         return changedPrimary(cluster, work, step)
                 .or(() -> findings.stream()
-                        .filter(finding -> isUnexpected(finding, work))
+                        .filter(finding ->
+                                step.effect() != JobStep.Effect.RETURNS_SERVER && isUnexpected(finding, work))
                         .findFirst()
                         .map(StepCheck::describe))
                 .or(() -> indispensableServer(cluster, work, step, unconfirmed));
+    }
+
+    /**
+     * Why work that has not begun would stop at the snapshot's time. Leaves out the findings, which speak for
+     * themselves, and the later takeovers, which depend on the first one.
+     */
+    public static Optional<String> forecast(
+            ClusterSnapshot cluster, JobCluster work, JobRequest request, JobPlanner planner) {
+        return surprise(cluster, work, List.of(), Set.of())
+                .or(() -> work.steps().stream()
+                        .flatMap(step -> planner.obstacles(request, cluster, step).stream())
+                        .findFirst())
+                .or(() -> work.firstTakeover()
+                        .flatMap(step -> new TakeoverTargets(cluster)
+                                .refusals(step).stream().findFirst()));
     }
 
     /** Such as "replication_lag: db2:3306 lags by 40 s". */
@@ -66,13 +83,14 @@ public final class StepCheck {
     }
 
     private static boolean isUnexpected(Finding finding, JobCluster work) {
-        if (ABOUT_JOBS.contains(finding.code())) {
+        if (ABOUT_JOBS.stream().anyMatch(finding::is)) {
             return false;
         }
         Set<InstanceKey> outOfService = work.serversOutOfService();
         boolean isOutOfService = finding.server().filter(outOfService::contains).isPresent();
         if (finding.severity() == FindingSeverity.CRITICAL) {
-            return !(isOutOfService && CAUSED_BY_A_STOPPED_SERVER.contains(finding.code()));
+            // An unreachable intermediate source is critical even if the job itself has taken that server down.
+            return !(isOutOfService && finding.is(FindingCode.SOURCE_UNREACHABLE));
         }
         return finding.severity() == FindingSeverity.WARNING
                 && !isOutOfService
@@ -89,7 +107,7 @@ public final class StepCheck {
         Set<InstanceKey> unavailable = new TreeSet<>(out);
         unavailable.addAll(unconfirmed);
         return out.stream()
-                .flatMap(server -> SpareServerCheck.obstacle(cluster, server, unavailable).stream())
+                .flatMap(server -> new SpareServerCheck(cluster, server, unavailable).obstacle(step).stream())
                 .findFirst();
     }
 }

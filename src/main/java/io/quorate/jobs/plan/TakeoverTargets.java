@@ -1,26 +1,68 @@
 package io.quorate.jobs.plan;
 
+import io.quorate.jobs.plan.rolling.RollingSteps;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.jobs.JobStep;
+import io.quorate.operations.plan.Checked;
+import io.quorate.operations.plan.OperationPolicy;
+import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.recovery.plan.CandidateVerdict;
 import io.quorate.recovery.plan.failover.TakeoverCandidates;
+import io.quorate.recovery.plan.takeover.TakeoverPair;
+import io.quorate.recovery.plan.takeover.TakeoverPlanner;
+import io.quorate.recovery.plan.takeover.TakeoverPolicy;
+import io.quorate.recovery.plan.takeover.TakeoverProbe;
+import io.quorate.recovery.plan.takeover.TakeoverRequest;
+import io.quorate.recovery.plan.takeover.TakeoverResult;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Chooses the target of a job's takeover by the rules of a takeover, among the replicas that the job allows. */
-final class TakeoverTargets {
+/** Chooses and checks the target of a job's takeover by the rules of a takeover. */
+public final class TakeoverTargets {
 
     private final ClusterSnapshot cluster;
     private final TakeoverCandidates candidates;
 
-    TakeoverTargets(ClusterSnapshot cluster) {
+    public TakeoverTargets(ClusterSnapshot cluster) {
         this.cluster = cluster;
         this.candidates = new TakeoverCandidates(
                 cluster.topology(), cluster.primary().key(), cluster.policy().recovery());
     }
 
-    Optional<InstanceKey> best(Predicate<Member> isAllowed) {
+    /**
+     * A takeover accepts an older old primary only if it leaves that server's replication stopped. So no server ever
+     * replicates from a newer one, and {@code LowerReplicaVersionAllowed} is not needed.
+     */
+    public static TakeoverRequest requestOf(JobStep step) {
+        boolean startsOldPrimary = !step.type().equals(RollingSteps.TAKEOVER_BY_NEWER);
+        return new TakeoverRequest(Optional.of(step.server()), /* mayChooseTarget= */ false, startsOldPrimary);
+    }
+
+    /** Why the step's takeover would be refused, as far as the last probes show. */
+    public List<String> refusals(JobStep step) {
+        TakeoverPlanner planner = new TakeoverPlanner(new TakeoverPolicy(
+                cluster.policy().recovery(),
+                OperationPolicy.of(cluster.policy().values()),
+                TakeoverPolicy.DEFAULT.maxWriteOutage()));
+        TakeoverProbe probe = new TakeoverProbe(
+                cluster.topology(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                TakeoverProbe.ChannelPortability.PORTABLE,
+                cluster.now());
+        Checked<TakeoverPair> pair = planner.choose(requestOf(step), cluster.topology());
+        List<Refusal> refusals = pair.value()
+                .map(chosen -> planner.plan(chosen, requestOf(step), probe)
+                        .fold(plan -> List.<Refusal>of(), TakeoverResult.Obstacles::refusals))
+                .orElseGet(() -> pair.refusal().stream().toList());
+        return refusals.stream().map(Refusal::message).toList();
+    }
+
+    public Optional<InstanceKey> best(Predicate<Member> isAllowed) {
         return candidates.bestCandidate(isAllowed.and(Member::isLastCheckValid));
     }
 

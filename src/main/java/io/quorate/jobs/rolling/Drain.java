@@ -3,12 +3,15 @@ package io.quorate.jobs.rolling;
 import io.quorate.jobs.StepContext;
 import io.quorate.jobs.plan.ClusterSnapshot;
 import io.quorate.jobs.plan.SpareServerCheck;
+import io.quorate.jobs.plan.rolling.RestartCheck;
+import io.quorate.jobs.plan.rolling.RollingOptions;
 import io.quorate.jobs.plan.rolling.RollingSteps;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.health.SemiSyncCluster;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.proxy.ClusterProxies;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,11 +25,13 @@ final class Drain {
 
     private final StepContext context;
     private final Servers servers;
+    private final RollingOptions options;
     private final ClusterProxies proxies;
     private final OutOfService outOfService;
     private final InstanceKey key;
 
-    Drain(StepContext context, Servers servers, ClusterProxies proxies) {
+    Drain(StepContext context, Servers servers, RollingOptions options, ClusterProxies proxies) {
+        this.options = options;
         this.context = context;
         this.servers = servers;
         this.proxies = proxies;
@@ -35,7 +40,7 @@ final class Drain {
     }
 
     /** Returns once the replica may go down. */
-    void run(Duration downtime) throws StepFailed {
+    void run() throws StepFailed {
         if (outOfService.hasOtherDowntime(key)) {
             throw new StepFailed(key + " is in a downtime that the job did not begin; end it, and resume the job");
         }
@@ -43,7 +48,7 @@ final class Drain {
         outOfService.tag(key);
         leaveAcknowledgers();
         for (Member server : RollingSteps.withReplicas(servers.cluster().topology(), servers.member(key))) {
-            outOfService.beginDowntime(server.key(), downtime);
+            outOfService.beginDowntime(server.key(), RollingRestart.downtime(options));
             ClusterProxies.DrainResult result = proxies.drain(server.key(), CONNECTION_TIMEOUT);
             context.checkNotInterrupted();
             if (!result.isDrained()) {
@@ -53,19 +58,9 @@ final class Drain {
         // Another replica can fail while connections end.
         servers.probe(servers.cluster().primary().key());
         requireSpare();
-        requireLosslessWithoutServer();
-    }
-
-    /** The server acknowledges no commits any more, so {@link SpareServerCheck} would let it go in any case. */
-    private void requireLosslessWithoutServer() throws StepFailed {
-        ClusterSnapshot cluster = servers.cluster();
-        DurabilityPolicy policy = cluster.policy().recovery().durability();
-        boolean isDegraded = policy.isLossless()
-                && SemiSyncCluster.of(cluster.topology(), policy)
-                        .filter(semiSync -> semiSync.readyCount() >= policy.countFor(semiSync.primary()))
-                        .isEmpty();
-        if (isDegraded || isAcknowledger()) {
-            throw new StepFailed("the commits of " + cluster.primary().key() + " depend on " + key
+        // The server acknowledges no commits any more, so SpareServerCheck would let it go in any case.
+        if (doCommitsDependOnServer()) {
+            throw new StepFailed("the commits of " + servers.cluster().primary().key() + " depend on " + key
                     + " again; check the other replicas, and resume the job");
         }
     }
@@ -75,41 +70,50 @@ final class Drain {
         if (!servers.member(key).isReplica()) {
             throw new StepFailed(key + " is not a replica any more; cancel the job, and start a new one");
         }
-        Optional<String> objection = SpareServerCheck.obstacle(servers.cluster(), key, Set.of());
-        if (objection.isPresent()) {
-            throw new StepFailed(objection.get());
-        }
+        ClusterSnapshot cluster = servers.cluster();
+        StepFailed.throwIfPresent(new RestartCheck(options, cluster)
+                .ofServer(servers.member(key)).stream()
+                        .findFirst()
+                        .or(() -> new SpareServerCheck(cluster, key, Set.of()).obstacle(context.step())));
     }
 
     /**
-     * The tag makes the reconciler replace the replica. The reconciler removes it from the record once the other
-     * replicas have all commits, but changes no server that is in downtime.
+     * The tag makes the reconciler replace the replica, and remove it from the record once the other replicas have all
+     * commits. Where the policy allows that, the reconciler makes commits wait for fewer replicas instead.
      */
     private void leaveAcknowledgers() throws StepFailed {
-        if (isAcknowledger()) {
-            outOfService.endDowntime(key);
-        }
-        servers.await(
-                ACKNOWLEDGER_TIMEOUT,
-                "check that recoveries are enabled, that the cluster is not in downtime, and the finding"
-                        + " durability_degraded",
-                () -> {
-                    servers.requireHealthyPrimary();
-                    if (!isAcknowledger()) {
-                        return Optional.empty();
-                    }
-                    // The reconciler runs after each probe.
-                    servers.probe(key);
-                    return Optional.of(key + " is still one of the acknowledging replicas");
-                });
+        servers.await(ACKNOWLEDGER_TIMEOUT, "see the finding durability_degraded and the leader's log", () -> {
+            servers.requireHealthyPrimary();
+            if (!doCommitsDependOnServer()) {
+                return Optional.empty();
+            }
+            // The reconciler runs after each probe.
+            servers.probe(key);
+            return Optional.of(key + " is still one of the acknowledging replicas");
+        });
     }
 
-    private boolean isAcknowledger() throws StepFailed {
-        InstanceKey primary = servers.cluster().primary().key();
-        return Optional.ofNullable(
-                        context.services().log().state().metadata().tags().get(primary))
+    private boolean doCommitsDependOnServer() throws StepFailed {
+        ClusterSnapshot cluster = servers.cluster();
+        DurabilityPolicy policy = cluster.policy().recovery().durability();
+        boolean mayDegrade = new SpareServerCheck(cluster, key, Set.of()).mayDegradeIn(context.step());
+        boolean isRecorded = Optional.ofNullable(context.services()
+                        .log()
+                        .state()
+                        .metadata()
+                        .tags()
+                        .get(cluster.primary().key()))
                 .flatMap(Acknowledgers::inTags)
-                .filter(record -> record.servers().contains(key))
+                .filter(record -> record.servers().contains(key) && (record.isGuaranteed() || !mayDegrade))
                 .isPresent();
+        return isRecorded
+                || (policy.isLossless()
+                        && SemiSyncCluster.of(cluster.topology(), policy)
+                                .map(semiSync -> mayDegrade
+                                        ? SemiSyncVerdict.without(
+                                                Set.of(key), cluster.primary(), semiSync.directReplicas(), false)
+                                        : SemiSyncVerdict.forPlannedAbsence(Set.of(key), semiSync))
+                                .filter(SemiSyncVerdict::canCommit)
+                                .isEmpty());
     }
 }

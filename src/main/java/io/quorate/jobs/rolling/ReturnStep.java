@@ -12,10 +12,9 @@ import io.quorate.model.PendingRestart;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
 import io.quorate.model.health.SemiSyncCluster;
-import io.quorate.model.jobs.StepProgress;
-import io.quorate.mysql.ReplicationThreads;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.OperationPolicy;
+import io.quorate.operations.plan.Step;
+import io.quorate.statemachine.Claims;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,7 +35,7 @@ final class ReturnStep {
     private final RollingOptions options;
     private final OutOfService outOfService;
     private final InstanceKey key;
-    private final StepProgress restart;
+    private final RestartProgress restart;
 
     ReturnStep(StepContext context, Servers servers, RollingOptions options) {
         this.context = context;
@@ -48,16 +47,19 @@ final class ReturnStep {
                 .filter(step -> step.type().equals(RollingSteps.RESTART)
                         && step.server().equals(key))
                 .findFirst()
-                .orElseThrow()
-                .progress();
+                .map(RestartProgress::of)
+                .orElseThrow();
     }
 
     String run() throws StepFailed {
         List<Member> affected =
                 new ArrayList<>(RollingSteps.withReplicas(servers.cluster().topology(), servers.member(key)));
         Collections.reverse(affected);
-        // A replica below the server that an operator has put in downtime is left as it is.
-        affected.removeIf(server -> !server.key().equals(key) && outOfService.hasOtherDowntime(server.key()));
+        // A replica below the server that an operator has put in downtime or maintenance is left as it is.
+        Instant now = context.services().tasks().instant();
+        affected.removeIf(server -> !server.key().equals(key)
+                && (outOfService.hasOtherDowntime(server.key())
+                        || Claims.isInMaintenance(context.services().log().state(), server.key(), now)));
         for (Member server : affected) {
             outOfService.beginDowntime(server.key(), RollingRestart.downtime(options));
         }
@@ -70,9 +72,7 @@ final class ReturnStep {
         outOfService.removeTags();
         awaitAcknowledgers();
         return key + " has caught up, and is in service"
-                + (restart.result(Servers.CAME_BACK_WRITABLE).isPresent()
-                        ? ". It had started writable; set read_only in its option file"
-                        : "");
+                + (restart.hasStartedWritable() ? ". It had started writable; set read_only in its option file" : "");
     }
 
     /** The next replica can go down only when this one acknowledges again. */
@@ -119,23 +119,22 @@ final class ReturnStep {
             servers.await(options.timeout(), "check its replication, and resume the job", this::pending);
         }
 
-        private Optional<String> pending() throws StepFailed, ServerException {
-            Optional<Instance> probed = servers.probe(replica);
-            if (probed.isPresent()) {
-                servers.keepReadOnly(probed.get());
-            }
+        private Optional<String> pending() throws StepFailed {
+            Optional<Instance> probed = servers.probeKeepingReadOnly(replica);
             servers.requireHealthyPrimary();
             if (probed.isEmpty()) {
-                return Optional.of(replica + " is unreachable");
+                return Optional.of(replica + " is unreachable, or cannot be set read-only");
             }
             Instance server = probed.get();
             ReplicationChannel channel = server.channel()
                     .orElseThrow(() -> new StepFailed(replica + " has no source; attach it, and resume the job"));
             requireNoNewErrantTransactions();
             if (!isStarted) {
-                start(server, channel);
-                isStarted = true;
-                return Optional.of(replica + " is starting to replicate");
+                Step[] steps = stepsToStart(server, channel).toArray(Step[]::new);
+                Optional<String> failure =
+                        steps.length == 0 ? Optional.empty() : Servers.failureOf(servers.change(steps));
+                isStarted = failure.isEmpty();
+                return failure.or(() -> Optional.of(replica + " is starting to replicate"));
             }
             requireNoError(channel);
             if (source.isEmpty()) {
@@ -163,28 +162,31 @@ final class ReturnStep {
                     && member.observation().lastSeen().filter(since::isBefore).isPresent();
         }
 
-        private void start(Instance server, ReplicationChannel channel) throws StepFailed, ServerException {
+        private List<Step> stepsToStart(Instance server, ReplicationChannel channel) throws StepFailed {
             // Without a declared durability, nothing else restores a setting that was made with SET GLOBAL.
             boolean restoresSemiSync = replica.equals(key)
                     && !servers.cluster().policy().recovery().durability().isManaged()
-                    && restart.result(RestartStep.WAS_SEMI_SYNC_REPLICA).equals(Optional.of("true"))
+                    && restart.wasSemiSyncReplica()
                     && !server.semiSync().replicaActive();
             if (restoresSemiSync && !server.semiSync().isAvailable()) {
                 throw new StepFailed(key + " has lost its semi-sync plugin; install it, and resume the job");
             }
+            List<Step> steps = new ArrayList<>();
             if (restoresSemiSync) {
-                servers.toChange(replica).setSemiSyncReplica(true);
+                steps.add(new Step.SetSemiSync(replica, Step.SetSemiSync.Side.REPLICA, /* enabled= */ true));
             }
             // An I/O thread that has lost its source would try again only after a minute.
-            if (channel.ioThread() != ThreadState.STOPPED
+            boolean reconnects = channel.ioThread() != ThreadState.STOPPED
                     && (restoresSemiSync
-                            || (!replica.equals(key) && !channel.ioThread().isRunning()))) {
+                            || (!replica.equals(key) && !channel.ioThread().isRunning()));
+            if (reconnects) {
                 // A running SQL thread makes MariaDB keep its relay logs.
-                servers.toChange(replica).stopReplication(channel.name(), ReplicationThreads.IO);
-                servers.toChange(replica).startReplication(channel.name(), ReplicationThreads.BOTH);
-            } else if (channel.ioThread() == ThreadState.STOPPED || channel.sqlThread() == ThreadState.STOPPED) {
-                servers.toChange(replica).startReplication(channel.name(), ReplicationThreads.BOTH);
+                steps.add(new Step.StopReplication(replica, channel.name(), Step.Threads.IO));
             }
+            if (reconnects || channel.ioThread() == ThreadState.STOPPED || channel.sqlThread() == ThreadState.STOPPED) {
+                steps.add(new Step.StartReplication(replica, channel.name(), Step.Threads.BOTH));
+            }
+            return steps;
         }
 
         private void requireNoError(ReplicationChannel channel) throws StepFailed {
@@ -200,12 +202,7 @@ final class ReturnStep {
         }
 
         private void requireNoNewErrantTransactions() throws StepFailed {
-            if (replica.equals(key)
-                    && restart.result(RestartStep.HAD_ERRANT_TRANSACTIONS).equals(Optional.of("false"))
-                    && servers.member(key)
-                            .instance()
-                            .filter(server -> server.gtid().hasErrant())
-                            .isPresent()) {
+            if (replica.equals(key) && restart.hadNoErrantTransactions() && servers.hasErrantTransactions(key)) {
                 throw new StepFailed(key + " has errant transactions since its restart, perhaps because it started"
                         + " writable; resolve them, and resume the job");
             }

@@ -6,6 +6,7 @@ import io.quorate.jobs.StepContext;
 import io.quorate.jobs.StepResult;
 import io.quorate.jobs.plan.ClusterSnapshot;
 import io.quorate.jobs.plan.JobPlanner;
+import io.quorate.jobs.plan.SpareServerCheck.Risk;
 import io.quorate.jobs.plan.rolling.RollingOptions;
 import io.quorate.jobs.plan.rolling.RollingPlanner;
 import io.quorate.jobs.plan.rolling.RollingSteps;
@@ -13,6 +14,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.findings.Finding;
+import io.quorate.model.findings.FindingCode;
 import io.quorate.model.jobs.JobCluster;
 import io.quorate.model.jobs.JobKind;
 import io.quorate.model.jobs.JobRequest;
@@ -22,12 +24,7 @@ import io.quorate.model.jobs.WorkState;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.ServerGateways;
 import io.quorate.mysql.sql.ServerException;
-import io.quorate.operations.plan.ReplicationCompatibility;
 import io.quorate.proxy.ClusterProxies;
-import io.quorate.recovery.plan.takeover.TakeoverRequest;
-import io.quorate.recovery.run.RecoveryOutcome;
-import io.quorate.recovery.run.takeover.TakeoverCommand;
-import io.quorate.recovery.run.takeover.TakeoverService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,11 +36,8 @@ public final class RollingRestart implements JobDefinition {
     private final ServerGateways gateways;
     private final RestartHooks hooks;
     private final ClusterProxies proxies;
-    private final TakeoverService takeovers;
 
-    public RollingRestart(
-            ServerGateways gateways, RestartHooks hooks, ClusterProxies proxies, TakeoverService takeovers) {
-        this.takeovers = takeovers;
+    public RollingRestart(ServerGateways gateways, RestartHooks hooks, ClusterProxies proxies) {
         this.gateways = gateways;
         this.hooks = hooks;
         this.proxies = proxies;
@@ -61,35 +55,6 @@ public final class RollingRestart implements JobDefinition {
 
     @Override
     public List<String> preflight(JobRequest request, ClusterSnapshot cluster, List<JobStep> steps) {
-        List<String> obstacles = new ArrayList<>(restartObstacles(request, cluster, steps));
-        steps.stream()
-                .filter(step -> step.effect() == JobStep.Effect.PROMOTES_SERVER)
-                .findFirst()
-                .ifPresent(step -> obstacles.addAll(takeoverObstacles(cluster, step.server())));
-        return obstacles;
-    }
-
-    /** A dry run of the takeover, so that the job does not restart all replicas and then find it impossible. */
-    private List<String> takeoverObstacles(ClusterSnapshot cluster, InstanceKey target) {
-        boolean isTargetNewer = cluster.topology()
-                .member(target)
-                .flatMap(Member::instance)
-                .flatMap(newPrimary -> cluster.primary()
-                        .instance()
-                        .filter(oldPrimary -> ReplicationCompatibility.isOlder(oldPrimary, newPrimary)))
-                .isPresent();
-        TakeoverRequest request = new TakeoverRequest(
-                Optional.of(target), /* mayChooseTarget= */ false, /* startsOldPrimary= */ !isTargetNewer);
-        RecoveryOutcome outcome = takeovers.takeOver(new TakeoverCommand.Graceful(
-                cluster.topology(), cluster.alias(), "", request, /* isDryRun= */ true, Optional.empty()));
-        return outcome instanceof RecoveryOutcome.Refused refused
-                ? refused.refusals().stream()
-                        .map(refusal -> "the takeover would be refused: " + refusal.message())
-                        .toList()
-                : List.of();
-    }
-
-    private List<String> restartObstacles(JobRequest request, ClusterSnapshot cluster, List<JobStep> steps) {
         if (hooks.areConfigured(cluster.policy().hookSet())) {
             return List.of();
         }
@@ -135,12 +100,12 @@ public final class RollingRestart implements JobDefinition {
         try (Servers servers = new Servers(context)) {
             return switch (context.step().type()) {
                 case RollingSteps.RESTART ->
-                    StepResult.done(
-                            new RestartStep(context, servers, options, new Drain(context, servers, proxies), hooks)
-                                    .run());
+                    StepResult.done(new RestartStep(
+                                    context, servers, options, new Drain(context, servers, options, proxies), hooks)
+                            .run());
                 case RollingSteps.RETURN -> StepResult.done(new ReturnStep(context, servers, options).run());
                 case RollingSteps.WARM_UP -> warmUp(context.step().server(), servers, options);
-                case RollingSteps.TAKEOVER_BY_NEWER -> takeOverByNewer(context);
+                case RollingSteps.TAKEOVER_BY_NEWER -> context.takeOver();
                 default ->
                     StepResult.stop("this node does not know the step "
                             + context.step().type() + "; upgrade the node, and resume the job");
@@ -156,7 +121,7 @@ public final class RollingRestart implements JobDefinition {
             Duration uptime = servers.probe(key)
                     .orElseThrow(() -> new StepFailed(key + " is unreachable; start the server, and resume the job"))
                     .uptime();
-            if (servers.to(key).lifecycle().isLoadingBufferPool()) {
+            if (servers.lifecycleOf(key).isLoadingBufferPool()) {
                 return Optional.of(key + " is loading its buffer pool");
             }
             return uptime.compareTo(options.warmUp()) < 0
@@ -168,34 +133,25 @@ public final class RollingRestart implements JobDefinition {
                 + options.warmUp().toSeconds() + " s, and is not loading its buffer pool");
     }
 
-    /**
-     * A takeover accepts an older old primary only if it leaves that server's replication stopped. So no server ever
-     * replicates from a newer one, and {@code LowerReplicaVersionAllowed} is not needed.
-     */
-    private static StepResult takeOverByNewer(StepContext context) {
-        return context.takeOver(
-                context.work().primary(),
-                new TakeoverRequest(
-                        Optional.of(context.step().server()),
-                        /* mayChooseTarget= */ false,
-                        /* startsOldPrimary= */ false));
-    }
-
-    /**
-     * While a server is out, the successor of a semi-sync primary may lack a replica, which the preview mentions. The
-     * runner still checks that a successor exists.
-     */
+    /** These follow from the risks that the preview names. The runner still checks for every other shortage. */
     @Override
     public boolean expects(Finding finding, JobCluster work) {
-        return switch (finding.code()) {
-            case "replication_stopped" ->
-                finding.server().equals(Optional.of(work.primary())) && awaitsUpgradeOfOldPrimary(work);
-            case "failover_not_ready" -> !work.serversOutOfService().isEmpty() || awaitsUpgradeOfOldPrimary(work);
+        boolean isServerMissing = !work.serversOutOfService().isEmpty() || awaitsUpgradeOfOldPrimary(work);
+        if (finding.is(FindingCode.REPLICATION_STOPPED)) {
+            return finding.server().equals(Optional.of(work.primary())) && awaitsUpgradeOfOldPrimary(work);
+        }
+        if (finding.is(FindingCode.DURABILITY_AT_RISK)) {
             // This warning moves with the acknowledging role, which the job hands from server to server.
-            case "durability_at_risk" ->
-                work.acceptedFindings().stream().anyMatch(accepted -> accepted.startsWith(finding.code()));
-            default -> false;
-        };
+            return work.acceptedFindings().stream().anyMatch(accepted -> accepted.startsWith(finding.code()));
+        }
+        return isServerMissing
+                && (finding.is(FindingCode.FAILOVER_NOT_READY)
+                        || (finding.is(FindingCode.REPLICAS_NOT_REPLICATING) && accepts(work, Risk.NO_FAILOVER))
+                        || (finding.is(FindingCode.DURABILITY_DEGRADED) && accepts(work, Risk.FEWER_ACKNOWLEDGEMENTS)));
+    }
+
+    private static boolean accepts(JobCluster work, Risk risk) {
+        return risk.isAcceptedBy(work.steps().get(work.nextStep().orElseThrow()));
     }
 
     private static boolean awaitsUpgradeOfOldPrimary(JobCluster work) {
@@ -216,12 +172,12 @@ public final class RollingRestart implements JobDefinition {
         List<InstanceKey> downtimed = new ArrayList<>(outOfService.downtimedServers());
         for (JobStep step : context.work().steps()) {
             if (step.type().equals(RollingSteps.RESTART)
-                    && RestartStep.mayHookBeRunning(step.progress())
+                    && RestartProgress.of(step).mayHookBeRunning()
                     && downtimed.remove(step.server())) {
                 remarks.add(step.server() + " stays in downtime, because its hook may still be running;"
                         + " run end-downtime when the server is back");
             } else if (step.type().equals(RollingSteps.RESTART)
-                    && RestartStep.wasRequested(step.progress())
+                    && RestartProgress.of(step).request().isPresent()
                     && context.job().state() == JobState.CANCELLING
                     && context.work().serversOutOfService().contains(step.server())) {
                 remarks.add(step.server() + " was being restarted; check that it is read-only and replicates");

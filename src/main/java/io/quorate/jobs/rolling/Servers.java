@@ -7,24 +7,38 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
-import io.quorate.mysql.ServerGateway;
+import io.quorate.model.claims.ClaimPriority;
+import io.quorate.mysql.ServerLifecycle;
 import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.executor.ClaimGuard;
+import io.quorate.operations.executor.PlanExecutor;
+import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.executor.ServerConnections;
+import io.quorate.operations.executor.ServerStepsReport;
+import io.quorate.operations.executor.StepGuard;
+import io.quorate.operations.executor.StepOutcome;
+import io.quorate.operations.executor.StepReport;
 import io.quorate.operations.plan.OperationPolicy;
+import io.quorate.operations.plan.Plan;
+import io.quorate.operations.plan.ServerSteps;
+import io.quorate.operations.plan.ServerSteps.FailurePolicy;
+import io.quorate.operations.plan.Stage;
+import io.quorate.operations.plan.Step;
+import io.quorate.recovery.run.RecoveryServices;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** Probes, changes and waits for the servers of a cluster during one step. */
 final class Servers implements AutoCloseable {
 
-    /** The name of a step's result. */
-    static final String CAME_BACK_WRITABLE = "cameBackWritable";
-
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     /** Progress is written to the replicated log, so a long wait reports it rarely. */
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
+
+    private static final String WAITING = "waiting for the server: ";
 
     interface Condition {
         /** What the step is still waiting for; empty once the condition holds. */
@@ -39,15 +53,45 @@ final class Servers implements AutoCloseable {
         this.connections = new ServerConnections(context.services().gateways());
     }
 
-    ServerGateway to(InstanceKey server) {
-        return connections.to(server);
+    ServerLifecycle lifecycleOf(InstanceKey server) {
+        return connections.to(server).lifecycle();
     }
 
-    /** For a change that a failover must not meet. */
-    ServerGateway toChange(InstanceKey server) throws StepFailed {
-        requireHealthyPrimary();
+    /** Rejects a change that would meet a failure of the primary, or a higher claim on the server. */
+    StepGuard guardOf(InstanceKey server) throws StepFailed {
+        RecoveryServices services = context.services();
+        return new ClaimGuard(
+                        services.log(),
+                        services.tasks(),
+                        ClaimPriority.JOB,
+                        cluster().topology(),
+                        List.of(server))
+                .and(context::primaryFailure);
+    }
+
+    /** Runs the steps on one server, and returns the outcome of the last one that ran. */
+    StepOutcome change(Step... steps) throws StepFailed {
+        return run(guardOf(steps[0].key()), steps);
+    }
+
+    private StepOutcome run(StepGuard guard, Step... steps) throws StepFailed {
         context.checkNotInterrupted();
-        return to(server);
+        Plan plan = Plan.of(
+                Stage.of(context.step().description(), ServerSteps.of(steps[0].key(), FailurePolicy.ABORT, steps)));
+        PlanReport report = new PlanExecutor(connections, context.services().tasks())
+                .run(plan, context.guard().and(guard), step -> {});
+        if (report.guardRejection().isPresent()) {
+            context.checkNotInterrupted();
+            throw new StepFailed(report.guardRejection().get());
+        }
+        return report.abortingFailure()
+                .flatMap(ServerStepsReport::failure)
+                .map(StepReport::outcome)
+                .orElse(StepOutcome.succeeded());
+    }
+
+    static Optional<String> failureOf(StepOutcome outcome) {
+        return outcome.isSuccessful() ? Optional.empty() : Optional.of(WAITING + outcome.reason());
     }
 
     /** Empty if the server is unreachable. */
@@ -68,51 +112,60 @@ final class Servers implements AutoCloseable {
                         () -> new StepFailed(server + " has left the cluster; attach it again, or cancel the job"));
     }
 
+    /** According to the published topology. */
+    boolean hasErrantTransactions(InstanceKey server) throws StepFailed {
+        return member(server)
+                .instance()
+                .filter(known -> known.gtid().hasErrant())
+                .isPresent();
+    }
+
     void requireHealthyPrimary() throws StepFailed {
-        Optional<String> failure = context.primaryFailure();
-        if (failure.isPresent()) {
-            throw new StepFailed(failure.get());
-        }
+        StepFailed.throwIfPresent(context.primaryFailure());
     }
 
     /**
-     * A server whose option file lacks {@code read_only} starts writable. A server without a source is left alone,
-     * because a failover may have promoted it.
+     * A server whose option file lacks {@code read_only} starts writable. Setting it read-only is a fence, which yields
+     * to no claim. A server without a source is left alone, because a failover may have promoted it.
+     *
+     * @return empty if the server is unreachable, or is still writable
      */
-    void keepReadOnly(Instance server) throws ServerException {
-        if (server.isReplica() && !server.isReadOnly()) {
-            context.checkNotInterrupted();
-            to(server.key()).setReadOnly(true, /* withSuperReadOnly= */ usesSuperReadOnly(server));
+    Optional<Instance> probeKeepingReadOnly(InstanceKey key) throws StepFailed {
+        Optional<Instance> server = probe(key);
+        if (server.filter(probed -> probed.isReplica() && !probed.isReadOnly()).isPresent()) {
+            boolean usesSuperReadOnly = OperationPolicy.of(
+                            context.services().policies().of(key.toString()).values())
+                    .useSuperReadOnly();
+            Step fence = new Step.SetReadOnly(key, /* readOnly= */ true, usesSuperReadOnly, Step.STATEMENT_TIMEOUT);
+            if (!run(StepGuard.ALLOW_ALL, fence).isSuccessful()) {
+                return Optional.empty();
+            }
             context.record(
-                    server.key() + " came back writable, and is read-only again; set read_only in its option file",
-                    Map.of(CAME_BACK_WRITABLE, "true"));
+                    key + " came back writable, and is read-only again; set read_only in its option file",
+                    RestartProgress.STARTED_WRITABLE);
         }
+        return server;
     }
 
-    private boolean usesSuperReadOnly(Instance server) {
-        return OperationPolicy.of(context.services()
-                        .policies()
-                        .of(server.key().toString())
-                        .values())
-                .useSuperReadOnly();
+    void await(Duration limit, String remedy, Condition condition) throws StepFailed {
+        await(context.services().tasks().deadline(limit), remedy, condition);
     }
 
     /** Polls until the condition holds. A server's error counts as a reason to wait. */
-    void await(Duration limit, String remedy, Condition condition) throws StepFailed {
-        Deadline deadline = context.services().tasks().deadline(limit);
+    void await(Deadline deadline, String remedy, Condition condition) throws StepFailed {
         Deadline nextReport = context.services().tasks().deadline(Duration.ofSeconds(1));
         while (true) {
             Optional<String> pending;
             try {
                 pending = condition.pending();
             } catch (ServerException e) {
-                pending = Optional.of("waiting for the server: " + e.getMessage());
+                pending = Optional.of(WAITING + e.getMessage());
             }
             if (pending.isEmpty()) {
                 return;
             }
             if (deadline.isExpired()) {
-                throw new StepFailed("after " + limit.toSeconds() + " s, " + pending.get() + "; " + remedy);
+                throw new StepFailed("after " + deadline.limit().toSeconds() + " s, " + pending.get() + "; " + remedy);
             }
             if (nextReport.isExpired()) {
                 if (!pending.get().equals(context.step().progress().message())) {

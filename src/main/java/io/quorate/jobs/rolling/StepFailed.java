@@ -1,5 +1,7 @@
 package io.quorate.jobs.rolling;
 
+import java.util.Optional;
+
 /** Stops the job. The message tells the operator why, and what to do. */
 final class StepFailed extends Exception {
 
@@ -7,5 +9,11 @@ final class StepFailed extends Exception {
 
     StepFailed(String reason) {
         super(reason, null, false, false);
+    }
+
+    static void throwIfPresent(Optional<String> reason) throws StepFailed {
+        if (reason.isPresent()) {
+            throw new StepFailed(reason.get());
+        }
     }
 }

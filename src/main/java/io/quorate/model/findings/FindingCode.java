@@ -49,6 +49,7 @@ public enum FindingCode {
     RECOVERY_FAILED(WARNING, "A recovery failed, and is still in its block period."),
     RECOVERY_UNACKNOWLEDGED(WARNING, "A failover blocks the next one. Info if automatic failover is off."),
     JOB_STOPPED(WARNING, "A job has stopped, and waits for an operator to resume or cancel it."),
+    JOB_BLOCKED(WARNING, "A scheduled job will stop at its start time, unless something changes before."),
     JOB_EXPIRED(WARNING, "A scheduled job missed its start time within the last hour."),
     FAILOVER_NOT_READY(WARNING, "Automatic failover is on, but would not work if the primary failed now."),
     FAILOVER_OFF(INFO, "A filter, a policy or a downtime turns automatic failover off for the cluster."),

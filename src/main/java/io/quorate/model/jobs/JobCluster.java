@@ -4,6 +4,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.findings.Finding;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -48,6 +49,12 @@ public record JobCluster(
     public OptionalInt nextStep() {
         return IntStream.range(0, steps.size())
                 .filter(index -> steps.get(index).state() != WorkState.DONE)
+                .findFirst();
+    }
+
+    public Optional<JobStep> firstTakeover() {
+        return steps.stream()
+                .filter(step -> step.effect() == JobStep.Effect.PROMOTES_SERVER)
                 .findFirst();
     }
 

@@ -462,6 +462,11 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     }
 
     @Override
+    public Call restart(SettingStep.Restart step) {
+        return statement(() -> connection.lifecycle().restartIfStartedAt(step.startTime()));
+    }
+
+    @Override
     public Call setOfflineMode(SettingStep.SetOfflineMode step) {
         return statement(() -> connection.clients().setOfflineMode(step.isEnabled()));
     }

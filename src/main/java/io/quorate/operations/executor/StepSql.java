@@ -227,6 +227,11 @@ final class StepSql implements Step.Visitor<List<String>> {
     }
 
     @Override
+    public List<String> restart(SettingStep.Restart step) {
+        return List.of("RESTART");
+    }
+
+    @Override
     public List<String> setOfflineMode(SettingStep.SetOfflineMode step) {
         return List.of(Statements.setOfflineMode(step.isEnabled()));
     }

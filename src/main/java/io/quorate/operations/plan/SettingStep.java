@@ -7,7 +7,7 @@ import io.quorate.text.Plurals;
 import java.time.Duration;
 import java.util.List;
 
-/** A step that changes a server-wide setting. */
+/** A step that changes a server-wide setting, or restarts the server. */
 public sealed interface SettingStep extends Step {
 
     /** Sets the source-side semi-sync variables. */
@@ -44,6 +44,19 @@ public sealed interface SettingStep extends Step {
         @Override
         public <T> T accept(Visitor<T> visitor) {
             return visitor.setEventsEnabled(this);
+        }
+    }
+
+    /** Runs {@code RESTART}, unless the server's process no longer has this start time. */
+    record Restart(InstanceKey key, long startTime) implements SettingStep {
+        @Override
+        public String describe() {
+            return "restart it";
+        }
+
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.restart(this);
         }
     }
 

@@ -126,6 +126,8 @@ public sealed interface Step
 
         T setOfflineMode(SettingStep.SetOfflineMode step);
 
+        T restart(SettingStep.Restart step);
+
         T prepareCloneDonor(CloneStep.PrepareCloneDonor step);
 
         T cloneInstance(CloneStep.CloneInstance step);

@@ -1,8 +1,11 @@
 package io.quorate.service.port;
 
+import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobPreview;
 import io.quorate.model.jobs.JobRequest;
+import io.quorate.readmodel.ClusterView;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -15,4 +18,9 @@ public interface JobCommands {
 
     /** Plans the job and runs its preflight checks. Changes nothing. */
     CompletionStage<JobPreview> preview(JobRequest request);
+
+    /** Why the scheduled job would stop on the cluster, according to the last probes; empty if it would run. */
+    default Optional<String> forecast(Job job, ClusterView cluster) {
+        return Optional.empty();
+    }
 }

@@ -3,16 +3,15 @@ package io.quorate.jobs.plan.rolling;
 import io.quorate.jobs.plan.ClusterPlan;
 import io.quorate.jobs.plan.ClusterSnapshot;
 import io.quorate.jobs.plan.SpareServerCheck;
-import io.quorate.model.ClusterScope;
+import io.quorate.jobs.plan.SpareServerCheck.Risk;
+import io.quorate.jobs.plan.TakeoverTargets;
+import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.SemiSync;
 import io.quorate.model.Topology;
-import io.quorate.model.health.SemiSyncCluster;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.model.jobs.JobStep;
-import io.quorate.operations.plan.ReplicationCompatibility;
-import io.quorate.recovery.plan.failover.TakeoverCandidates;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,6 +28,7 @@ final class RestartOrder {
     private final ClusterSnapshot cluster;
     private final Topology topology;
     private final Member primary;
+    private final RestartCheck check;
     private final List<JobStep> steps = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private final List<String> obstacles = new ArrayList<>();
@@ -38,19 +38,14 @@ final class RestartOrder {
         this.cluster = cluster;
         this.topology = cluster.topology();
         this.primary = cluster.primary();
+        this.check = new RestartCheck(options, cluster);
     }
 
     ClusterPlan plan() {
         if (topology.members().stream().noneMatch(this::needsRestart)) {
             return ClusterPlan.NOTHING_TO_DO;
         }
-        if (topology.members().stream()
-                .anyMatch(server -> server.isCoPrimary()
-                        || server.instance().flatMap(Instance::group).isPresent())) {
-            return ClusterPlan.blocked(
-                    "the job does not support co-primaries or Group Replication;" + " restart these servers by hand");
-        }
-        checkServer(primary);
+        obstacles.addAll(check.ofServer(primary));
         Optional<InstanceKey> target = needsRestart(primary) ? chooseTarget() : Optional.empty();
         topology.replicasOf(primary.key()).stream()
                 .sorted(Comparator.comparing(replica -> !target.equals(Optional.of(replica.key()))))
@@ -63,9 +58,15 @@ final class RestartOrder {
 
     /** While one replica is down and another is promoted, the rest must acknowledge the successor's commits. */
     private void noteSuccessorWithoutReplicas() {
-        int remaining = topology.replicasOf(primary.key()).size() - 2;
-        SemiSync semiSync = SemiSyncCluster.semiSync(primary);
-        if (semiSync.sourceEnabled() && remaining < semiSync.waitForReplicas()) {
+        List<Member> replicas = topology.replicasOf(primary.key());
+        DurabilityPolicy policy = cluster.policy().recovery().durability();
+        boolean mayWait = replicas.stream()
+                .anyMatch(down -> replicas.stream()
+                        .filter(other -> !other.key().equals(down.key()))
+                        .flatMap(other -> other.instance().stream())
+                        .map(next -> SemiSyncVerdict.afterFailover(topology, primary, next, policy, Set.of(down.key())))
+                        .anyMatch(verdict -> !verdict.canCommit()));
+        if (mayWait) {
             notes.add("if the primary fails while a replica is down, its successor has too few semi-sync replicas, and"
                     + " commits may wait until that replica has rejoined; one more replica would prevent that");
         }
@@ -73,49 +74,16 @@ final class RestartOrder {
 
     private boolean needsRestart(Member server) {
         return options.version().isEmpty()
-                || server.instance()
-                        .filter(instance -> options.version().get().matches(instance.version()))
-                        .isEmpty();
+                || server.instance().filter(options::isReachedBy).isEmpty();
     }
 
     private Optional<InstanceKey> chooseTarget() {
-        TakeoverCandidates candidates =
-                new TakeoverCandidates(topology, primary.key(), cluster.policy().recovery());
-        Optional<InstanceKey> target = options.target().or(candidates::bestCandidate);
+        Optional<InstanceKey> target = options.target().or(() -> new TakeoverTargets(cluster).best(replica -> true));
         if (target.isEmpty()) {
             obstacles.add(
                     "no replica can take over from " + primary.key() + "; run readiness to see why, or name a target");
-            return target;
         }
-        InstanceKey key = target.get();
-        Optional<Member> replica = topology.replicasOf(primary.key()).stream()
-                .filter(candidate -> candidate.key().equals(key))
-                .findFirst();
-        if (replica.isEmpty()) {
-            obstacles.add(key + " is not a direct replica of " + primary.key() + "; name another target");
-            return Optional.empty();
-        }
-        candidates
-                .blockingObjections(key)
-                .forEach(objection ->
-                        obstacles.add(key + " may not be promoted: " + objection.reason() + "; name another target"));
-        if (replica.get().hasOwnDowntimeAt(cluster.now())) {
-            obstacles.add(key + " is in downtime; end the downtime, or name another target");
-        }
-        if (replica.get()
-                .instance()
-                .filter(server -> !server.configuredDelay().isZero())
-                .isPresent()) {
-            obstacles.add(key + " is a delayed replica; name another target");
-        }
-        if (primary.instance().filter(server -> server.channels().isEmpty()).isPresent()
-                && replica.get()
-                        .instance()
-                        .filter(Instance::replicationCredentialsAvailable)
-                        .isEmpty()) {
-            obstacles.add("the replication account for " + primary.key() + " cannot be read from " + key
-                    + "; set ReplicationCredentialsQuery");
-        }
+        target.ifPresent(key -> obstacles.addAll(new TakeoverTargets(cluster).refusals(takeoverTo(key))));
         return target;
     }
 
@@ -129,71 +97,53 @@ final class RestartOrder {
             notes.add(key + " is skipped, because it is in downtime");
             return;
         }
-        if (replica.hasOwnDowntimeAt(cluster.now())) {
-            obstacles.add(key + " is in downtime, and would be older than its source; end the downtime, or upgrade "
-                    + key + " by hand");
-            return;
-        }
-        checkServer(replica);
-        if (replica.isLastCheckValid() && !replica.isReplicating() && !isOlderThanSource(replica)) {
-            obstacles.add(key + " does not replicate, and a restart would start its replication; run start-replica"
-                    + (options.version().isEmpty() ? ", or begin a downtime to skip the server" : ""));
-        }
-        SpareServerCheck.obstacle(cluster, key, Set.of()).ifPresent(obstacles::add);
+        obstacles.addAll(check.ofReplica(replica));
+        SpareServerCheck spare = new SpareServerCheck(cluster, key, Set.of());
+        spare.obstacle(addRestart(key, spare.unavoidableRisks())).ifPresent(obstacles::add);
         if (!topology.replicasOf(key).isEmpty()) {
             notes.add("the replicas of " + key + " receive nothing while it restarts, so they are drained with it");
         }
-        steps.addAll(RollingSteps.restart(key, options.version()));
     }
 
-    /** True of the old primary of an upgrade that was cancelled after its takeover. */
-    private boolean isOlderThanSource(Member replica) {
-        Optional<Instance> source = topology.sourceOf(replica.key()).flatMap(Member::instance);
-        return options.version().isPresent()
-                && source.isPresent()
-                && replica.instance()
-                        .filter(server -> ReplicationCompatibility.isOlder(server, source.get()))
-                        .isPresent();
+    /** Returns the step that takes the server out of service. */
+    private JobStep addRestart(InstanceKey server, Set<Risk> risks) {
+        risks.forEach(risk -> notes.add("while " + server + " is down, " + risk.effect));
+        List<JobStep> restart = RollingSteps.restart(server, options.version(), risks);
+        steps.addAll(restart);
+        return restart.get(0);
     }
 
-    private void checkServer(Member member) {
-        InstanceKey key = member.key();
-        if (!member.isLastCheckValid() || member.instance().isEmpty()) {
-            obstacles.add(key + " is unreachable; start the server, or forget it");
-            return;
-        }
-        Instance server = member.instance().get();
-        if (member.annotations().isInMaintenanceAt(cluster.now())) {
-            obstacles.add(key + " is in maintenance; run end-maintenance, or wait for the operation to finish");
-        }
-        if (server.isBinlogServer()
-                || member.observation().multiSource().isPresent()
-                || ClusterScope.isMultiSource(server)) {
-            obstacles.add(key + (server.isBinlogServer() ? " is a binlog server" : " has several sources")
-                    + "; restart it by hand, and begin a downtime to skip it");
-        }
-        if (!server.impairments().channelsWithoutAccount().isEmpty()) {
-            obstacles.add(key + " would lose its replication account in a restart; store the account with"
-                    + " CHANGE REPLICATION SOURCE, or set ReplicationCredentialsQuery");
-        }
-        options.version()
-                .filter(version -> version.isOlderThan(server.version()))
-                .ifPresent(version -> obstacles.add(key + " runs " + server.version() + ", which is newer than "
-                        + version + "; the job does not downgrade servers"));
-    }
-
-    private void planPrimary(InstanceKey target) {
+    private JobStep takeoverTo(InstanceKey target) {
         boolean changesSeries = options.version()
                 .flatMap(version -> primary.instance().filter(server -> !version.isSeriesOf(server.version())))
                 .isPresent();
-        steps.add(RollingSteps.warmUp(target));
-        if (changesSeries) {
-            steps.add(RollingSteps.takeoverByNewer(primary.key(), target));
+        return changesSeries
+                ? RollingSteps.takeoverByNewer(primary.key(), target)
+                : JobStep.takeover(primary.key(), target);
+    }
+
+    private void planPrimary(InstanceKey target) {
+        JobStep takeover = takeoverTo(target);
+        // The old primary takes the target's place among the replicas.
+        Set<Risk> risks = new SpareServerCheck(cluster, target, Set.of()).unavoidableRisks();
+        steps.addAll(List.of(RollingSteps.warmUp(target), takeover));
+        if (takeover.type().equals(RollingSteps.TAKEOVER_BY_NEWER)) {
             notes.add("after the takeover, " + primary.key() + " cannot become the primary again until it is upgraded");
-        } else {
-            steps.add(JobStep.takeover(primary.key(), target));
+            if (risks.contains(Risk.FEWER_ACKNOWLEDGEMENTS)) {
+                obstacles.add(primary.key() + " could not acknowledge commits between the takeover and its upgrade;"
+                        + " add a replica, or set durability=async until the upgrade has ended");
+            }
+            // That takeover accepts a missing account, but the old primary needs it after its upgrade.
+            if (primary.instance().filter(server -> server.channels().isEmpty()).isPresent()
+                    && topology.member(target)
+                            .flatMap(Member::instance)
+                            .filter(Instance::replicationCredentialsAvailable)
+                            .isEmpty()) {
+                obstacles.add("the replication account for " + primary.key() + " cannot be read from " + target
+                        + "; set ReplicationCredentialsQuery");
+            }
         }
-        steps.addAll(RollingSteps.restart(primary.key(), options.version()));
+        addRestart(primary.key(), risks);
         if (options.takesOverBack()) {
             steps.add(RollingSteps.warmUp(primary.key()));
             steps.add(JobStep.takeover(target, primary.key()));

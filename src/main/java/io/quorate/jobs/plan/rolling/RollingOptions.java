@@ -1,5 +1,6 @@
 package io.quorate.jobs.plan.rolling;
 
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.jobs.JobRequest;
 import java.time.Duration;
@@ -42,6 +43,11 @@ public record RollingOptions(
                 request.parameter(BACK).equals(Optional.of("true")),
                 Duration.ofSeconds(Long.parseLong(request.parameter(WARM_UP).orElse("60"))),
                 Duration.ofSeconds(Long.parseLong(request.parameter(TIMEOUT).orElse("900"))));
+    }
+
+    /** Whether the server runs the version that the job asks for. Any version satisfies a plain restart. */
+    public boolean isReachedBy(Instance server) {
+        return version.map(wanted -> wanted.matches(server.version())).orElse(true);
     }
 
     static List<String> problems(JobRequest request) {

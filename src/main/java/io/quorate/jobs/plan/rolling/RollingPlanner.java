@@ -5,6 +5,7 @@ import io.quorate.jobs.plan.ClusterSnapshot;
 import io.quorate.jobs.plan.JobPlanner;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobRequest;
+import io.quorate.model.jobs.JobStep;
 import java.util.List;
 
 /** Plans a rolling restart or upgrade: each replica, a takeover, the old primary, and optionally a takeover back. */
@@ -23,5 +24,19 @@ public final class RollingPlanner implements JobPlanner {
     @Override
     public ClusterPlan plan(JobRequest request, ClusterSnapshot cluster) {
         return new RestartOrder(RollingOptions.of(request), cluster).plan();
+    }
+
+    @Override
+    public List<String> obstacles(JobRequest request, ClusterSnapshot cluster, JobStep step) {
+        if (!step.type().equals(RollingSteps.RESTART)) {
+            return List.of();
+        }
+        RestartCheck check = new RestartCheck(RollingOptions.of(request), cluster);
+        List<String> obstacles = check.ofServer(cluster.primary());
+        obstacles.addAll(cluster.topology()
+                .member(step.server())
+                .map(check::ofReplica)
+                .orElse(List.of(step.server() + " has left the cluster; attach it again, or cancel the job")));
+        return obstacles;
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.jobs.plan.rolling;
 
+import io.quorate.jobs.plan.SpareServerCheck.Risk;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
@@ -9,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The steps of a rolling restart. Their types are stored in the replicated log, so they must not change. */
 public final class RollingSteps {
@@ -26,10 +29,11 @@ public final class RollingSteps {
 
     private RollingSteps() {}
 
-    static List<JobStep> restart(InstanceKey server, Optional<TargetVersion> version) {
+    static List<JobStep> restart(InstanceKey server, Optional<TargetVersion> version, Set<Risk> risks) {
+        Map<String, String> accepted = risks.stream().collect(Collectors.toMap(risk -> risk.argument, risk -> "true"));
         String action = version.map(target -> "upgrade it to " + target).orElse("restart it");
         return List.of(
-                JobStep.of(RESTART, server, Effect.TAKES_SERVER_OUT, Map.of(), "drain " + server + " and " + action),
+                JobStep.of(RESTART, server, Effect.TAKES_SERVER_OUT, accepted, "drain " + server + " and " + action),
                 JobStep.of(
                         RETURN,
                         server,

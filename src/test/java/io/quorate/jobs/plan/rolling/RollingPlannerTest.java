@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.jobs.plan.ClusterPlan;
 import io.quorate.jobs.plan.ClusterSnapshot;
+import io.quorate.jobs.plan.SpareServerCheck.Risk;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.model.jobs.JobKind;
@@ -11,6 +12,7 @@ import io.quorate.model.jobs.JobRequest;
 import io.quorate.policy.ClusterPolicy;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -109,14 +111,27 @@ class RollingPlannerTest {
     @ValueSource(
             strings = {
                 "db1 primary",
-                "db1 primary\n+ db2",
-                "db1 primary\n+ db2\n+ db3 rule=must_not",
+                "db1 primary\n+ db2\n+ db3 downtime",
+                "db1 primary semi-sync-source clients=1\n+ db2 semi-sync-replica",
                 "db1 primary\n+ db2 rule=must_not\n+ db3 rule=must_not",
                 "db1 primary\n+ db2 no-credentials\n+ db3 no-credentials",
                 "db1 primary semi-sync-source clients=1\n+ db2 semi-sync-replica\n+ db3"
             })
     void aClusterWithoutASpareOrASuccessorIsRefused(String servers) {
         assertThat(plan(servers, Map.of()).obstacles()).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'',db2 db1", "+ db3 rule=must_not,db2 db1", "+ db3,''"})
+    void onlyAClusterThatCannotHaveASpareAcceptsTimeWithoutAFailover(String thirdServer, String expectedHosts) {
+        ClusterPlan plan = plan("db1 primary\n+ db2\n" + thirdServer, Map.of());
+
+        assertThat(plan.obstacles()).isEmpty();
+        assertThat(plan.steps().stream()
+                        .filter(Risk.NO_FAILOVER::isAcceptedBy)
+                        .map(step -> step.server().host())
+                        .collect(Collectors.joining(" ")))
+                .isEqualTo(expectedHosts);
     }
 
     @ParameterizedTest
