@@ -2,12 +2,19 @@ package io.quorate.sim.cases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.Simulation;
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The recovering leader crashes and stays down. The next leader must finish the recovery. */
 class LeaderDiesDuringRecoveryTest {
@@ -37,6 +44,45 @@ class LeaderDiesDuringRecoveryTest {
             });
         }
         assertThat(steps).isGreaterThan(20);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "MYSQL, 0, STOP_REPLICATION, replica1",
+        "MYSQL, 1, STOP_REPLICATION, replica2",
+        "MYSQL, 1, START_REPLICATION,",
+        "MARIADB, 0, START_REPLICATION, replica1",
+        "MARIADB, 1, STOP_REPLICATION, replica2",
+        "MARIADB, 1, START_REPLICATION,"
+    })
+    void aSuccessorThatRestartedIsMadeWritableOnlyIfItLostNothing(
+            Flavor flavor, int lostCount, Statement.Kind crashAt, String expectedPrimary) {
+        Simulation.run(sim -> {
+            SimCluster cluster = new SimCluster(sim, flavor, REPLICAS);
+            sim.start();
+            sim.setPromotionRule("replica1", PromotionRule.PREFER);
+            sim.setPromotionRule("replica3", PromotionRule.MUST_NOT);
+            cluster.awaitMoreRows(5);
+            cluster.stopLoad();
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.kind() == crashAt
+                                    && sim.server("replica1").isWritable(),
+                            () -> sim.faults().crashLeader(DOWNTIME));
+            sim.faults().kill("primary");
+            cluster.await("the crash", () -> sim.leader().isEmpty());
+
+            sim.faults().kill("replica1");
+            sim.faults().restart("replica1", /* isWritable= */ false, lostCount);
+            sim.awaitRecovery();
+
+            assertThat(isSuccessful(sim.recoveries().get(1))).isEqualTo(expectedPrimary != null);
+            assertThat(sim.servers().stream().filter(SimServer::isWritable).map(SimServer::name))
+                    .containsExactlyElementsOf(
+                            Stream.ofNullable(expectedPrimary).toList());
+            assertThat(sim.state().recoveries().serverStatuses().isFenced(sim.key("primary")))
+                    .isTrue();
+        });
     }
 
     private static void assertFinished(Simulation sim, SimCluster cluster, int step) {

@@ -73,27 +73,36 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
         // Do not look for lost transactions while commits wait for a semi-sync acknowledgement. Such a commit reaches a
         // replica before it appears in the primary's executed GTIDs, and would look like a lost transaction.
         if (instance.isReadOnly() && instance.semiSync().waitingCommits() == 0) {
-            for (Member replica : planContext.replicasOf(key)) {
-                if (replica.instance()
-                        .filter(other -> hasTransactionsLostByPrimary(other, instance))
-                        .isPresent()) {
-                    return refusal(key + " has lost transactions that it wrote and that " + replica.key()
-                            + " received, and would reuse their GTIDs; replace it with force-master-failover");
-                }
-                Optional<GtidSet> missingGtids = replica.instance()
-                        .filter(other -> replica.observation().otherChannels().isEmpty())
-                        .flatMap(other -> missingTransactionsOfEarlierPrimary(other, instance));
-                if (missingGtids.isPresent()) {
-                    return refusal(key + " lacks transactions of an earlier primary that " + replica.key() + " holds: "
-                            + missingGtids.get().toLine() + ". Replace it with force-master-failover, or run"
-                            + " set-writeable if those transactions are errant");
-                }
+            Optional<String> loss = planContext.replicasOf(key).stream()
+                    .flatMap(replica -> replica
+                            .instance()
+                            .flatMap(other -> describeLoss(
+                                    instance,
+                                    other,
+                                    !replica.observation().otherChannels().isEmpty()))
+                            .stream())
+                    .findFirst();
+            if (loss.isPresent()) {
+                return refusal(loss.get());
             }
         }
         return planContext.topology().roots().stream()
                 .filter(member -> !member.key().equals(key) && isWritable(member))
                 .findFirst()
                 .flatMap(other -> refusal(other.key() + " is already writable in the same cluster"));
+    }
+
+    /** Why a read-only primary that has restarted must not take writes, judging by one replica; empty if it may. */
+    public static Optional<String> describeLoss(Instance primary, Instance replica, boolean isMultiSource) {
+        if (hasTransactionsLostByPrimary(replica, primary)) {
+            return Optional.of(primary.key() + " has lost transactions that it wrote and that " + replica.key()
+                    + " received, and would reuse their GTIDs; replace it with force-master-failover");
+        }
+        return missingTransactionsOfEarlierPrimary(replica, primary)
+                .filter(missing -> !isMultiSource)
+                .map(missing -> primary.key() + " lacks transactions of an earlier primary that " + replica.key()
+                        + " holds: " + missing.toLine() + ". Replace it with force-master-failover, or run"
+                        + " set-writeable if those transactions are errant");
     }
 
     /**

@@ -15,6 +15,12 @@ final class Candidate {
     /** Describes transactions that this candidate can no longer get; see {@link UnavailableTransactions}. */
     Optional<String> lossDescription = Optional.empty();
 
+    /**
+     * Describes transactions that the candidate lost in a restart after its promotion. It then remains the primary but
+     * stays read-only, as after such a restart at any later time.
+     */
+    Optional<String> restartLoss = Optional.empty();
+
     /** The candidate's GTIDs after the catch-up; empty before that, and without GTIDs. */
     Optional<GtidSet> executedGtids = Optional.empty();
 

@@ -41,7 +41,7 @@ final class CandidateSteps {
         recordNotPromoted(failedSteps.describeState());
         Aborted.throwIfInterrupted(candidate.stepsReport.guardRejection());
         if (mayBeWritable(failedSteps)) {
-            fencePossiblyWritableCandidate(failedSteps.key());
+            fencePossiblyWritableCandidate(failedSteps.key(), "it is unreachable");
         }
         state.measurement = Measurements.withoutCandidate(state.measurement, failedSteps, candidate.stepsReport);
         if (failedSteps.key().equals(candidate.key())
@@ -63,9 +63,9 @@ final class CandidateSteps {
      * Fences a candidate that may have become writable before it failed. The fence is applied in the background, so
      * that a hung server cannot delay the recovery.
      */
-    void fencePossiblyWritableCandidate(InstanceKey candidate) {
+    void fencePossiblyWritableCandidate(InstanceKey candidate, String reason) {
         state.lostCandidates.add(candidate);
-        state.progress.addLostReplica(candidate, "it is unreachable");
+        state.progress.addLostReplica(candidate, reason);
         context.services()
                 .activity()
                 .fences()

@@ -408,7 +408,7 @@ public final class PrimaryFailover implements Procedure {
     private boolean makeWritable(Candidate candidate) throws Aborted {
         phaseTimer.enter(FailoverPhase.MAKE_WRITABLE);
         Aborted.throwIfInterrupted(state.acknowledgers.commit(candidate.plan.semiSyncRoles()));
-        if (candidate.plan.makeWritable().isEmpty()) {
+        if (candidate.plan.makeWritable().isEmpty() || candidate.restartLoss.isPresent()) {
             return true;
         }
         if (oldPrimary.isReachable()) {
@@ -450,6 +450,7 @@ public final class PrimaryFailover implements Procedure {
                         context, planner, state.progress, state.failure, candidate.plan, state.measurement)
                 .run();
         List<String> lossMessages = new ArrayList<>(tasks.await(unmeasuredServerCheck));
+        candidate.restartLoss.ifPresent(lossMessages::add);
         if (candidate.lossDescription.isPresent()) {
             lossMessages.addAll(unavailableTransactions.describePossibleHolders(state.failure, state.measurement));
         }

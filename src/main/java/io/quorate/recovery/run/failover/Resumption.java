@@ -3,11 +3,14 @@ package io.quorate.recovery.run.failover;
 import io.quorate.concurrent.Tasks;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.ThreadState;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.recovery.plan.Measurement;
+import io.quorate.recovery.plan.adjustment.WritabilityAdjustment;
 import io.quorate.recovery.plan.failover.CompletionPlanner;
 import io.quorate.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.recovery.run.Blockages;
@@ -17,9 +20,11 @@ import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryRequest;
 import io.quorate.recovery.run.failover.Aborted.Undo;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** The first phase of a {@link PrimaryFailover}: finds how far an interrupted recovery got with its candidate. */
 final class Resumption {
@@ -70,6 +75,20 @@ final class Resumption {
         if (!CompletionPlanner.isPromoted(server.get(), state.failure)) {
             return Optional.empty();
         }
+        List<Instance> witnesses =
+                isReadOnlyAfterRestart(server.get()) ? probeOthers(chosenSuccessor.get()) : List.of();
+        Optional<String> restartLoss = witnesses.stream()
+                .flatMap(replica ->
+                        WritabilityAdjustment.describeLoss(
+                                server.get(), replica, replica.channels().size() > 1)
+                                .stream())
+                .findFirst();
+        if (restartLoss.isPresent() && !hasReplicas(chosenSuccessor.get(), witnesses)) {
+            state.hasAbandonedPromotion = true;
+            state.recordError(chosenSuccessor.get() + " lost transactions in a restart during its promotion");
+            steps.fencePossiblyWritableCandidate(chosenSuccessor.get(), "it lost transactions in a restart");
+            return Optional.empty();
+        }
 
         context.record("replication is already reset on " + chosenSuccessor.get() + "; resuming the remaining steps");
         intent.proposeInherited(inheritedIntent.get());
@@ -85,7 +104,36 @@ final class Resumption {
                         tasks.await(replicas),
                         state.acknowledgers.read(chosenSuccessor.get())));
         promotedCandidate.executedGtids = server.get().gtid().executed();
+        promotedCandidate.restartLoss = restartLoss;
+        restartLoss.ifPresent(context::record);
         return Optional.of(promotedCandidate);
+    }
+
+    private boolean isReadOnlyAfterRestart(Instance candidate) {
+        Instant firstAttemptAt =
+                context.services().log().state().recoveries().involving(state.failure.failed()).stream()
+                        .filter(recovery -> recovery.failure().equals(request.failure()))
+                        .map(RecoveryRecord::startedAt)
+                        .findFirst()
+                        .orElseGet(tasks::instant);
+        return candidate.isReadOnly()
+                && tasks.instant().minus(candidate.uptime()).isAfter(firstAttemptAt);
+    }
+
+    private List<Instance> probeOthers(InstanceKey candidate) {
+        List<InstanceKey> others = Stream.concat(
+                        request.inheritedIntent().orElseThrow().stoppedReplicas().stream(),
+                        state.failure.topology().members().stream().map(Member::key))
+                .filter(key -> !key.equals(candidate) && !key.equals(state.failure.failed()))
+                .distinct()
+                .toList();
+        return List.copyOf(context.probeAll(others, REPLICA_PROBE_TIMEOUT).values());
+    }
+
+    private static boolean hasReplicas(InstanceKey candidate, List<Instance> servers) {
+        return servers.stream()
+                .flatMap(replica -> replica.channels().stream())
+                .anyMatch(channel -> channel.source().equals(candidate));
     }
 
     /**
@@ -112,7 +160,7 @@ final class Resumption {
         state.hasAbandonedPromotion = true;
         abortIfCandidateHasReplicas(candidate, inheritedIntent);
         state.progress.addError(FenceAttempts.candidateFenceMessage(candidate));
-        steps.fencePossiblyWritableCandidate(candidate);
+        steps.fencePossiblyWritableCandidate(candidate, "it is unreachable");
     }
 
     /**
@@ -139,10 +187,7 @@ final class Resumption {
      */
     private void abortIfCandidateHasReplicas(InstanceKey candidate, RecoveryIntent inheritedIntent) throws Aborted {
         List<Instance> replicas = probeStoppedReplicas(inheritedIntent);
-        boolean hasReplicas = replicas.stream()
-                .flatMap(replica -> replica.channels().stream())
-                .anyMatch(channel -> channel.source().equals(candidate));
-        if (hasReplicas) {
+        if (hasReplicas(candidate, replicas)) {
             replicas.stream()
                     .filter(replica ->
                             replica.channels().stream().anyMatch(channel -> channel.ioThread() == ThreadState.STOPPED))
