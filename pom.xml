@@ -57,11 +57,22 @@
     <palantir.version>2.103.0</palantir.version>
     <!-- The number of JVMs that run test classes in parallel. Use 1 to keep tests from competing for the CPU. -->
     <test.forks>3</test.forks>
+    <!-- Integration tests that run one at a time, because they create network interfaces, use a browser (which a new
+         interface disturbs), or count elections. -->
+    <test.serial>**/cluster/*IT.java, **/dashboard/web/*IT.java</test.serial>
+    <!-- Integration tests that do none of that, but need much CPU, mostly for nodes that are processes. They also run
+         one at a time, and .ci/run runs them beside the serial tests. This list takes precedence. -->
+    <test.heavy>
+      **/soak/*IT.java, **/raft/**/*IT.java, **/demo/*IT.java, **/InterruptedDemoIT.java, **/ClientRaftClusterIT.java,
+      **/AuthenticationIT.java, **/DashboardsIT.java, **/DebianPackageIT.java, **/GettingStartedIT.java,
+      **/HttpsRaftClusterIT.java, **/MembershipIT.java, **/MysqlBackendRaftClusterIT.java, **/ReplacementIT.java,
+      **/StoreLimitsIT.java, **/TarballIT.java
+    </test.heavy>
     <!-- Holds the data of the servers and nodes that integration tests start. -->
     <test.tmp>${java.io.tmpdir}</test.tmp>
     <!-- On few cores, the optimising compiler and G1 cost a test JVM more time than they save. -->
     <test.options>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -Dquorate.rehearsal=false</test.options>
-    <!-- The JVM that runs integration tests, except the multi-process Raft cluster tests. -->
+    <!-- The JVM that runs integration tests, except the serial and the heavy ones. -->
     <test.jvm>${java.home}/bin/java</test.jvm>
     <!-- JUnit tag expression that selects integration tests; the profiles below widen it. -->
     <test.tags>smoke</test.tags>
@@ -72,6 +83,7 @@
     <quorate.fullMatrix>false</quorate.fullMatrix>
     <!-- The seed of generated test input: empty for the fixed seed, a number, or "random". -->
     <quorate.seed/>
+    <build.folder>${project.basedir}/target</build.folder>
     <classes.folder>classes</classes.folder>
     <javac.warnings>all,-processing,-serial,-options,-classfile,-try</javac.warnings>
   </properties>
@@ -473,6 +485,7 @@
       </resource>
     </resources>
     <finalName>quorate</finalName>
+    <directory>${build.folder}</directory>
     <outputDirectory>${project.build.directory}/${classes.folder}</outputDirectory>
     <plugins>
       <plugin>
@@ -586,29 +599,43 @@
               <forkCount>${test.forks}</forkCount>
               <jvm>${test.jvm}</jvm>
               <excludes>
-                <exclude>**/cluster/*</exclude>
-                <exclude>**/soak/*</exclude>
-                <exclude>**/ClientRaftClusterIT.java</exclude>
-                <exclude>**/InterruptedDemoIT.java</exclude>
-                <exclude>**/LeaderDiesDuringRecoveryIT.java</exclude>
+                <exclude>${test.serial}</exclude>
+                <exclude>${test.heavy}</exclude>
               </excludes>
             </configuration>
           </execution>
-          <!-- Multi-process Raft tests run alone, because their elections must finish within a second. -->
+          <!-- .ci/maven.sh runs the executions at the same time, so they share no files. It finds the execution of a
+               failed test by the name of the report directory. -->
           <execution>
-            <id>groups</id>
+            <id>serial</id>
             <goals>
               <goal>integration-test</goal>
+              <goal>verify</goal>
             </goals>
             <configuration>
-              <!-- .ci/maven.sh reruns a failed test, using the report directory's name to find its execution. -->
-              <reportsDirectory>${project.build.directory}/failsafe-reports/groups</reportsDirectory>
+              <reportsDirectory>${project.build.directory}/failsafe-reports/serial</reportsDirectory>
+              <summaryFile>${project.build.directory}/failsafe-reports/serial/failsafe-summary.xml</summaryFile>
+              <tempDir>surefire-serial</tempDir>
               <includes>
-                <include>**/cluster/*IT.java</include>
-                <include>**/soak/*IT.java</include>
-                <include>**/ClientRaftClusterIT.java</include>
-                <include>**/InterruptedDemoIT.java</include>
-                <include>**/LeaderDiesDuringRecoveryIT.java</include>
+                <include>${test.serial}</include>
+              </includes>
+              <excludes>
+                <exclude>${test.heavy}</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>heavy</id>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+            <configuration>
+              <reportsDirectory>${project.build.directory}/failsafe-reports/heavy</reportsDirectory>
+              <summaryFile>${project.build.directory}/failsafe-reports/heavy/failsafe-summary.xml</summaryFile>
+              <tempDir>surefire-heavy</tempDir>
+              <includes>
+                <include>${test.heavy}</include>
               </includes>
             </configuration>
           </execution>
@@ -905,6 +932,25 @@
         <test.tags>any() | none()</test.tags>
         <test.skipUnit>true</test.skipUnit>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <!-- The name replaces the includes and excludes, so every execution would run the test. -->
+            <executions>
+              <execution>
+                <id>serial</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>heavy</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Disables a lint that JDK 17 lacks. It flags constructors that pass `this` to Akka. -->

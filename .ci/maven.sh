@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Runs Maven in the current directory, and repeats failed integration tests. Tested by .ci/test-maven.
-# The caller sets $logs to an empty directory, calls `verify` once per Maven run, and ends with `summarize_tests`.
+# The caller sets $logs to an empty directory, calls `verify` or `run_executions` for each run of tests, and ends with
+# `summarize_tests`.
 
 : "${logs:?}"
 readonly attempts=3
@@ -10,21 +11,32 @@ readonly max_repetitions=10
 readonly reports=target/failsafe-reports
 readonly max_message_lines=25
 readonly max_summary_lines=120
-touch "$logs/passed-when-repeated" "$logs/failed" "$logs/durations" "$logs/messages"
+touch "$logs/passed-when-repeated" "$logs/failed" "$logs/durations" "$logs/messages" "$logs/results"
+
+# Runs a program in a session of its own, which ends with the calling shell. Linux divides the CPU among sessions first
+# (sched(7), "autogroup"), so a program with many busy threads cannot starve the others. For the same reason $niceness
+# is given to the session too. Bash ignores SIGINT and SIGQUIT in the background, which tests must not inherit.
+in_own_session() {
+    # shellcheck disable=SC2016 # The inner shell expands the arguments.
+    setsid --wait setpriv --pdeathsig TERM env --default-signal=INT,QUIT sh -c '
+        [ "$0" = 0 ] || { echo "$0" >/proc/self/autogroup; } 2>/dev/null
+        exec nice -n "$0" "$@"' "${niceness:-0}" "$@"
+}
 
 # Retries after a failed download. Maven has its own retries, under two option names, but gives up at once on some errors.
+# Calls that run at the same time need a $maven_log each.
 maven() {
-    local attempt
+    local attempt log=${maven_log:-$logs/maven}
     for attempt in $(seq "$attempts"); do
-        if mvn --batch-mode --no-transfer-progress \
+        if in_own_session mvn --batch-mode --no-transfer-progress \
             -Dmaven.wagon.http.retryHandler.count=5 -Daether.connector.http.retryHandler.count=5 "$@" |
-            tee "$logs/maven"; then
+            tee "$log"; then
             return 0
         fi
         grep -qE '^\[ERROR\] (Failed to execute goal|Plugin|.*Non-resolvable).*Could not ((transfer|find) artifact|resolve dep)' \
-            "$logs/maven" || return 1
+            "$log" || return 1
         # A test's own message may quote a failed download.
-        ! grep -qE '^\[(INFO|WARNING|ERROR)\] Tests run:.*(Failures|Errors): [1-9]' "$logs/maven" || return 1
+        ! grep -qE '^\[(INFO|WARNING|ERROR)\] Tests run:.*(Failures|Errors): [1-9]' "$log" || return 1
         echo "a download failed (attempt $attempt of $attempts)"
     done
     return 1
@@ -38,7 +50,7 @@ maven() {
 read_reports() {
     [[ -d $1 ]] || return 0
     # shellcheck disable=SC2016 # The dollar signs belong to awk.
-    find "$1" -name 'TEST-*.xml' -exec awk -v OFS='\t' '
+    find "$1" -name 'TEST-*.xml' -exec awk -v OFS='\t' -v root="$1/" '
         function attribute(name) {
             if (!match($0, " " name "=\"[^\"]*\"")) return ""
             return substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 4)
@@ -47,7 +59,12 @@ read_reports() {
             if (result != "") print result, execution, class, test
             result = ""
         }
-        FNR == 1 { flush(); quoted = in_failure = 0; execution = FILENAME ~ /\/groups\/[^\/]*$/ ? "groups" : "default" }
+        FNR == 1 {
+            flush()
+            quoted = in_failure = 0
+            execution = substr(FILENAME, length(root) + 1)
+            if (!sub(/\/.*/, "", execution)) execution = "default"
+        }
         !quoted && /<testsuite / { seconds = attribute("time"); gsub(/,/, "", seconds); print "duration", seconds, attribute("name") }
         !quoted && /^ *<testcase / { flush(); result = "passed"; class = attribute("classname"); test = attribute("name") }
         !quoted && /^ *<(failure|error)[ >\/]/ { result = "failed"; in_failure = 1; print "failure", class "#" test }
@@ -102,13 +119,17 @@ is_ordered() {
     grep -qs '@TestMethodOrder' "src/test/java/${outer//.//}.java"
 }
 
-# Whether the given number of failed tests is the only reason why Maven failed.
+# Whether the given number of failed tests is the only reason why Maven failed, in each of the runs in $logs/failed-runs.
 only_integration_tests_failed() {
-    local summary=$reports/failsafe-summary.xml counted
-    grep -qE '^\[ERROR\] Failed to execute goal [^ ]*:maven-failsafe-plugin:[^ ]*:verify ' "$logs/maven" || return 1
-    # A crashed JVM leaves a message in the summary.
-    grep -q 'timeout="false"' "$summary" && ! grep -qE '<failureMessage[^>]*>[^<]' "$summary" || return 1
-    counted=$(awk -F '[<>]' '$2 == "errors" || $2 == "failures" { sum += $3 } END { print sum + 0 }' "$summary")
+    local log summary counted=0
+    while IFS= read -r log; do
+        grep -qE '^\[ERROR\] Failed to execute goal [^ ]*:maven-failsafe-plugin:[^ ]*:verify ' "$log" || return 1
+    done <"$logs/failed-runs"
+    while IFS= read -r summary; do
+        # A crashed JVM leaves a message in the summary.
+        grep -q 'timeout="false"' "$summary" && ! grep -qE '<failureMessage[^>]*>[^<]' "$summary" || return 1
+        counted=$((counted + $(awk -F '[<>]' '$2 == "errors" || $2 == "failures" { sum += $3 } END { print sum + 0 }' "$summary")))
+    done < <(find "$reports" -name failsafe-summary.xml)
     (($1 > 0 && $1 == counted))
 }
 
@@ -118,7 +139,7 @@ repeat() {
     shift 3
     local kept=target/repeated-reports/$class.${method/\*/all}
     mv "$reports" "$reports.first"
-    maven "$@" "-Dit.test=$class#$method" "failsafe:integration-test@$execution" failsafe:verify </dev/null || status=1
+    maven "$@" "-Dit.test=$class#$method" failsafe:{integration-test,verify}"@$execution" </dev/null || status=1
     rm -rf "$kept"
     mkdir -p "$reports" target/repeated-reports
     mv "$reports" "$kept"
@@ -130,17 +151,48 @@ repeat() {
     ((status == 0)) && [[ -s $logs/expected ]] && ! grep -qvxFf "$logs/passed" "$logs/expected"
 }
 
-# `mvn verify` with the given options. Fails at once for anything but failed integration tests. Those are repeated, and
-# left to summarize_tests to judge, so that the next Maven run still takes place.
-verify() {
-    local status=0 execution class method
+clear_reports() {
     rm -rf "$reports" target/surefire-reports
-    maven verify "$@" || status=1
-    { read_reports target/surefire-reports && read_reports "$reports"; } | awk -F '\t' '$1 == "duration"' >>"$logs/durations"
+    : >"$logs/failed-runs"
+}
+
+# `mvn verify` with the given options. See judge_reports for the status.
+verify() {
+    clear_reports
+    maven verify "$@" || echo "$logs/maven" >>"$logs/failed-runs"
+    judge_reports "$@"
+}
+
+# run_executions "EXECUTION..." OPTION...
+# Runs executions of Failsafe at the same time, in a project that is built. $selected_tests, in the syntax of
+# -Dit.test, replaces the tests of the execution. See judge_reports for the status.
+run_executions() {
+    local executions=$1 execution log running=()
+    shift
+    clear_reports
+    for execution in $executions; do
+        log=$logs/maven-$execution
+        {
+            maven_log=$log maven "$@" -DfailIfNoTests ${selected_tests:+"-Dit.test=$selected_tests"} \
+                failsafe:{integration-test,verify}"@$execution" || echo "$log" >>"$logs/failed-runs"
+        } &
+        running+=($!)
+    done
+    wait "${running[@]}"
+    judge_reports "$@"
+}
+
+# Fails for anything but failed integration tests. Those are repeated with the given options, and left to
+# summarize_tests to judge.
+judge_reports() {
+    local execution class method
+    { read_reports target/surefire-reports && read_reports "$reports"; } >"$logs/reported"
+    awk -F '\t' '$1 == "duration"' "$logs/reported" >>"$logs/durations"
+    awk -F '\t' '$1 ~ /^(passed|failed|skipped)$/ { print $1 }' "$logs/reported" >>"$logs/results"
     read_reports "$reports" |
         awk -F '\t' -v OFS='\t' '$1 == "failed" { method = $4; sub(/[([{].*/, "", method); print $2, $3, method == "" ? "-" : method, $4 }' \
             >"$logs/failures"
-    [[ $status -ne 0 || -s $logs/failures ]] || return 0
+    [[ -s $logs/failed-runs || -s $logs/failures ]] || return 0
     keep_messages target/surefire-reports "unit test"
     keep_messages "$reports" "first run"
     if ! only_integration_tests_failed "$(wc -l <"$logs/failures")"; then
@@ -186,6 +238,8 @@ summarize_tests() {
         sed 's/^/  /' "$logs/failed"
         status=1
     fi
+    awk '{ n[$1]++ } END { printf "Before repetitions, %d tests passed, %d failed and %d were skipped\n", n["passed"], n["failed"], n["skipped"] }' \
+        "$logs/results"
     print_messages
     return "$status"
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.LongTestSlices;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Validates the chart against a real API server, and runs its pod specification as plain processes. */
 @Tag("long")
+@Tag(LongTestSlices.NEEDS_SETUP)
 class HelmChartIT {
 
     private static final String CHART = "packaging/helm/quorate";

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.LongTestSlices;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Upgrades the chart under Kubernetes' own controllers. The test reports the pods' readiness in place of a kubelet. */
 @Tag("long")
+@Tag(LongTestSlices.NEEDS_SETUP)
 class HelmRolloutIT {
 
     private static final String CHART = "packaging/helm/quorate";

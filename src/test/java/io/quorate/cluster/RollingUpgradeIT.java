@@ -3,6 +3,7 @@ package io.quorate.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorate.LongTestSlices;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tests upgrades from an earlier release, whose build directory is in the system property {@code quorate.previous}. */
 @Tag("long")
+@Tag(LongTestSlices.NEEDS_SETUP)
 @EnabledIfSystemProperty(named = "quorate.previous", matches = ".+", disabledReason = "run bin/test-upgrade")
 class RollingUpgradeIT {
 

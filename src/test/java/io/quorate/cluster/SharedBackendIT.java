@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.LongTestSlices;
 import io.quorate.sandbox.ClientAddress;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
@@ -151,6 +152,7 @@ class SharedBackendIT {
     /** Run by bin/test-upgrade. */
     @Test
     @Tag("long")
+    @Tag(LongTestSlices.NEEDS_SETUP)
     @EnabledIfSystemProperty(named = "quorate.previous", matches = ".+")
     void anUpgradeFromThePreviousReleaseKeepsTheConfigurationAndData() throws IOException {
         Path target = Path.of(System.getProperty("quorate.previous"), "target");

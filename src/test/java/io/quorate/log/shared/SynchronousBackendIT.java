@@ -4,6 +4,7 @@ import static io.quorate.log.ReplicatedLogContract.waitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.LongTestSlices;
 import io.quorate.journal.shared.SharedStore;
 import io.quorate.journal.store.JournalException;
 import io.quorate.sandbox.FreePort;
@@ -53,6 +54,7 @@ class SynchronousBackendIT {
     }
 
     @Test
+    @Tag(LongTestSlices.NEEDS_SETUP)
     void losesNoWriteOnGaleraWhenEachNodeWritesToADifferentMember() throws IOException {
         try (GaleraCluster galera = new GaleraCluster(folder)) {
             galera.start();
@@ -80,6 +82,7 @@ class SynchronousBackendIT {
 
     /** Galera reports an aborted transaction on the session's next command, which here prepares the UPDATE. */
     @Test
+    @Tag(LongTestSlices.NEEDS_SETUP)
     void aTransactionThatGaleraAbortedDoesNotContinue() throws IOException {
         try (GaleraCluster galera = new GaleraCluster(folder)) {
             galera.start();
@@ -110,6 +113,7 @@ class SynchronousBackendIT {
     }
 
     @Test
+    @Tag(LongTestSlices.NEEDS_SETUP)
     void losesNoWriteOnGaleraWhenAllNodesWriteThroughHaproxy() throws IOException {
         try (GaleraCluster galera = new GaleraCluster(folder);
                 BackendProxy proxy = new BackendProxy(folder)) {
