@@ -31,11 +31,12 @@ final class RecoveryExplanationText {
         RecoveryForecastText forecasts = new RecoveryForecastText(style);
         String cluster = explanation.path("alias").asText();
         lines.addAll(verdictLines(explanation, cluster));
-        if (!explanation.path("remarks").isEmpty()) {
-            lines.add("");
-        }
+        List<String> printedMessages = explanation.path("findings").findValuesAsText("message");
         for (JsonNode remark : explanation.path("remarks")) {
-            Paragraph.lines("", remark.asText()).forEach(line -> lines.add(style.paint(line, Tone.WARNING)));
+            if (printedMessages.stream().noneMatch(remark.asText()::startsWith)) {
+                lines.add("");
+                Paragraph.lines("", remark.asText()).forEach(line -> lines.add(style.paint(line, Tone.WARNING)));
+            }
         }
         for (JsonNode failure : explanation.path("failures")) {
             lines.add("");

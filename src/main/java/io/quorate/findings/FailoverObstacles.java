@@ -101,7 +101,7 @@ final class FailoverObstacles {
 
     private static Optional<String> obstacle(ReadinessEvaluator evaluator) {
         return evaluator.snapshot().topology().primary().flatMap(primary -> {
-            ReadinessForecast forecast = evaluator.forecastFailureOf(primary);
+            ReadinessForecast forecast = evaluator.forecastSuccessionOf(primary);
             return forecast.checks().stream()
                     .filter(check -> check.hasFailed() && !COVERED_GATES.contains(check.gate()))
                     .findFirst()
@@ -111,7 +111,7 @@ final class FailoverObstacles {
     }
 
     private static String describe(Check check, ReadinessForecast forecast) {
-        if (check.gate() != Gate.KIND) {
+        if (check.gate() != Gate.KIND || forecast.diagnosis().facts().isGroupMember()) {
             return check.message();
         }
         return forecast.diagnosis().facts().replicaKeys().isEmpty()

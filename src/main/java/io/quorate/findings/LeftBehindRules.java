@@ -1,5 +1,6 @@
 package io.quorate.findings;
 
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
@@ -55,7 +56,8 @@ final class LeftBehindRules {
                     FindingCode.FENCE_UNCONFIRMED,
                     member,
                     name + " has not been confirmed read-only, so it may still accept writes",
-                    Actions.showServer("Make sure that the server is stopped or that no client can reach it."));
+                    Actions.showServer("Make sure that the server is stopped or that no client can reach it."
+                            + describeReturn(facts, server)));
         }
         return facts.finding(
                 FindingCode.SERVER_LEFT_BEHIND,
@@ -63,7 +65,27 @@ final class LeftBehindRules {
                 name + (isReachable ? "" : " is unreachable and") + " has not rejoined the cluster",
                 isReachable
                         ? rejoin(server)
-                        : Actions.showServer("Start the server and rejoin it, or forget it if it is retired."));
+                        : Actions.showServer("Start the server and rejoin it, or forget it if it is retired."
+                                + describeReturn(facts, server)));
+    }
+
+    /** How the server becomes a member of its cluster again. */
+    private static String describeReturn(ClusterFacts facts, LeftBehindServers.Server server) {
+        Member member = server.member();
+        if (member.instance().flatMap(Instance::group).isPresent()) {
+            return " It rejoins its replication group with START GROUP_REPLICATION.";
+        }
+        // The co-primary that took over keeps its channel to this server, so both are in one topology.
+        if (member.isCoPrimary()
+                && !member.isLastCheckValid()
+                && facts.cluster().member(member.key()).isPresent()) {
+            return " Once started, it rejoins automatically as a read-only replica.";
+        }
+        return server.status()
+                .flatMap(status -> rejoin(server)
+                        .command()
+                        .map(command -> " Later, make it a replica of " + status.primary() + ": " + command))
+                .orElse("");
     }
 
     /** A probe from before the last change of status says nothing about the server's state now. */

@@ -92,6 +92,17 @@ final class ServerRules {
         if (!needsFailover && !isPrimary()) {
             return diagnosed().orElseGet(this::unreachableReplica).withSince(facts.unreachableSince(server));
         }
+        if (code.isEmpty()
+                && server.instance().flatMap(Instance::group).isPresent()
+                && server.observation().failure().orElseThrow().isUnreachable()) {
+            return facts.finding(
+                            FindingCode.PRIMARY_UNREACHABLE,
+                            server,
+                            "Primary " + key + " is unreachable",
+                            Actions.showServer(
+                                    "Group Replication elects a new primary if a majority of members remains."))
+                    .withSince(facts.unreachableSince(server));
+        }
         return diagnosed()
                 .filter(finding -> finding.code() == FindingCode.TOO_MANY_CONNECTIONS)
                 .orElseGet(() -> PrimaryFailureRules.ofUnreachable(facts, server));
@@ -103,7 +114,10 @@ final class ServerRules {
                 FindingCode.SERVER_UNREACHABLE,
                 server,
                 key + (failure.isUnreachable() ? " is unreachable" : " cannot be probed: " + failure.message()),
-                Actions.showServer("Check the server and the network, or forget the server if it is retired.")));
+                Actions.showServer("Check the server and the network, or forget the server if it is retired."
+                        + (server.instance().flatMap(Instance::group).isPresent()
+                                ? " Its replication group continues if a majority of members remains."
+                                : ""))));
     }
 
     private Optional<DraftFinding> diagnosed() {

@@ -35,7 +35,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Answers readiness queries from the newest view. The answer for the whole fleet is cached twenty times as long as
@@ -165,10 +164,7 @@ public final class LiveReadiness implements ReadinessQueries {
         List<ReadinessForecast> failureForecasts = readinessEvaluator.currentFailures();
         return Optional.of(RecoveryExplanationDocument.of(
                         LeaderHealth.applyTo(LeaderHealth.defect(health()), Readiness.of(readinessEvaluator)),
-                        Stream.concat(
-                                        Remarks.of(cluster, failureForecasts, readModel.view(), now).stream(),
-                                        report.warnings().stream())
-                                .toList(),
+                        report.warnings(),
                         failureForecasts,
                         readModel.state().recoveries())
                 .withVotes(report.tallies().stream()

@@ -1,6 +1,8 @@
 package io.quorate.readmodel;
 
 import io.quorate.model.Downtime;
+import io.quorate.model.GroupMembership;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.Member;
@@ -40,7 +42,33 @@ public final class LeftBehindServers {
     public static Optional<ClusterView> owningCluster(FleetView view, ClusterView topology) {
         return topology.leftBehindStatus()
                 .flatMap(status -> view.clusterOf(status.primary()))
-                .filter(cluster -> cluster.leftBehindStatus().isEmpty());
+                .filter(cluster -> cluster.leftBehindStatus().isEmpty())
+                .or(() -> groupOfDeadMember(view, topology));
+    }
+
+    /**
+     * The cluster in which a replication group has elected another primary than this unreachable server. A server
+     * that still has asynchronous replicas stays separate, because their recovery needs its topology.
+     */
+    private static Optional<ClusterView> groupOfDeadMember(FleetView view, ClusterView topology) {
+        return topology.topology()
+                .primary()
+                .filter(root -> topology.size() == 1 && topology.id().isEmpty() && !root.isLastCheckValid())
+                .flatMap(LeftBehindServers::singlePrimaryGroup)
+                .flatMap(group -> group.members().stream()
+                        .flatMap(member -> view.clusterOf(member).stream())
+                        .filter(cluster -> cluster.topology()
+                                .primary()
+                                .filter(Member::isLastCheckValid)
+                                .flatMap(LeftBehindServers::singlePrimaryGroup)
+                                .filter(other ->
+                                        other.isPrimary() && other.groupName().equals(group.groupName()))
+                                .isPresent())
+                        .findFirst());
+    }
+
+    private static Optional<GroupMembership> singlePrimaryGroup(Member server) {
+        return server.instance().flatMap(Instance::group).filter(GroupMembership::isSinglePrimary);
     }
 
     /** The view's clusters, without the topologies that belong to another cluster. */
@@ -79,6 +107,16 @@ public final class LeftBehindServers {
                 .primary()
                 .filter(root -> cluster.leftBehindStatus().isPresent() || isReleasedAndDown(statuses, root, now))
                 .ifPresent(add);
+        if (cluster.topology()
+                .primary()
+                .flatMap(LeftBehindServers::singlePrimaryGroup)
+                .isPresent()) {
+            view.clusters().stream()
+                    .filter(other -> groupOfDeadMember(view, other)
+                            .filter(owner -> owner.name().equals(cluster.name()))
+                            .isPresent())
+                    .forEach(other -> other.topology().members().forEach(add));
+        }
         return List.copyOf(servers.values());
     }
 

@@ -88,11 +88,9 @@ class GroupMemberIT {
                         .contains(firstMember.key());
                 await("the node still reports the dead member as unreachable")
                         .atMost(TIMEOUT)
-                        .untilAsserted(
-                                () -> assertThat(node.operator().remarks(secondMember.key()))
-                                        .contains(
-                                                secondMember.key()
-                                                        + " is unreachable; its replication group continues if a majority of members remains"));
+                        .untilAsserted(() -> assertThat(node.operator().remarks(secondMember.key()))
+                                .anySatisfy(remark -> assertThat(remark)
+                                        .contains(secondMember.key().toString(), "replication group continues")));
             }
             assertThat(replica.replication().source()).contains(firstMember.key());
             await("the replica is connected to the other member")

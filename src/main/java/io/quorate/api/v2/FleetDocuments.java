@@ -27,6 +27,7 @@ import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
+import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.readmodel.NodeFacts;
 import io.quorate.statemachine.RecoveryHistory;
 import java.time.Instant;
@@ -69,7 +70,7 @@ public final class FleetDocuments {
     public FleetDocument fleet(
             FleetView view, NodeFacts node, boolean isLeader, Optional<String> leader, List<Finding> serviceFindings) {
         List<FleetCluster> clusters =
-                view.clusters().stream().map(this::cluster).toList();
+                view.clusters().stream().map(cluster -> cluster(view, cluster)).toList();
         RecoveryHistory history = view.state().recoveries();
         return new FleetDocument(
                 now,
@@ -96,7 +97,7 @@ public final class FleetDocuments {
                 .toList();
     }
 
-    public FleetCluster cluster(ClusterView cluster) {
+    public FleetCluster cluster(FleetView view, ClusterView cluster) {
         List<Finding> findings = findingsOf.apply(cluster);
         FindingSeverity severity = FindingSeverity.worstOf(findings);
         return new FleetCluster(
@@ -110,7 +111,10 @@ public final class FleetDocuments {
                 cluster.domain(),
                 cluster.topology().primary().map(primary -> primary.key().toString()),
                 isPrimaryRecoveryEnabled.test(cluster),
-                cluster.leftBehindStatus().map(FleetDocuments::leftBehindServer),
+                cluster.leftBehindStatus()
+                        .map(FleetDocuments::leftBehindServer)
+                        .or(() -> LeftBehindServers.owningCluster(view, cluster)
+                                .map(group -> new FleetLeftBehindServer(group.name(), "lost", true, false))),
                 cluster.diagnoses().stream()
                         .filter(diagnosis -> !diagnosis.isIgnored())
                         .sorted(Comparator.comparing(FleetDocuments::severity))

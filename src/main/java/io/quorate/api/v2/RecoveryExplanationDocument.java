@@ -12,6 +12,7 @@ import io.quorate.statemachine.RecoveryHistory;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 @ApiDoc("Why a cluster is, or is not, being recovered.")
 @JsonTypeName("Why")
@@ -40,11 +41,20 @@ public record RecoveryExplanationDocument(
         @ApiDoc("The findings of the cluster and of the service, worst first.")
         List<FindingDocument> findings) {
 
+    /** The problems of single servers become remarks too, for clients that do not read {@code findings}. */
     public RecoveryExplanationDocument withFindings(List<Finding> newFindings) {
+        Stream<String> serverProblems = newFindings.stream()
+                .filter(finding -> finding.server().isPresent()
+                        && finding.effectiveSeverity().compareTo(FindingSeverity.WARNING) >= 0)
+                .map(finding -> finding.message() + " " + finding.action().description()
+                        + finding.action()
+                                .command()
+                                .map(command -> " Run: " + command)
+                                .orElse(""));
         return new RecoveryExplanationDocument(
                 cluster,
                 alias,
-                remarks,
+                Stream.concat(serverProblems, remarks.stream()).toList(),
                 failures,
                 primary,
                 lastRecovery,

@@ -158,8 +158,9 @@ class ReadinessQueriesTest {
         publishUnanalyzed(
                 node.readModel, Topologies.parse("db7 primary read-only" + extraKeywords + "\n+ db8", TestNode.NOW));
         assertThat(remarks("db7:3306"))
-                .containsExactly("writes are unavailable: the primary db7:3306 is read-only; run: quorate-client"
-                        + " set-writeable db7:3306");
+                .singleElement()
+                .asString()
+                .contains("db7:3306 is read-only", "quorate-client set-writeable db7:3306");
         publishUnanalyzed(
                 node.readModel, Topologies.parse("db7 primary writable" + extraKeywords + "\n+ db8", TestNode.NOW));
         assertThat(remarks("db7:3306")).isEmpty();
@@ -171,15 +172,15 @@ class ReadinessQueriesTest {
         publishUnanalyzed(node.readModel, Topologies.parse("db8 primary writable gtid=1-900\n+ db9", TestNode.NOW));
         publishUnanalyzed(node.readModel, Topologies.parse("db7 primary refused", TestNode.NOW));
         assertThat(remarks("db7:3306"))
-                .containsExactly("db7:3306 was replaced by db8:3306; once it is reachable again, make it a"
-                        + " replica: quorate-client rejoin db7:3306");
-        assertThat(remarks("db8:3306")).isEmpty();
-        publishUnanalyzed(node.readModel, Topologies.parse("db7 primary read-only gtid=1-905", TestNode.NOW));
-        assertThat(remarks("db7:3306"))
                 .singleElement()
                 .asString()
-                .startsWith("db7:3306 was replaced by db8:3306; it has transactions that db8:3306 never had (")
-                .contains("quorate-client export-transactions db7:3306");
+                .contains("replica of db8:3306", "quorate-client rejoin db7:3306");
+        assertThat(remarks("db8:3306"))
+                .as("the former primary belongs to this cluster")
+                .isEqualTo(remarks("db7:3306"));
+        publishUnanalyzed(node.readModel, Topologies.parse("db7 primary read-only gtid=1-905", TestNode.NOW));
+        assertThat(remarks("db7:3306"))
+                .anySatisfy(remark -> assertThat(remark).contains("quorate-client export-transactions db7:3306"));
     }
 
     @Test
@@ -188,9 +189,7 @@ class ReadinessQueriesTest {
         publishUnanalyzed(
                 node.readModel,
                 Topologies.parse("db8 writable co-primary=db7\n+ db7 refused writable\n+ db9", TestNode.NOW));
-        assertThat(remarks("db8:3306"))
-                .containsExactly("db7:3306 was replaced by db8:3306; once started, it rejoins automatically as a"
-                        + " read-only replica");
+        assertThat(remarks("db8:3306")).singleElement().asString().contains("db7:3306", "rejoins automatically");
     }
 
     /** A dead server without replicas is not a failure, but an operator will still ask about it. */
@@ -201,19 +200,21 @@ class ReadinessQueriesTest {
                 Topologies.parse(
                         "db7 refused writable group=g group-role=PRIMARY\n+ db8 group=g\n+ db9 group=g", TestNode.NOW));
         assertThat(remarks("db7:3306"))
-                .containsExactly("db7:3306 is unreachable; Group Replication elects a new primary if a majority of"
-                        + " members remains");
+                .singleElement()
+                .asString()
+                .contains("db7:3306 is unreachable", "Group Replication elects a new primary");
         publishUnanalyzed(
                 node.readModel,
                 Topologies.parse(
                         "db7 writable group=g group-role=PRIMARY\n+ db8 refused group=g\n+ db9 group=g", TestNode.NOW));
         assertThat(remarks("db7:3306"))
-                .containsExactly("db8:3306 is unreachable; its replication group continues if a majority of"
-                        + " members remains");
+                .singleElement()
+                .asString()
+                .contains("db8:3306 is unreachable", "replication group continues");
         publishUnanalyzed(node.readModel, Topologies.parse("db7 writable\n+ db8 refused\n+ db9 refused", TestNode.NOW));
         assertThat(node.get("/api/begin-downtime/db9/3306/me/broken/1h").status())
                 .isEqualTo(200);
-        assertThat(remarks("db7:3306")).containsExactly("db8:3306 is unreachable; no recovery is needed");
+        assertThat(remarks("db7:3306")).singleElement().asString().contains("db8:3306 is unreachable");
     }
 
     /** {@code rejoin} refuses servers that are replicating, so the remedy is {@code relocate}. */
@@ -226,11 +227,9 @@ class ReadinessQueriesTest {
         publishUnanalyzed(
                 node.readModel, Topologies.parse("db8 read-only co-primary=db7\n+ db7 read-only", TestNode.NOW));
         assertThat(remarks("db8:3306"))
-                .containsExactlyInAnyOrder(
-                        "db7:3306 was replaced by db9:3306; make it a replica: quorate-client relocate"
-                                + " db7:3306 db9:3306",
-                        "db8:3306 was replaced by db9:3306; make it a replica: quorate-client relocate"
-                                + " db8:3306 db9:3306");
+                .satisfiesExactlyInAnyOrder(
+                        remark -> assertThat(remark).endsWith("quorate-client relocate db7:3306 db9:3306"),
+                        remark -> assertThat(remark).endsWith("quorate-client relocate db8:3306 db9:3306"));
     }
 
     private List<String> remarks(String cluster) {

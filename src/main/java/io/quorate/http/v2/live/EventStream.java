@@ -200,8 +200,9 @@ public final class EventStream implements FleetEvent.Listener {
     }
 
     private void sendCluster(ClusterView cluster) {
-        ByteString json = render(
-                FleetRoutes.documents(settings, ports, ports.clock().instant()).cluster(cluster));
+        ByteString json =
+                render(FleetRoutes.documents(settings, ports, ports.clock().instant())
+                        .cluster(ports.readModel().view(), cluster));
         SentCluster previous = lastSent.put(cluster.name(), new SentCluster(cluster, json));
         if (previous == null || !previous.json().equals(json)) {
             send("cluster", json);

@@ -61,8 +61,8 @@ public final class FleetRoutes {
         ClusterView cluster = lookup.findCluster(hint)
                 .orElseThrow(() -> new Rejected(
                         ProblemCode.UNKNOWN_CLUSTER, "no cluster, alias or known server is called '" + hint + "'"));
-        return ApiResponse.withoutEnvelope(
-                DocumentCodec.toBody(documents(settings, ports, lookup.now()).cluster(cluster)));
+        return ApiResponse.withoutEnvelope(DocumentCodec.toBody(documents(settings, ports, lookup.now())
+                .cluster(ports.readModel().view(), cluster)));
     }
 
     static FleetDocuments documents(HttpSettings settings, Ports ports, Instant now) {

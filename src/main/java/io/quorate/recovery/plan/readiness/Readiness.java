@@ -1,6 +1,7 @@
 package io.quorate.recovery.plan.readiness;
 
 import io.quorate.analysis.StallPolicy;
+import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.recovery.plan.gate.Check;
@@ -14,7 +15,8 @@ import java.util.Optional;
  * Whether a cluster would survive the failure of its primary, and of each intermediate source.
  *
  * @param primaryForecast empty if no primary is known
- * @param sourceForecasts a forecast for each other server that has replicas
+ * @param sourceForecasts a forecast for each other server, and each Group Replication member, that has asynchronous
+ *     replicas
  * @param risk a sentence that says which recent transactions would be lost if the primary failed
  * @param maxLoss the same risk as an enum value; empty if no primary is known
  * @param stallPolicy how long a failover would wait for an unresponsive primary; empty if no primary is known
@@ -54,10 +56,14 @@ public record Readiness(
     public static Readiness of(ReadinessEvaluator readinessEvaluator) {
         Topology topology = readinessEvaluator.snapshot().topology();
         Optional<Member> primary = topology.primary();
-        Optional<ReadinessForecast> primaryForecast = primary.map(readinessEvaluator::forecastFailureOf);
+        Optional<ReadinessForecast> primaryForecast = primary.map(readinessEvaluator::forecastSuccessionOf);
         List<ReadinessForecast> sourceForecasts = topology.members().stream()
-                .filter(m -> primary.filter(p -> p.key().equals(m.key())).isEmpty())
-                .filter(m -> !topology.replicasOf(m.key()).isEmpty())
+                .filter(m -> ReadinessEvaluator.isInGroup(m)
+                        || primary.filter(p -> p.key().equals(m.key())).isEmpty())
+                .filter(m -> topology.replicasOf(m.key()).stream()
+                        .anyMatch(replica -> replica.instance()
+                                .filter(Instance::isGroupSecondary)
+                                .isEmpty()))
                 .map(readinessEvaluator::forecastFailureOf)
                 .toList();
         Optional<LossForecast> loss = primaryForecast.map(

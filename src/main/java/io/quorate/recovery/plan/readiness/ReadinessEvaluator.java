@@ -8,7 +8,9 @@ import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.DiagnosisCode;
 import io.quorate.analysis.Facts;
 import io.quorate.analysis.ServerRole;
+import io.quorate.model.Annotations;
 import io.quorate.model.FailureSummary;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Privileges;
@@ -119,12 +121,34 @@ public final class ReadinessEvaluator {
                 .filter(d -> d.key().equals(member.key()) && !member.isLastCheckValid())
                 .findFirst()
                 .map(diagnosis -> evaluate(diagnosis, snapshot.topology(), /* isSimulated= */ false))
-                .orElseGet(() -> simulateFailure(member.key()));
+                .orElseGet(() -> simulateFailure(member.key(), snapshot.topology()));
     }
 
-    private ReadinessForecast simulateFailure(InstanceKey key) {
-        Topology simulatedTopology = SimulatedFailure.of(
-                key, ProbeSkew.compensate(snapshot.topology(), key), rules.hasLagQuery(), snapshot.now());
+    /**
+     * Which server would take the writes if this primary died. A replication group decides that itself, so the
+     * recovery of the primary's asynchronous replicas is left out; {@link #forecastFailureOf} has it.
+     */
+    public ReadinessForecast forecastSuccessionOf(Member primary) {
+        if (!isInGroup(primary)) {
+            return forecastFailureOf(primary);
+        }
+        Topology group = Topology.of(
+                snapshot.topology().name(),
+                snapshot.topology().members().stream()
+                        .filter(ReadinessEvaluator::isInGroup)
+                        .map(Member::observation)
+                        .toList(),
+                key -> snapshot.topology().member(key).map(Member::annotations).orElse(Annotations.NONE));
+        return simulateFailure(primary.key(), group);
+    }
+
+    static boolean isInGroup(Member server) {
+        return server.instance().flatMap(Instance::group).isPresent();
+    }
+
+    private ReadinessForecast simulateFailure(InstanceKey key, Topology topology) {
+        Topology simulatedTopology =
+                SimulatedFailure.of(key, ProbeSkew.compensate(topology, key), rules.hasLagQuery(), snapshot.now());
         AnalysisMemory memory = AnalysisMemory.startingAt(Instant.EPOCH).updatedWith(simulatedTopology);
         Diagnosis diagnosis = Analyzer.diagnoseServer(
                 simulatedTopology.member(key).orElseThrow(),
@@ -194,21 +218,11 @@ public final class ReadinessEvaluator {
     }
 
     private Check checkHasAutomaticRecovery(Diagnosis diagnosis, boolean isSimulated) {
-        if (isSimulated && diagnosis.code() == DiagnosisCode.NO_PROBLEM) {
-            return Check.pass(
-                    Gate.KIND,
-                    diagnosis.facts().isGroupMember()
-                            ? "Group Replication elects a new primary if a majority of members remains"
-                            : "no recovery would be needed",
-                    "");
-        }
         if (diagnosis.code() == DiagnosisCode.NO_PROBLEM && diagnosis.facts().isGroupMember()) {
-            return Check.unknown(
-                    Gate.KIND,
-                    diagnosis.facts().isPrimary()
-                            ? "Group Replication elects a new primary if a majority of members remains"
-                            : "its replication group continues if a majority of members remains",
-                    "");
+            return checkGroup(diagnosis, isSimulated);
+        }
+        if (isSimulated && diagnosis.code() == DiagnosisCode.NO_PROBLEM) {
+            return Check.pass(Gate.KIND, "no recovery would be needed", "");
         }
         String code = diagnosis.code().apiName();
         Optional<ProbeFailure> probeError = diagnosis.facts().failure().filter(failure -> !failure.isUnreachable());
@@ -234,6 +248,28 @@ public final class ReadinessEvaluator {
                                 ? "to fail over anyway, run: quorate-client force-master-failover "
                                         + ShellWord.of(diagnosis.key())
                                 : "");
+    }
+
+    private Check checkGroup(Diagnosis diagnosis, boolean isSimulated) {
+        String outcome = diagnosis.facts().isPrimary()
+                ? "Group Replication elects a new primary if a majority of members remains"
+                : "its replication group continues if a majority of members remains";
+        if (!isSimulated) {
+            return Check.unknown(Gate.KIND, outcome, "");
+        }
+        int otherMembers = snapshot.topology()
+                .member(diagnosis.key())
+                .flatMap(Member::instance)
+                .flatMap(Instance::group)
+                .map(group -> group.members().size())
+                .orElse(0);
+        return otherMembers >= 2
+                ? Check.pass(Gate.KIND, outcome, "")
+                : Check.fail(
+                        Gate.KIND,
+                        "its replication group would have no majority left",
+                        "",
+                        "give the group at least three members");
     }
 
     private static Check hiddenReplicasCheck(Member server) {

@@ -277,6 +277,26 @@ class ReadinessForecastTest {
         assertThat(result.sentence()).startsWith("Group Replication elects a new primary");
     }
 
+    @Test
+    void namesNoSuccessorForAGroupWhosePrimaryHasAnAsynchronousReplica() {
+        Readiness result = readiness("db1 writable group=g\n+ db2 group=g\n+ db3 group=g\n+ db4");
+
+        assertThat(result.state()).isEqualTo(State.READY);
+        assertThat(result.primaryForecast().orElseThrow().successorForecast().successor())
+                .isEmpty();
+        assertThat(result.warnings()).isEmpty();
+        assertThat(result.sourceForecasts())
+                .singleElement()
+                .satisfies(source -> assertThat(source.successorForecast().successor())
+                        .as("the new source of db4")
+                        .contains(Topologies.key("db2")));
+    }
+
+    @Test
+    void aGroupOfTwoCannotElectAPrimary() {
+        assertThat(readiness("db1 writable group=g\n+ db2 group=g").state()).isEqualTo(State.NOT_READY);
+    }
+
     /** A pending election is not a failure of Quorate, but the cluster is not healthy either. */
     @Test
     void readinessIsUndecidedForAReplicationGroupWithADeadPrimary() {
