@@ -76,7 +76,8 @@ final class FreezeSteps {
     private ServerSteps freezeSteps(Candidate candidate, boolean isNonBlocking) {
         String channel = candidate.channel().name();
         List<Step> steps = new ArrayList<>();
-        if (wouldLoseRelayLogs(candidate)) {
+        // The blocking steps follow a first freeze, whose pending STOP REPLICA would hold up another START.
+        if (isNonBlocking && wouldLoseRelayLogs(candidate)) {
             steps.add(new Step.StartReplication(candidate.key(), channel, Step.Threads.SQL));
         }
         steps.add(
