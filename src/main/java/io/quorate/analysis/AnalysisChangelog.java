@@ -43,7 +43,7 @@ public final class AnalysisChangelog {
         List<Entry> updatedEntries = List.of();
         for (Member member : topology.members()) {
             if (!topology.replicasOf(member.key()).isEmpty()
-                    && !member.annotations().isInMaintenanceAt(now)) {
+                    && !member.annotations().isInOperatorMaintenanceAt(now)) {
                 DiagnosisCode code = codeOf(member.key(), diagnoses);
                 DiagnosisCode previousCode = latest.get(member.key());
                 if (code != previousCode) {

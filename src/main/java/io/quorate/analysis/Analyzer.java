@@ -2,11 +2,13 @@ package io.quorate.analysis;
 
 import static io.quorate.analysis.DiagnosisCode.*;
 
+import io.quorate.model.Annotations;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Topology;
 import io.quorate.model.WallTime;
+import io.quorate.model.claims.Claim;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,8 +20,8 @@ import java.util.Set;
 /**
  * Diagnoses a replication cluster. Pure: the same topology, memory and time give the same diagnoses.
  *
- * <p>Each server is evaluated as a source, from its own probes and the state of its replicas. A server in maintenance
- * is not diagnosed, but still counts as a replica of its source.
+ * <p>Each server is evaluated as a source, from its own probes and the state of its replicas. A server in an
+ * operator's maintenance is not diagnosed, but still counts as a replica of its source.
  */
 public final class Analyzer {
 
@@ -48,7 +50,7 @@ public final class Analyzer {
             Topology topology, AnalysisSettings settings, AnalysisMemory memory, Instant now) {
         List<Diagnosis> diagnoses = new ArrayList<>();
         for (Member member : topology.members()) {
-            if (wasProbed(member.observation()) && !member.annotations().isInMaintenanceAt(now)) {
+            if (wasProbed(member.observation()) && !member.annotations().isInOperatorMaintenanceAt(now)) {
                 Facts facts = Facts.of(member, topology, settings, memory, now);
                 if (!settings.skipsHealthyLeafServers() || needsDiagnosis(facts)) {
                     diagnose(facts).filter(Analyzer::hasFindings).ifPresent(diagnoses::add);
@@ -109,12 +111,15 @@ public final class Analyzer {
 
     private static Diagnosis diagnosis(Rule rule, Set<StructureWarning> warnings, Facts facts) {
         DiagnosisCode code = rule.code();
-        Actionability actionability = ActionabilityRules.evaluate(code, facts);
+        boolean isLeftToOperation = isLeftToOperation(facts);
+        Actionability actionability = isLeftToOperation
+                ? Actionability.none("An operation is changing the server")
+                : ActionabilityRules.evaluate(code, facts);
         boolean isDowntimed = facts.member().isDowntimedAt(facts.now());
         boolean areReplicasDowntimed =
                 REPLICA_CODES.contains(code) && facts.replicaCounts().areAllDowntimed();
         boolean isIgnored = facts.settings().ignoresHost(facts.key().host());
-        boolean isSuppressed = isDowntimed || areReplicasDowntimed || isIgnored;
+        boolean isSuppressed = isDowntimed || areReplicasDowntimed || isIgnored || isLeftToOperation;
         return new Diagnosis(
                 code,
                 warnings,
@@ -126,6 +131,23 @@ public final class Analyzer {
                 isIgnored,
                 actionability,
                 isSuppressed ? List.of() : EmergencyActions.of(code, facts, actionability));
+    }
+
+    /**
+     * The state of a locked server may be an intermediate state of the operation, so only the loss of a primary justifies
+     * an action. The recipient of a copy has no source and restarts, but is no primary.
+     */
+    private static boolean isLeftToOperation(Facts facts) {
+        Annotations annotations = facts.member().annotations();
+        boolean isLostPrimary = !facts.isReachable()
+                && (facts.isPrimary() || facts.isCoPrimary())
+                && facts.replicaCounts().count() > 0
+                && !annotations.tags().containsKey(Claim.COPY_TAG);
+        return annotations
+                        .maintenance()
+                        .filter(lock -> lock.isActiveAt(facts.now()) && lock.isLockAt(facts.now()))
+                        .isPresent()
+                && !isLostPrimary;
     }
 
     private static Diagnosis warningsOnly(Set<StructureWarning> warnings, Facts facts) {

@@ -48,6 +48,11 @@ public interface Tasks extends InstantSource, Executor {
         return CompletableFuture.supplyAsync(work, this);
     }
 
+    /** Like {@link #fork}, but cancelling the result also interrupts the work, if it runs on a real thread. */
+    default <T> CompletableFuture<T> forkInterruptibly(Supplier<T> work) {
+        return fork(work);
+    }
+
     /** Returns the stage's result, or throws the unchecked exception that it failed with. */
     default <T> T await(CompletionStage<T> stage) {
         if (!waitFor(stage, NO_LIMIT)) {

@@ -9,8 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** Tasks on real threads and in real time. A wait that is interrupted throws {@link CancellationException}. */
@@ -53,6 +55,19 @@ public final class ThreadTasks implements Tasks {
     @Override
     public void execute(Runnable task) {
         executor.execute(task);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> forkInterruptibly(Supplier<T> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        FutureTask<?> task = new FutureTask<>(() -> result.completeAsync(work, Runnable::run));
+        var unused = result.whenComplete((value, failure) -> {
+            if (result.isCancelled()) {
+                task.cancel(/* mayInterruptIfRunning= */ true);
+            }
+        });
+        executor.execute(task);
+        return result;
     }
 
     @Override

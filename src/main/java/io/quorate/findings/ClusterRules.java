@@ -24,6 +24,11 @@ final class ClusterRules {
         if (primaryChange.isPresent()) {
             findings.add(PrimaryFailureRules.whileRunning(facts, primaryChange.get()));
             findings.addAll(unaffectedBy(facts, primaryChange.get()));
+            facts.topology()
+                    .primary()
+                    .filter(primary -> primaryChange.get().isPlanned()
+                            && primary.observation().failure().isPresent())
+                    .ifPresent(primary -> findings.add(PrimaryFailureRules.ofUnreachable(facts, primary)));
         } else {
             for (Member server : facts.topology().members()) {
                 if (!facts.isLeftBehind(server.key())) {

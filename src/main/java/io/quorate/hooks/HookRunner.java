@@ -48,7 +48,7 @@ public final class HookRunner {
         });
     }
 
-    /** Runs the hooks of a hook point, and stops at a veto. */
+    /** Runs the hooks of a hook point, and stops at a veto. An interrupt kills the running hook, and skips the rest. */
     public HookResult run(HookPoint point, HookValues values, Consumer<HookEvent> listener) {
         return run(point, values, point.afterFailure(), listener);
     }
@@ -75,7 +75,8 @@ public final class HookRunner {
             HookOutcome outcome = run(hook, values, listener);
             outcomes.add(outcome);
             boolean isVeto = !outcome.isSuccess() && hook.onFailure() == OnFailure.VETO;
-            if (isVeto && afterFailure == AfterFailure.STOP) {
+            if ((isVeto && afterFailure == AfterFailure.STOP)
+                    || Thread.currentThread().isInterrupted()) {
                 break;
             }
         }

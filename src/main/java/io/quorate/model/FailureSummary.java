@@ -29,4 +29,19 @@ public record FailureSummary(
         evidence = List.copyOf(evidence);
         replicas = List.copyOf(replicas);
     }
+
+    public FailureSummary withEvidence(List<String> newEvidence) {
+        return new FailureSummary(
+                key,
+                analysis,
+                description,
+                newEvidence,
+                clusterName,
+                clusterAlias,
+                clusterDomain,
+                isPrimary,
+                isCoPrimary,
+                replicas,
+                commandHint);
+    }
 }

@@ -43,13 +43,18 @@ final class ReplicaReconnect {
     /** Whether a replica may be reconnected to its source. */
     enum Permission {
         GRANTED,
-        /** Not now: a running recovery of the source may rely on the I/O threads being stopped. */
+        /**
+         * Not now: a running recovery of the source may rely on the I/O threads being stopped. A takeover does not while
+         * it runs its hooks, and must not keep a hung primary from being confirmed as failed.
+         */
         DEFERRED,
         /** Never: the source has been replaced, and a reconnected replica would send it semi-sync acknowledgements. */
         DENIED;
 
         static Permission of(RecoveryHistory history, InstanceKey source) {
             if (history.running().stream()
+                    .filter(recovery ->
+                            !recovery.isPlanned() || recovery.intent().isPresent())
                     .anyMatch(recovery -> recovery.failure().key().equals(source))) {
                 return DEFERRED;
             }

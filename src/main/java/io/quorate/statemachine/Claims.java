@@ -22,9 +22,6 @@ import java.util.stream.Stream;
  */
 public final class Claims {
 
-    /** The tag of a server whose copy has not finished. */
-    public static final String COPY_TAG = "copy-pending";
-
     private Claims() {}
 
     /** The highest claim that keeps the work from changing these servers of the cluster; empty if it may. */
@@ -89,7 +86,7 @@ public final class Claims {
                 .filter(job -> job.clusters().stream().anyMatch(work -> isWorkingOn(work, server)))
                 .map(job -> Claim.of(ClaimPriority.JOB, "job " + job.id(), server));
         Stream<Claim> ofCopy = Stream.ofNullable(state.metadata().tags().get(server))
-                .filter(tags -> tags.containsKey(COPY_TAG))
+                .filter(tags -> tags.containsKey(Claim.COPY_TAG))
                 .map(tags -> Claim.of(ClaimPriority.COPY, "an unfinished copy", server));
         return Stream.concat(ofMaintenance, Stream.concat(ofJobs, ofCopy));
     }

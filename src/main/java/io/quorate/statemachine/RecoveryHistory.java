@@ -163,6 +163,16 @@ public record RecoveryHistory(
                 .map(RecoveryRecord::startedAt);
     }
 
+    /** The server that has replaced this primary in a failover or takeover that ended after the given time. */
+    public Optional<InstanceKey> successorSince(InstanceKey primary, Instant time) {
+        return involving(primary).stream()
+                .filter(recovery -> recovery.kind().replacesPrimary()
+                        && recovery.failure().key().equals(primary))
+                .filter(recovery -> recovery.ended().filter(time::isBefore).isPresent())
+                .flatMap(recovery -> recovery.successor().stream())
+                .findFirst();
+    }
+
     /** Finds a recovery by its UID, or by the numeric ID that messages show. */
     public Optional<RecoveryRecord> byUidOrNumber(String text) {
         return recovery(text)

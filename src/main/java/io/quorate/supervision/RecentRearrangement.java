@@ -64,8 +64,9 @@ final class RecentRearrangement {
                 .collect(Collectors.toSet());
     }
 
-    private static boolean isStale(Member member, Instant failedAt) {
+    /** Whether the server is reachable, but was last probed before the given time. */
+    static boolean isStale(Member member, Instant time) {
         return member.isLastCheckValid()
-                && member.observation().lastSeen().filter(failedAt::isAfter).isPresent();
+                && member.observation().lastSeen().filter(time::isAfter).isPresent();
     }
 }

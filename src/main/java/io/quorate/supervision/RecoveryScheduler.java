@@ -28,9 +28,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +48,9 @@ final class RecoveryScheduler {
     /** The least time between the end of a recovery and the next automatic recovery of the same server. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
+    /** How long a failover expects cancelled work to take to end, and then its servers to be probed. */
+    private static final Duration MAX_HANDOVER_TIME = Duration.ofSeconds(2);
+
     private final SupervisionServices services;
     private final RecoveryRunner runner;
     private final ClusterVotes votes;
@@ -59,6 +64,9 @@ final class RecoveryScheduler {
 
     private final Map<InstanceKey, Instant> earliestRetryAt = new HashMap<>();
     private final Map<InstanceKey, String> blockReasons = new HashMap<>();
+
+    /** When the failover of each server first cancelled other work. */
+    private final Map<InstanceKey, Instant> preemptingSince = new HashMap<>();
 
     /**
      * Some failures are recovered by changing server settings. This map holds, for each such failed server, when the
@@ -96,6 +104,7 @@ final class RecoveryScheduler {
         recentRearrangement.update(topology, now);
         if (diagnoses.isEmpty()) {
             blockReasons.clear();
+            preemptingSince.clear();
             noSettingToChangeSince.clear();
             return;
         }
@@ -106,6 +115,7 @@ final class RecoveryScheduler {
         boolean isLeader = isLeader();
         blockReasons.keySet().removeIf(key -> !isLeader || !recoverableServers.contains(key));
         noSettingToChangeSince.keySet().retainAll(recoverableServers);
+        preemptingSince.keySet().retainAll(recoverableServers);
         diagnoses.forEach(diagnosis -> scheduleRecoveries(diagnosis, topology, now));
     }
 
@@ -141,7 +151,9 @@ final class RecoveryScheduler {
                 .map(RecoveryKindRule::kind);
         boolean isAnnounced =
                 history().activeDetection(key, kind.isPresent(), now).isPresent();
-        if (!isAnnounced || isAllowed) {
+        // An announcement alone would be followed by the retry delay, so it waits for the cancelled work to end.
+        boolean isAboutToStart = now.minus(MAX_HANDOVER_TIME).isBefore(preemptingSince.getOrDefault(key, Instant.MIN));
+        if (isAllowed || !(isAnnounced || isAboutToStart)) {
             start(RecoveryRequest.automatic(runner.newUid(), failure, kind, topologyFor(kind, key, topology)));
         }
     }
@@ -172,16 +184,31 @@ final class RecoveryScheduler {
 
     /** Requests probes of servers whose source may be outdated. Returns whether the recovery must wait for them. */
     private boolean requestProbesIfStale(InstanceKey failedServer, Topology topology, Instant now) {
-        Set<InstanceKey> staleServers = recentRearrangement.serversToProbe(
+        Set<InstanceKey> staleServers = new TreeSet<>(recentRearrangement.serversToProbe(
                 failedServer,
                 topology,
                 services.readModel().view(),
                 services.policy(topology.name()).analysis().pollPeriod(),
-                now);
+                now));
+        recentTakeovers(failedServer, now)
+                .forEach(takeover -> takeover.result().stream()
+                        .flatMap(result -> result.participants().stream())
+                        .flatMap(server -> topology.member(server).stream())
+                        .filter(member -> RecentRearrangement.isStale(
+                                member, takeover.ended().orElseThrow()))
+                        .forEach(member -> staleServers.add(member.key())));
         if (!staleServers.isEmpty()) {
             services.probers().probeNow(staleServers);
         }
         return !staleServers.isEmpty();
+    }
+
+    /** The takeovers of the server that are running or have just ended. */
+    private Stream<RecoveryRecord> recentTakeovers(InstanceKey server, Instant now) {
+        return history().involving(server).stream()
+                .filter(recovery -> recovery.isPlanned()
+                        && now.minus(MAX_HANDOVER_TIME)
+                                .isBefore(recovery.ended().orElse(now)));
     }
 
     /**
@@ -239,8 +266,8 @@ final class RecoveryScheduler {
         } else if (kind.replacesPrimary()
                 && evaluateGate(failure, kind, topology, gateState.relevantTo(kind), now)
                         .isAllowed()) {
-            // Cancel recoveries that only move replicas, so that they cannot delay the failover.
-            runner.cancelNonPrimaryRecoveries(failure.key(), failure.clusterName(), kind);
+            runner.preempt(failure.key(), failure.clusterName(), kind);
+            preemptingSince.putIfAbsent(failure.key(), now);
         }
         return decision.isAllowed();
     }
@@ -313,7 +340,7 @@ final class RecoveryScheduler {
      * @return the description of a temporary obstacle, in which case the caller must retry; empty if the command was
      *     handled
      */
-    Optional<String> tryRecover(RecoverCommand command, Diagnosis diagnosis, Topology topology) {
+    Optional<String> tryRecover(RecoverCommand command, Diagnosis diagnosis, Topology topology, Instant requestedAt) {
         InstanceKey key = diagnosis.key();
         Optional<RecoveryKind> kind = diagnosis.code().recovery();
         Optional<String> obstacle = kind.flatMap(k -> runner.cancelAndFindObstacle(key, topology.name(), k));
@@ -321,7 +348,10 @@ final class RecoveryScheduler {
             return obstacle;
         }
         String uid = runner.newUid();
-        if (kind.isEmpty()) {
+        Optional<InstanceKey> successor = history().successorSince(key, requestedAt);
+        if (successor.isPresent()) {
+            command.refuse(uid, successor.get() + " has replaced " + key + " meanwhile");
+        } else if (kind.isEmpty()) {
             command.refuse(uid, key + ": " + diagnosis.description());
         } else if (runner.isBusy(key, kind)) {
             command.refuse(uid, "a recovery of " + key + " is running");
@@ -364,7 +394,11 @@ final class RecoveryScheduler {
 
     void onRecoveryEnded(String uid, Instant now) {
         InstanceKey failedServer = startedRecoveries.remove(uid);
-        if (failedServer != null) {
+        // A request that lost the race for the cluster to a takeover has tried nothing, and must now pre-empt the
+        // takeover.
+        if (failedServer != null
+                && (history().recovery(uid).isPresent()
+                        || recentTakeovers(failedServer, now).findAny().isEmpty())) {
             earliestRetryAt.put(failedServer, now.plus(RETRY_DELAY));
         }
     }

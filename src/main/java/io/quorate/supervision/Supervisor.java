@@ -426,18 +426,20 @@ final class Supervisor implements SupervisedCluster {
         Instant now = now();
         Diagnosis diagnosis = Analyzer.diagnoseServer(
                 failedMember.get(), topology, services.policy(name).analysis(), memory, now);
-        scheduler.tryRecover(command, diagnosis, topology).ifPresent(obstacle -> {
-            if (now.isBefore(deadline)) {
-                commandsPendingUntil = now.plus(OBSTACLE_TIMEOUT);
-                mailbox.schedule(command, COMMAND_RETRY_INTERVAL, () -> tryRecover(command, deadline));
-            } else {
-                command.refuse(
-                        "",
-                        command.failedServer() + " is not recovered yet: " + obstacle
-                                + ". Quorate gave up waiting after " + OBSTACLE_TIMEOUT.toSeconds()
-                                + " s; retry later");
-            }
-        });
+        scheduler
+                .tryRecover(command, diagnosis, topology, deadline.minus(OBSTACLE_TIMEOUT))
+                .ifPresent(obstacle -> {
+                    if (now.isBefore(deadline)) {
+                        commandsPendingUntil = now.plus(OBSTACLE_TIMEOUT);
+                        mailbox.schedule(command, COMMAND_RETRY_INTERVAL, () -> tryRecover(command, deadline));
+                    } else {
+                        command.refuse(
+                                "",
+                                command.failedServer() + " is not recovered yet: " + obstacle
+                                        + ". Quorate gave up waiting after " + OBSTACLE_TIMEOUT.toSeconds()
+                                        + " s; retry later");
+                    }
+                });
     }
 
     private void onRecoveryEnded(String uid) {

@@ -8,6 +8,8 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -18,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Planned takeovers from a healthy primary under load. A takeover that fails leaves the topology unchanged. */
 class PlannedTakeoverIT {
@@ -303,6 +306,41 @@ class PlannedTakeoverIT {
             fixture.assertReplicasUntouched();
             assertThat(latestRecovery(fixture).result().orElseThrow().participants())
                     .isEmpty();
+        }
+    }
+
+    @Test
+    void aFailoverKillsTheHookOfATakeoverAndDoesNotWaitForIt(@TempDir Path directory) throws Exception {
+        Path pidFile = directory.resolve("pid");
+        Path laterHookFile = directory.resolve("later");
+        try (FailoverFixture fixture = FailoverFixture.start(
+                ServerDistribution.MYSQL_8_0,
+                builder -> builder.replicas(2),
+                Map.of(
+                        "PreGracefulTakeoverProcesses",
+                        List.of("echo $$ > " + pidFile + "; exec sleep 600", "touch " + laterHookFile),
+                        "HookTimeoutSeconds",
+                        600))) {
+            SandboxServer primary = fixture.primary();
+            CompletableFuture<JsonNode> takeover = CompletableFuture.supplyAsync(() -> fixture.operator()
+                    .read("graceful-master-takeover-auto/" + path(primary) + "/" + path(fixture.server("replica1"))));
+            FailoverFixture.awaitThat("the hook has started")
+                    .until(() -> pidFile.toFile().length() > 0);
+            ProcessHandle hook = ProcessHandle.of(
+                            Long.parseLong(Files.readString(pidFile).strip()))
+                    .orElseThrow();
+
+            primary.kill();
+
+            RecoveryRecord failover = fixture.awaitRecovery(2);
+            assertThat(fixture.recoveries())
+                    .extracting(RecoveryRecord::kind)
+                    .containsExactly(RecoveryKind.TAKEOVER, RecoveryKind.PRIMARY);
+            assertThat(fixture.writableServers())
+                    .containsExactly(fixture.server(failover.successor().orElseThrow()));
+            assertThat(takeover.get().path("Code").asText()).isEqualTo("ERROR");
+            FailoverFixture.awaitThat("the hook has been killed").until(() -> !hook.isAlive());
+            assertThat(laterHookFile).doesNotExist();
         }
     }
 

@@ -23,6 +23,9 @@ public record Claim(
         Set<InstanceKey> servers,
         Optional<Instant> expiry) {
 
+    /** The tag of a server whose copy has not finished. */
+    public static final String COPY_TAG = "copy-pending";
+
     /** The claim that the recovery holds while it runs. */
     public static Claim of(RecoveryRecord recovery) {
         Set<InstanceKey> servers = new HashSet<>(recovery.failure().replicas());

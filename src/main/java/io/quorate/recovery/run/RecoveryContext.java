@@ -62,6 +62,7 @@ public final class RecoveryContext implements AutoCloseable {
     private final PlanExecutor executor;
     private final List<CompletableFuture<Outcome>> proposals = new CopyOnWriteArrayList<>();
     private final AtomicInteger activeBackgroundRuns = new AtomicInteger();
+    private final CompletableFuture<String> preemption = new CompletableFuture<>();
     private volatile boolean isClosed;
 
     public RecoveryContext(
@@ -71,7 +72,7 @@ public final class RecoveryContext implements AutoCloseable {
         this.tasks = services.tasks();
         this.policy = services.policies().of(request.failure().clusterName());
         this.lease = lease;
-        this.guard = lease.and(cancellation);
+        this.guard = lease.and(cancellation).and(new PreemptionGuard());
         this.startedAt = tasks.instant();
         this.journal = new StepJournal(request.uid(), services.log(), tasks);
         this.gateways = ScopedGateways.of(services.gateways(), request.topology());
@@ -114,6 +115,27 @@ public final class RecoveryContext implements AutoCloseable {
     /** Whether the recovery was cancelled, or this node has certainly lost its leadership. */
     public boolean mustStop() {
         return guard.rejectionReason().isPresent() && !guard.isRejectionTemporary();
+    }
+
+    /**
+     * Asks the recovery to end, because a failover is waiting. A takeover ends at its next safe point, and may still
+     * undo its changes. Any other recovery starts no further step. May be called from any thread.
+     */
+    public void preempt(String reason) {
+        if (preemption.complete(reason)) {
+            record("cancelled: " + reason);
+        }
+    }
+
+    /** Why the recovery must make way for a failover; empty if it need not. */
+    public Optional<String> preemption() {
+        return Optional.ofNullable(preemption.getNow(null));
+    }
+
+    /** Waits for the work, but no longer than until the recovery is pre-empted. Returns whether the work has ended. */
+    public boolean waitUnlessPreempted(CompletableFuture<?> work, Duration limit) {
+        tasks.waitFor(CompletableFuture.anyOf(work, preemption), limit);
+        return work.isDone();
     }
 
     public Instant startedAt() {
@@ -278,6 +300,19 @@ public final class RecoveryContext implements AutoCloseable {
         return CompletableFuture.allOf(proposals.toArray(CompletableFuture[]::new))
                 .exceptionally(error -> null)
                 .thenCompose(done -> journal.flushed());
+    }
+
+    /** A takeover may finish the steps that it has begun and undo them, but waits for no replica any longer. */
+    private final class PreemptionGuard implements StepGuard {
+        @Override
+        public Optional<String> rejectionReason() {
+            return request.isTakeover() ? Optional.empty() : preemption();
+        }
+
+        @Override
+        public Optional<String> reasonToStopWaiting() {
+            return preemption();
+        }
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -30,6 +32,11 @@ public record RecoveryRequest(
         boolean skipsHooks,
         Optional<RecoveryRecord> predecessor) {
 
+    // The log format has no fields for an operator's options, so they are stored as evidence. Do not reword these.
+    private static final String FORCED = "requested by an operator";
+    private static final String SUCCESSOR = "requested successor: ";
+    private static final String SKIPS_HOOKS = "requested without hooks";
+
     public static RecoveryRequest automatic(
             String uid, FailureSummary failure, Optional<RecoveryKind> kind, Topology topology) {
         return new RecoveryRequest(uid, failure, kind, topology, false, Optional.empty(), false, Optional.empty());
@@ -42,16 +49,32 @@ public record RecoveryRequest(
             Topology topology,
             Optional<InstanceKey> designatedSuccessor,
             boolean skipsHooks) {
+        List<String> evidence = new ArrayList<>(failure.evidence());
+        if (kind != RecoveryKind.TAKEOVER) {
+            evidence.add(FORCED);
+            designatedSuccessor.ifPresent(successor -> evidence.add(SUCCESSOR + successor.toUriAuthority()));
+            if (skipsHooks) {
+                evidence.add(SKIPS_HOOKS);
+            }
+        }
         return new RecoveryRequest(
-                uid, failure, Optional.of(kind), topology, true, designatedSuccessor, skipsHooks, Optional.empty());
+                uid,
+                failure.withEvidence(evidence),
+                Optional.of(kind),
+                topology,
+                true,
+                designatedSuccessor,
+                skipsHooks,
+                Optional.empty());
     }
 
     /**
-     * A request that resumes an interrupted recovery. If the interrupted recovery had already chosen a successor, the
-     * request is forced, so that no switch or filter can leave the failover half done.
+     * A request that resumes an interrupted recovery, with the operator's options. If the interrupted recovery had
+     * already chosen a successor, the request is forced, so that no switch or filter can leave the failover half done.
      */
     public static RecoveryRequest resuming(String uid, RecoveryRecord interruptedRecovery, Topology topology) {
-        boolean isForced = interruptedRecovery
+        List<String> evidence = interruptedRecovery.failure().evidence();
+        boolean hasChosenSuccessor = interruptedRecovery
                 .intent()
                 .flatMap(intent -> intent.successor())
                 .isPresent();
@@ -60,9 +83,12 @@ public record RecoveryRequest(
                 interruptedRecovery.failure(),
                 Optional.of(interruptedRecovery.kind()),
                 topology,
-                isForced,
-                Optional.empty(),
-                false,
+                hasChosenSuccessor || evidence.contains(FORCED),
+                evidence.stream()
+                        .filter(line -> line.startsWith(SUCCESSOR))
+                        .findFirst()
+                        .flatMap(line -> InstanceKey.parse(line.substring(SUCCESSOR.length()))),
+                evidence.contains(SKIPS_HOOKS),
                 Optional.of(interruptedRecovery));
     }
 

@@ -68,17 +68,6 @@ public final class ClusterVotes {
     public FailureSummary addTo(FailureSummary failure) {
         List<String> evidence = new ArrayList<>(failure.evidence());
         tallyOf(failure.key()).map(Tally::describe).ifPresent(evidence::add);
-        return new FailureSummary(
-                failure.key(),
-                failure.analysis(),
-                failure.description(),
-                evidence,
-                failure.clusterName(),
-                failure.clusterAlias(),
-                failure.clusterDomain(),
-                failure.isPrimary(),
-                failure.isCoPrimary(),
-                failure.replicas(),
-                failure.commandHint());
+        return failure.withEvidence(evidence);
     }
 }

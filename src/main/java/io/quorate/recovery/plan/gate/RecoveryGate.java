@@ -10,6 +10,7 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.WallTime;
 import io.quorate.model.claims.Claim;
+import io.quorate.model.claims.ClaimPriority;
 import io.quorate.text.ShellWord;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,19 +67,16 @@ public final class RecoveryGate {
         }
 
         /**
-         * The state that matters for a recovery of the given kind. If that recovery replaces a primary, running
-         * recoveries that replace no primary are omitted: a failover interrupts them instead of waiting, because the
-         * cluster takes no writes in the meantime.
+         * The state without the running recoveries that a recovery of the given kind pre-empts.
          */
         public GateState relevantTo(RecoveryKind requestedKind) {
-            return requestedKind.replacesPrimary()
-                    ? new GateState(
-                            areRecoveriesDisabled,
-                            recoveries.stream()
-                                    .filter(r -> !r.isRunning() || r.kind().replacesPrimary())
-                                    .toList(),
-                            serverStatuses)
-                    : this;
+            ClaimPriority priority = ClaimPriority.of(requestedKind);
+            return new GateState(
+                    areRecoveriesDisabled,
+                    recoveries.stream()
+                            .filter(r -> !r.isRunning() || Claim.of(r).blocks(priority))
+                            .toList(),
+                    serverStatuses);
         }
     }
 
@@ -234,7 +232,7 @@ public final class RecoveryGate {
 
     private Check checkMaintenance() {
         return failedMember()
-                        .filter(m -> m.annotations().isInMaintenanceAt(now))
+                        .filter(m -> m.annotations().isInOperatorMaintenanceAt(now))
                         .isPresent()
                 ? Check.fail(
                         Gate.MAINTENANCE,

@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.takeover;
 
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -119,17 +120,26 @@ final class SiblingMoves {
 
     /**
      * Whether the replica must stay below the primary until the switch, because the primary's commits would hang
-     * without its acknowledgements.
+     * without its acknowledgements. In a lossless cluster, every acknowledging replica stays: a move discards its relay
+     * logs, so a failover of the primary could no longer prove that it loses no commit.
      */
     private boolean isNeededForSemiSync(Member sibling) {
         SemiSync primarySemiSync =
                 pair.primary().instance().map(Instance::semiSync).orElse(SemiSync.NONE);
         SemiSync targetSemiSync =
                 pair.target().instance().map(Instance::semiSync).orElse(SemiSync.NONE);
-        boolean isTargetAckSufficient = targetSemiSync.replicaEnabled() && primarySemiSync.waitForReplicas() <= 1;
+        boolean isTargetAckSufficient =
+                targetSemiSync.replicaEnabled() && primarySemiSync.waitForReplicas() <= 1 && !isLossless();
         boolean isSemiSyncReplica =
                 sibling.instance().map(i -> i.semiSync().replicaEnabled()).orElse(false);
         return primarySemiSync.sourceEnabled() && !isTargetAckSufficient && isSemiSyncReplica;
+    }
+
+    private boolean isLossless() {
+        return roles.isPresent()
+                && Acknowledgers.of(pair.primary())
+                        .filter(Acknowledgers::isGuaranteed)
+                        .isPresent();
     }
 
     private void leaveBehind(Member sibling, Refusal refusal) {

@@ -1,5 +1,6 @@
 package io.quorate.recovery.run.control;
 
+import io.quorate.concurrent.Deadline;
 import io.quorate.concurrent.Tasks;
 import io.quorate.hooks.HookContext;
 import io.quorate.hooks.HookPoint;
@@ -7,6 +8,7 @@ import io.quorate.hooks.HookResult;
 import io.quorate.hooks.HookValues;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.claims.ClaimPriority;
 import io.quorate.operations.executor.LeaderLease;
 import io.quorate.operations.executor.StepGuard;
 import io.quorate.operations.plan.RefusalCode;
@@ -20,6 +22,7 @@ import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.statemachine.RecoveryChange.CompleteHooks;
 import io.quorate.statemachine.RecoveryChange.MarkHooksPending;
 import io.quorate.statemachine.RecoveryChange.ResolveRecovery;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,13 +43,17 @@ final class RecoveryLifecycle {
 
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryLifecycle.class);
 
+    private static final Duration FAILOVER_START_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
     private final RecoveryRequest request;
     private final RecoveryServices services;
     private final Function<RecoveryContext, Procedure> procedureFactory;
     private final Tasks tasks;
     private final LeaderLease lease;
     private final StepGuard shutdownGuard;
-    private final CompletableFuture<String> cancellation = new CompletableFuture<>();
+
     private final RecoveryContext context;
     private final Registration registration;
     private final HookContext hookContext;
@@ -64,8 +71,7 @@ final class RecoveryLifecycle {
         this.tasks = services.tasks();
         this.lease = LeaderLease.acquire(services.log());
         this.shutdownGuard = shutdownGuard;
-        this.context = new RecoveryContext(
-                request, services, lease, shutdownGuard.and(() -> Optional.ofNullable(cancellation.getNow(null))));
+        this.context = new RecoveryContext(request, services, lease, shutdownGuard);
         this.registration = new Registration(context);
         this.hookContext = HookContexts.beforeRecovery(request, context.policy(), services.node(), context.startedAt());
     }
@@ -83,14 +89,9 @@ final class RecoveryLifecycle {
         }
     }
 
-    /**
-     * Cancels the recovery: no further step changes a server, but a running statement still finishes. May be called
-     * from any thread.
-     */
+    /** See {@link RecoveryContext#preempt}. */
     void cancel(String reason) {
-        if (cancellation.complete(reason)) {
-            context.record("cancelled: " + reason);
-        }
+        context.preempt(reason);
     }
 
     private RecoveryOutcome runStages() {
@@ -170,7 +171,7 @@ final class RecoveryLifecycle {
         for (HookPoint point : procedure.preHooks()) {
             hasRunPreFailoverHooks |= point == HookPoint.PRE_FAILOVER;
             HookContext values = procedure.hookValues(point, hookContext);
-            Optional<String> objection = kind().replacesPrimary()
+            Optional<String> objection = ClaimPriority.of(kind()) == ClaimPriority.FAILOVER
                     ? runVetoableHooks(point, values)
                     : runVetoableHooksUntilCancelled(point, values);
             if (objection.isPresent()) {
@@ -181,15 +182,19 @@ final class RecoveryLifecycle {
     }
 
     /**
-     * Runs the hooks, but returns early if the recovery is cancelled. A failover may be waiting for this recovery to
-     * end, and must not wait for its hooks.
+     * Runs the hooks, but kills them if the recovery is cancelled. A failover is then waiting for this recovery to end,
+     * and the hooks must not act on the cluster behind its back.
      */
     private Optional<String> runVetoableHooksUntilCancelled(HookPoint point, HookValues values) {
-        return tasks.await(tasks.fork(() -> runVetoableHooks(point, values))
-                .applyToEither(
-                        cancellation.thenApply(
-                                reason -> Optional.of("cancelled before anything was changed: " + reason)),
-                        firstResult -> firstResult));
+        CompletableFuture<Optional<String>> veto = tasks.forkInterruptibly(() -> runVetoableHooks(point, values));
+        try {
+            context.waitUnlessPreempted(veto, Tasks.NO_LIMIT);
+            return context.preemption()
+                    .map(reason -> "cancelled before anything was changed: " + reason)
+                    .or(() -> tasks.await(veto));
+        } finally {
+            veto.cancel(/* mayInterruptIfRunning= */ true);
+        }
     }
 
     private Optional<String> runVetoableHooks(HookPoint point, HookValues values) {
@@ -211,10 +216,11 @@ final class RecoveryLifecycle {
 
     /**
      * Whether the recovery was cancelled and this node is still the leader, and so can record the result. Any other
-     * interrupted recovery stays marked as running, so that it is resumed.
+     * interrupted recovery, and every interrupted takeover, stays marked as running, so that it is resumed.
      */
     private boolean isCancelledWhileStillLeader() {
-        return cancellation.isDone()
+        return !request.isTakeover()
+                && context.preemption().isPresent()
                 && lease.and(shutdownGuard).rejectionReason().isEmpty();
     }
 
@@ -244,7 +250,7 @@ final class RecoveryLifecycle {
     private RecoveryRecord.Result runPostHooks(RecoveryRecord.Result result, List<HookPoint> points) {
         HookContext values = HookContexts.afterRecovery(hookContext, result);
         List<String> failedHooks = new ArrayList<>();
-        for (HookPoint point : points) {
+        for (HookPoint point : isLeftToFailover(result, points) ? List.<HookPoint>of() : points) {
             try {
                 runHooks(
                                 point,
@@ -261,6 +267,32 @@ final class RecoveryLifecycle {
             context.propose(List.of(new CompleteHooks(request.uid(), failures)));
         }
         return result.withFailure(failures);
+    }
+
+    /**
+     * Whether a failover has followed this unsuccessful takeover. The takeover's hooks would then send the applications back
+     * to the failed primary while the failover's hooks move them on. Waits briefly for the failover to begin.
+     */
+    private boolean isLeftToFailover(RecoveryRecord.Result result, List<HookPoint> points) {
+        if (points.isEmpty()
+                || !request.isTakeover()
+                || result.successor().isPresent()
+                || (context.preemption().isEmpty()
+                        && context.probe(request.failure().key(), PROBE_TIMEOUT).isPresent())) {
+            return false;
+        }
+        Deadline deadline = tasks.deadline(FAILOVER_START_TIMEOUT);
+        while (!deadline.isExpired()) {
+            if (services.log().state().recoveries().involving(request.failure().key()).stream()
+                    .anyMatch(later -> ClaimPriority.of(later.kind()) == ClaimPriority.FAILOVER
+                            && !later.startedAt().isBefore(context.startedAt()))) {
+                context.record(
+                        "the hooks of the failover run instead of " + HookPoint.POST_UNSUCCESSFUL_FAILOVER.key());
+                return true;
+            }
+            tasks.sleep(POLL_INTERVAL);
+        }
+        return false;
     }
 
     private String finalTimelineMessage(RecoveryRecord.Result result, List<String> failedHooks) {

@@ -5,6 +5,8 @@ import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.claims.Claim;
+import io.quorate.model.claims.ClaimPriority;
 import io.quorate.recovery.run.Procedure;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryOutcome;
@@ -32,8 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts every recovery of this node: automatic, requested, forced, planned and resumed. Tracks which recoveries are
- * running, and cancels a "minor" recovery that would delay a failover. A minor recovery replaces no primary; it only
- * moves replicas or adjusts settings. Thread-safe.
+ * running, and cancels those that a failover pre-empts. Thread-safe.
  */
 public final class RecoveryRunner {
 
@@ -182,11 +183,11 @@ public final class RecoveryRunner {
 
     /**
      * Whether this node is running the detection hooks or a recovery for the server. If the wanted recovery is a
-     * failover, a recovery that replaces no primary does not count.
+     * failover, a recovery that the failover pre-empts does not count.
      */
     public boolean isBusy(InstanceKey failedServer, Optional<RecoveryKind> wantedKind) {
         boolean isFailover = wantedKind.filter(RecoveryKind::replacesPrimary).isPresent();
-        return requestsFor(failedServer).anyMatch(other -> !(isFailover && isMinorRecovery(other)));
+        return requestsFor(failedServer).anyMatch(other -> !(isFailover && yieldsToFailover(other)));
     }
 
     /**
@@ -205,56 +206,61 @@ public final class RecoveryRunner {
                 && request.predecessor().isEmpty();
     }
 
-    private static boolean isMinorRecovery(RecoveryRequest request) {
-        return request.kind().filter(kind -> !kind.replacesPrimary()).isPresent();
+    private static boolean yieldsToFailover(RecoveryRequest request) {
+        return request.kind()
+                .map(ClaimPriority::of)
+                .filter(ClaimPriority.FAILOVER::preempts)
+                .isPresent();
     }
 
     /**
-     * Like {@link #cancelNonPrimaryRecoveries}, but also reports a request for the same server whose detection hooks
+     * Like {@link #preempt}, but also reports a request for the same server whose detection hooks
      * are still running.
      *
      * @return a description of the work that still blocks the new recovery and should end shortly; empty if there is
      *     none
      */
     public Optional<String> cancelAndFindObstacle(InstanceKey failedServer, String clusterName, RecoveryKind kind) {
-        Optional<String> minorRecoveryObstacle = cancelNonPrimaryRecoveries(failedServer, clusterName, kind);
+        Optional<String> cancelledRecovery = preempt(failedServer, clusterName, kind);
         return requestsFor(failedServer)
                         .anyMatch(other -> history().recovery(other.uid()).isEmpty())
                 ? Optional.of(
                         "its failure detection hooks are still running (" + HookPoint.ON_FAILURE_DETECTION.key() + ")")
-                : minorRecoveryObstacle;
+                : cancelledRecovery;
     }
 
     /**
-     * Cancels the recoveries that only move replicas or adjust settings, so that a cluster without a primary does not
-     * wait for them. Does nothing unless the kind replaces a primary. Does not block.
+     * Cancels the takeovers and recoveries of a lower priority than this kind, so that a cluster without a primary does
+     * not wait for them. Does not block.
      *
      * @return a description of a cancelled recovery that the Raft log still shows as running; empty if there is none
      */
-    public Optional<String> cancelNonPrimaryRecoveries(
-            InstanceKey failedServer, String clusterName, RecoveryKind kind) {
-        List<RecoveryRecord> minorRecoveries = history().running().stream()
-                .filter(other -> kind.replacesPrimary() && !other.kind().replacesPrimary())
-                .filter(other -> other.blocks(kind, failedServer, clusterName))
+    public Optional<String> preempt(InstanceKey failedServer, String clusterName, RecoveryKind kind) {
+        List<RecoveryRecord> lowerRecoveries = history().running().stream()
+                .filter(other -> {
+                    Claim claim = Claim.of(other);
+                    return claim.covers(clusterName, failedServer) && !claim.blocks(ClaimPriority.of(kind));
+                })
                 .toList();
-        if (minorRecoveries.isEmpty()) {
+        if (lowerRecoveries.isEmpty()) {
             return Optional.empty();
         }
         Set<String> blockingUids =
-                minorRecoveries.stream().map(RecoveryRecord::uid).collect(Collectors.toSet());
+                lowerRecoveries.stream().map(RecoveryRecord::uid).collect(Collectors.toSet());
         runningByUid.values().stream()
-                .filter(other -> isMinorRecovery(other.request()))
+                .filter(other -> yieldsToFailover(other.request()))
                 .filter(other -> blockingUids.contains(other.request().uid())
                         || other.request().failure().clusterName().equals(clusterName))
                 .forEach(other -> other.cancel("the failure of " + failedServer + " takes priority"));
         // If the reply to a registration is lost, the Raft log shows a running recovery that no task works on. Abandon
-        // such a recovery.
-        minorRecoveries.stream()
-                .filter(other -> other.epoch() == services.log().leadership().epoch())
+        // such a recovery, unless it is a takeover: InterruptedRecoveries must finish or undo that.
+        lowerRecoveries.stream()
+                .filter(other -> !other.isPlanned()
+                        && other.epoch() == services.log().leadership().epoch())
                 .filter(other -> requestsFor(other.failure().key()).findAny().isEmpty())
                 .forEach(orphan -> services.log()
                         .propose(Abandonment.of(orphan, services.tasks().instant())));
-        RecoveryRecord firstCancelled = minorRecoveries.get(0);
+        RecoveryRecord firstCancelled = lowerRecoveries.get(0);
         return Optional.of("recovery " + firstCancelled.id() + " of "
                 + firstCancelled.failure().key() + " ("
                 + firstCancelled.failure().analysis() + ") was cancelled but is still running");

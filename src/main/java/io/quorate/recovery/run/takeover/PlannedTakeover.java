@@ -19,6 +19,8 @@ import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.executor.StepGuard;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.PlanContext;
+import io.quorate.operations.plan.ServerSteps;
+import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.move.Relocate;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
@@ -43,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Making the target writable is the point of no return. Any failure before it goes through {@link #undo}. A failure
  * after it fails the takeover, but the target stays the primary. Each instance of this class runs one takeover.
+ *
+ * <p>A failover pre-empts the takeover up to the write outage, and cuts the undo short. After that, finishing is the
+ * fastest way to a writable primary: the takeover goes on if the target has all transactions.
  */
 final class PlannedTakeover implements Procedure {
 
@@ -54,6 +59,8 @@ final class PlannedTakeover implements Procedure {
      * them, and they replicate in a moment.
      */
     private static final Duration LATE_TRANSACTIONS_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration PREEMPTED_PROBE_TIMEOUT = Duration.ofMillis(500);
 
     private final RecoveryContext context;
     private final Tasks tasks;
@@ -140,11 +147,12 @@ final class PlannedTakeover implements Procedure {
             recheckBeforeWriteOutage();
             disableEvents();
             holdProxies();
-
+            abortIfPreempted();
             Deadline outage = beginWriteOutage();
             Optional<GtidSet> executed = setPrimaryReadOnly();
             cutover = catchUp(executed, outage);
             makeTargetWritable(outage);
+            revokeIfRolledBackMeanwhile();
             context.record(plan.target() + " is writable; writes were unavailable for "
                     + outage.elapsed().toMillis() + " ms");
         } catch (Aborted aborted) {
@@ -175,6 +183,7 @@ final class PlannedTakeover implements Procedure {
 
     private void moveReplicasBelowTarget() throws Aborted {
         for (Plan move : plan.movesBeforeSwitch()) {
+            abortIfPreempted();
             PlanReport report = run(move);
             abortIfInterrupted(report.guardRejection());
             if (!report.failures().isEmpty()) {
@@ -185,6 +194,7 @@ final class PlannedTakeover implements Procedure {
 
     private void recheckBeforeWriteOutage() throws Aborted {
         Optional<String> obstacle = preflight.recheck(context, plan);
+        abortIfPreempted();
         if (obstacle.isPresent()) {
             throw new Aborted("writes were not stopped: " + obstacle.get());
         }
@@ -292,6 +302,25 @@ final class PlannedTakeover implements Procedure {
         abortIfFailed(report);
     }
 
+    /**
+     * A node that is paused after its last check of the lease makes the target writable too late: the next leader may
+     * have rolled the takeover back. Setting the target read-only again is a fence, and needs no lease.
+     */
+    private void revokeIfRolledBackMeanwhile() throws Aborted {
+        if (context.lease().rejectionReason().isPresent()
+                && new TargetChecks(context, plan).isReplicaOfWritablePrimary()) {
+            Step fence =
+                    new Step.SetReadOnly(plan.target(), /* readOnly= */ true, /* superReadOnly= */ true, QUERY_TIMEOUT);
+            context.run(
+                    Plan.of(Stage.of(
+                            "Set " + plan.target() + " read-only again",
+                            ServerSteps.of(plan.target(), ServerSteps.FailurePolicy.REPORT_ONLY, fence))),
+                    StepGuard.ALLOW_ALL);
+            throw new Aborted(
+                    Aborted.Kind.INTERRUPTED, plan.primary() + " became writable while this node was not the leader");
+        }
+    }
+
     private static boolean mayHaveChangedReadOnly(ServerStepsReport steps) {
         return steps.failure()
                 .filter(failure -> failure.step() instanceof Step.SetReadOnly
@@ -373,7 +402,11 @@ final class PlannedTakeover implements Procedure {
 
     /** Moves back the replicas that this takeover has moved below the target. */
     private void moveReplicasBack() {
-        if (plan.replicasMovedBeforeSwitch().isEmpty()) {
+        // A failover must not wait for probes of a primary that hangs.
+        if (plan.replicasMovedBeforeSwitch().isEmpty()
+                || (context.preemption().isPresent()
+                        && context.probe(plan.primary(), PREEMPTED_PROBE_TIMEOUT)
+                                .isEmpty())) {
             return;
         }
         Topology currentTopology = preflight.probe(context.request().topology());
@@ -425,6 +458,13 @@ final class PlannedTakeover implements Procedure {
 
     private static List<String> failures(PlanReport report) {
         return report.failures().stream().map(ServerStepsReport::describeState).toList();
+    }
+
+    private void abortIfPreempted() throws Aborted {
+        Optional<String> reason = context.preemption();
+        if (reason.isPresent()) {
+            throw new Aborted("cancelled before writes were stopped: " + reason.get());
+        }
     }
 
     private static void abortIfInterrupted(Optional<String> reason) throws Aborted {

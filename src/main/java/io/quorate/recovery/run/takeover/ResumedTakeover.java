@@ -233,7 +233,7 @@ public final class ResumedTakeover implements Procedure {
 
     private ProcedureResult rollBack(InterruptedTakeover takeover) {
         context.record(takeover.target() + " is read-only: " + takeover.primary() + " stays the primary");
-        PlanReport restoreReport = WriteRestore.retry(context.tasks(), () -> context.run(takeover.restoreWrites()));
+        PlanReport restoreReport = WriteRestore.retry(context, () -> context.run(takeover.restoreWrites()));
         PlanReport report =
                 restoreReport.then(runAndReport(takeover.rollBack())).then(restartPausedReplicas(takeover));
         String primaryState = takeover.wasPrimaryReadOnly()

@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
@@ -224,8 +225,8 @@ final class TakeoverPreflight {
     Optional<String> recheck(RecoveryContext context, TakeoverPlan plan) {
         Tasks tasks = services.tasks();
         Duration limit = policy.operations().thresholds().maintenanceLag().plus(QUERY_TIMEOUT);
-        CompletionStage<Optional<String>> obstacle = tasks.fork(() -> findObstacle(context, plan));
-        if (tasks.waitFor(obstacle, limit)) {
+        CompletableFuture<Optional<String>> obstacle = tasks.fork(() -> findObstacle(context, plan));
+        if (context.waitUnlessPreempted(obstacle, limit)) {
             return tasks.await(obstacle);
         }
         context.connections().to(plan.primary()).close();

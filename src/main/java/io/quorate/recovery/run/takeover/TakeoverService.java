@@ -24,6 +24,7 @@ import io.quorate.recovery.run.RecoveryRequest;
 import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.recovery.run.control.RecoveryRunner;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -123,8 +124,7 @@ public final class TakeoverService {
     }
 
     /**
-     * Runs a forced failover. Like {@code recover}, it first cancels any recovery in the cluster that does not replace
-     * the primary.
+     * Runs a forced failover. Like {@code recover}, it first cancels the takeovers and recoveries that it pre-empts.
      */
     public RecoveryOutcome force(TakeoverCommand.Forced command) {
         RecoveryPolicy recoveryPolicy =
@@ -135,15 +135,21 @@ public final class TakeoverService {
             return earlyOutcome.get();
         }
         InstanceKey primary = failover.primary();
-        Supplier<Optional<String>> cancelBlockingRecoveries = () ->
-                runner.cancelNonPrimaryRecoveries(primary, command.topology().name(), RecoveryKind.PRIMARY);
+        Instant requestedAt = services.tasks().instant();
+        Supplier<Optional<String>> cancelBlockingRecoveries =
+                () -> runner.preempt(primary, command.topology().name(), RecoveryKind.PRIMARY);
         if (cancelBlockingRecoveries.get().isPresent()) {
             Optional<String> obstacle = awaitCancellation(cancelBlockingRecoveries);
             if (obstacle.isPresent()) {
                 return notAttempted(primary + " is not recovered yet: " + obstacle.get() + ", for more than "
                         + CANCELLATION_TIMEOUT.toSeconds() + " s; retry when that recovery has finished");
             }
-            // The cancelled recovery may have moved replicas, and another failover may have run meanwhile.
+            Optional<InstanceKey> successor =
+                    services.log().state().recoveries().successorSince(primary, requestedAt);
+            if (successor.isPresent()) {
+                return notAttempted(successor.get() + " has replaced " + primary + " meanwhile");
+            }
+            // The cancelled recovery may have moved replicas, and an operator may have promoted one meanwhile.
             failover = new ForcedFailover(command, probeReplicas(command, primary), recoveryPolicy);
             earlyOutcome = outcomeWithoutRunning(command, failover);
             if (earlyOutcome.isPresent()) {

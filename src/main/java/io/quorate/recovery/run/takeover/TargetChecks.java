@@ -121,6 +121,18 @@ final class TargetChecks {
         return false;
     }
 
+    /** Whether the primary accepts writes and the target still replicates from it. False if either does not answer. */
+    boolean isReplicaOfWritablePrimary() {
+        try (ServerGateway primary = context.gateways().withTimeout(plan.primary(), PROBE_TIMEOUT);
+                ServerGateway target = context.gateways().withTimeout(plan.target(), PROBE_TIMEOUT)) {
+            return !primary.readStatus().isReadOnly()
+                    && target.readStatus().channels().stream()
+                            .anyMatch(channel -> channel.source().equals(plan.primary()));
+        } catch (ServerException e) {
+            return false;
+        }
+    }
+
     /** Whether the target is writable. Retries on new connections; empty if the target stays unreachable. */
     Optional<Boolean> probeTargetWritability() {
         Deadline deadline = context.tasks().deadline(PROBE_RETRY_TIMEOUT);

@@ -1,7 +1,6 @@
 package io.quorate.recovery.run.takeover;
 
 import io.quorate.concurrent.Deadline;
-import io.quorate.concurrent.Tasks;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.mysql.ReplicationStatus;
@@ -13,6 +12,7 @@ import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.RecoveryContext;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
@@ -57,7 +57,7 @@ final class WriteRestore {
      */
     String run(String reason, boolean isStatementPending) {
         context.record("rolled back: " + reason);
-        PlanReport restoreReport = retry(context.tasks(), () -> context.run(plan.restoreWrites(), this::reasonToStop));
+        PlanReport restoreReport = retry(context, () -> context.run(plan.restoreWrites(), this::reasonToStop));
         addErrors(context.run(plan.restoreTarget(), this::reasonToStop));
         String description = describe(reason, restoreReport);
         if (isStatementPending) {
@@ -68,16 +68,24 @@ final class WriteRestore {
 
     /**
      * Repeats the attempt for half a minute, because a read-only primary is an outage. Returns the first report that
-     * shows success or a lost lease, or else the last report.
+     * shows success or a lost lease, or else the last report. Gives up once a failover waits to replace the primary.
      */
-    static PlanReport retry(Tasks tasks, Supplier<PlanReport> attempt) {
-        Deadline deadline = tasks.deadline(RETRY_TIMEOUT);
+    static PlanReport retry(RecoveryContext context, Supplier<PlanReport> attempt) {
+        Deadline deadline = context.tasks().deadline(RETRY_TIMEOUT);
         PlanReport report = attempt.get();
-        while (!report.failures().isEmpty() && report.guardRejection().isEmpty() && !deadline.isExpired()) {
-            tasks.sleep(RETRY_INTERVAL);
+        while (!report.failures().isEmpty()
+                && report.guardRejection().isEmpty()
+                && !deadline.isExpired()
+                && sleepUnlessPreempted(context, RETRY_INTERVAL)) {
             report = attempt.get();
         }
         return report;
+    }
+
+    /** Returns false if a failover pre-empts the takeover. */
+    private static boolean sleepUnlessPreempted(RecoveryContext context, Duration duration) {
+        context.waitUnlessPreempted(new CompletableFuture<>(), duration);
+        return context.preemption().isEmpty();
     }
 
     private Optional<String> reasonToStop() {
@@ -125,10 +133,9 @@ final class WriteRestore {
      */
     private void repeatAfterPendingStatement() {
         Duration wait = outageDeadline.limit().plus(PENDING_STATEMENT_MARGIN).minus(outageDeadline.elapsed());
-        if (!wait.isNegative()) {
-            context.tasks().sleep(wait);
+        if (wait.isNegative() || sleepUnlessPreempted(context, wait)) {
+            addErrors(context.run(plan.restoreWrites(), context.lease()));
         }
-        addErrors(context.run(plan.restoreWrites(), context.lease()));
     }
 
     private void addErrors(PlanReport report) {
