@@ -66,40 +66,40 @@ public enum Condition {
 
     /** The columns are the constants of {@link Use}. A dash means that the condition does not matter for that use. */
     private static final Map<Condition, Map<Use, Answer>> TABLE = parse("""
-            CONDITION            FAILOVER TAKEOVER CATCH_UP COPY  ACKNOWLEDGE READS RESTART ERASE
-            FENCED               -        -        -        -     -           no    -       -
-            NEVER_PROBED         no       no       no       no    no          no    no      no
-            UNREACHABLE          no       no       no       no    last        no    no      no
-            MUST_NOT             no       no       -        named -           -     -       -
-            IGNORED_HOST         no       no       -        named -           -     -       -
-            COPY_PENDING         no       no       no       no    no          no    no      -
-            BINLOG_SERVER        no       no       -        no    no          no    no      -
-            MULTI_SOURCE         named    named    no       no    no          -     no      no
-            NO_BINARY_LOG        no       no       no       no    no          -     -       -
-            NO_REPLICA_UPDATES   no       no       no       no    last        -     -       -
-            NOT_REPLICATING      -        no       -        no    last        no    -       -
-            GROUP_MEMBER         -        no       -        -     -           -     no      -
-            CO_PRIMARY           -        -        -        -     -           -     no      -
-            DELAYED              named    no       -        no    no          -     -       -
-            LAGGING              -        no       -        last  -           no    -       -
-            ERRANT_TRANSACTIONS  last     last     last     no    -           -     -       -
-            SKIPS_ERRORS         last     last     -        no    last        -     -       -
-            OFFLINE_MODE         last     last     -        -     -           no    -       -
-            REPLICATION_FILTER   no       no       no       no    no          -     -       -
-            OTHER_FILTER         no       no       no       no    last        -     -       -
-            MARKED_INCOMPLETE    no       no       no       no    last        no    -       -
-            APPLIER_BLOCKED      last     last     last     -     -           -     -       -
-            LOCK_HELD            last     last     last     no    -           -     -       -
-            GAP                  no       no       no       no    last        no    -       -
-            PURGED_GAP           last     last     -        no    last        no    -       -
-            SOURCE_REUSED_GTIDS  -        -        -        no    -           -     -       -
-            LOSES_ACCOUNT        -        -        -        -     -           -     no      -
-            RESTART_PENDING      -        -        -        named no          -     -       -
-            MAINTENANCE          -        no       -        named -           last  no      -
-            DOWNTIMED            last     no       -        named -           no    -       -
-            THREAD_RUNNING       -        -        -        -     -           -     -       no
-            WRITABLE             -        -        -        -     -           -     -       no
-            RECORD_ONLY          -        -        -        -     -           -     -       -
+            CONDITION            FAILOVER TAKEOVER CATCH_UP SOURCE COPY  ACKNOWLEDGE READS RESTART ERASE
+            FENCED               -        -        -        -      -     -           no    -       -
+            NEVER_PROBED         no       no       no       no     no    no          no    no      no
+            UNREACHABLE          no       no       no       no     no    last        no    no      no
+            MUST_NOT             no       no       -        no     named -           -     -       -
+            IGNORED_HOST         no       no       -        no     named -           -     -       -
+            COPY_PENDING         no       no       no       no     no    no          no    no      -
+            BINLOG_SERVER        no       no       -        -      no    no          no    no      -
+            MULTI_SOURCE         named    named    no       no     no    no          -     no      no
+            NO_BINARY_LOG        no       no       no       no     no    no          -     -       -
+            NO_REPLICA_UPDATES   no       no       no       no     no    last        -     -       -
+            NOT_REPLICATING      -        no       -        no     no    last        no    -       -
+            GROUP_MEMBER         -        no       -        -      -     -           -     no      -
+            CO_PRIMARY           -        -        -        -      -     -           -     no      -
+            DELAYED              named    no       -        -      no    no          -     -       -
+            LAGGING              -        no       -        no     last  -           no    -       -
+            ERRANT_TRANSACTIONS  last     last     last     -      no    -           -     -       -
+            SKIPS_ERRORS         last     last     -        -      no    last        -     -       -
+            OFFLINE_MODE         last     last     -        no     -     -           no    -       -
+            REPLICATION_FILTER   no       no       no       no     no    no          -     -       -
+            OTHER_FILTER         no       no       no       no     no    last        -     -       -
+            MARKED_INCOMPLETE    no       no       no       no     no    last        no    -       -
+            APPLIER_BLOCKED      last     last     last     no     -     -           -     -       -
+            LOCK_HELD            last     last     last     -      no    -           -     -       -
+            GAP                  no       no       no       no     no    last        no    -       -
+            PURGED_GAP           last     last     -        -      no    last        no    -       -
+            SOURCE_REUSED_GTIDS  -        -        -        -      no    -           -     -       -
+            LOSES_ACCOUNT        -        -        -        -      -     -           -     no      -
+            RESTART_PENDING      -        -        -        -      named no          -     -       -
+            MAINTENANCE          -        no       -        no     named -           last  no      -
+            DOWNTIMED            last     no       -        no     named -           no    -       -
+            THREAD_RUNNING       -        -        -        -      -     -           -     -       no
+            WRITABLE             -        -        -        -      -     -           -     -       no
+            RECORD_ONLY          -        -        -        -      -     -           -     -       -
             """);
 
     private final String meaning;

@@ -8,6 +8,8 @@ public enum Use {
     TAKEOVER,
     /** Be the donor from whose binary log a failover's successor catches up. */
     CATCH_UP,
+    /** Become the source of the replicas of a failed sibling. */
+    SOURCE,
     /** Be the donor whose data is copied to another server. */
     COPY,
     /** Acknowledge the commits of a lossless primary. */

@@ -49,9 +49,10 @@ class ConditionTest {
     /** To regenerate the manual's table, run with {@code -Dquorate.write=true}. */
     @Test
     void theManualsTableIsCurrent() throws IOException {
-        String table = "| Condition | Failover | Takeover | Catch-up | Copy | Acknowledge | Reads | Restart | Erase |\n"
-                + "|---".repeat(Use.values().length + 1) + "|\n"
-                + Stream.of(Condition.values()).map(ConditionTest::row).collect(Collectors.joining());
+        String table =
+                "| Condition | Failover | Takeover | Catch-up | Source | Copy | Acknowledge | Reads | Restart | Erase |\n"
+                        + "|---".repeat(Use.values().length + 1) + "|\n"
+                        + Stream.of(Condition.values()).map(ConditionTest::row).collect(Collectors.joining());
         String start = "<!-- conditions -->\n";
         String doc = Files.readString(DOC);
         int from = doc.indexOf(start) + start.length();

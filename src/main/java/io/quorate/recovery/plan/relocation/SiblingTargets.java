@@ -1,12 +1,14 @@
 package io.quorate.recovery.plan.relocation;
 
-import io.quorate.model.Blockage;
-import io.quorate.model.ClusterScope;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.Topology;
+import io.quorate.model.health.Condition;
+import io.quorate.model.health.ServerVerdict;
+import io.quorate.model.health.Use;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -66,69 +68,34 @@ record SiblingTargets(List<InstanceKey> local, List<InstanceKey> remote, Map<Ins
 
     private static Optional<String> ineligibilityReason(
             Member sibling, Optional<Member> failedServer, RelocationState state) {
-        Optional<Instance> instance = sibling.instance().filter(i -> sibling.isLastCheckValid());
-        if (instance.isEmpty()) {
-            return Optional.of("it is unreachable");
-        }
-        if (ClusterScope.isMultiSource(instance.get())) {
-            return Optional.of("it is a multi-source replica, and would pass on the transactions of its other sources");
-        }
-        if (sibling.promotionRule() == PromotionRule.MUST_NOT) {
-            return Optional.of("its promotion rule is must_not");
-        }
-        if (state.policy().isExcludedFromPromotion().test(sibling.key())) {
-            return Optional.of("it matches PromotionIgnoreHostnameFilters");
-        }
-        if (sibling.hasOwnDowntimeAt(state.now()) || sibling.annotations().isInMaintenanceAt(state.now())) {
-            return Optional.of("it is downtimed or in maintenance");
-        }
-        return ineligibilityReason(sibling, instance.get(), failedServer.flatMap(Member::instance), state)
-                .or(() -> dataProblem(sibling, failedServer, state));
+        Topology topology = state.topology();
+        Member source = topology.sourceOf(state.failed()).orElseThrow();
+        ServerVerdict verdict = ServerVerdict.of(sibling, topology, state.now())
+                .withPrimary(source)
+                .withIgnoredHosts(state.policy().isExcludedFromPromotion())
+                .withMaxLag(state.policy().thresholds().maintenanceLag());
+        // The replicas would lack the rows that the sibling lacks, but they may already lack rows.
+        boolean toleratesFilters = state.lastResort().allowsFilteredReplicas()
+                || failedServer
+                        .flatMap(failed -> IncompleteData.describeMissingRows(failed, source, topology))
+                        .isPresent();
+        boolean toleratesGaps = toleratesFilters || IncompleteData.isIntermediateWithPermanentGap(source, topology);
+        return verdict.obstacles(Use.SOURCE).stream()
+                .filter(reason -> !(toleratesFilters && reason.condition().isFilter()))
+                .filter(reason -> !(toleratesGaps && reason.condition() == Condition.GAP))
+                .map(ServerVerdict.Reason::text)
+                .findFirst()
+                .or(() -> failedServer
+                        .flatMap(Member::instance)
+                        .filter(failed -> !isAlike(failed, sibling.instance().orElseThrow()))
+                        .map(failed -> "its replication filters or server type differ from the failed server's"))
+                .or(() -> state.lastResort().isPromotionPrevented() && verdict.has(Condition.ERRANT_TRANSACTIONS)
+                        ? Optional.of("it has errant transactions (PreventLastResortPromotion)")
+                        : Optional.empty());
     }
 
-    /**
-     * Why the sibling's data makes it unfit as a source. Replicas would inherit its errant transactions and would lack
-     * the rows that it lacks.
-     */
-    private static Optional<String> dataProblem(Member sibling, Optional<Member> failedServer, RelocationState state) {
-        if (state.lastResort().isPromotionPrevented()
-                && sibling.instance()
-                        .flatMap(server -> server.gtid().errant())
-                        .filter(errant -> !errant.isEmpty())
-                        .isPresent()) {
-            return Optional.of("it has errant transactions (PreventLastResortPromotion)");
-        }
-        return state.topology()
-                .sourceOf(state.failed())
-                .filter(source -> !state.lastResort().allowsFilteredReplicas())
-                .filter(source -> failedServer
-                        .flatMap(failedMember ->
-                                IncompleteData.describeMissingRows(failedMember, source, state.topology()))
-                        .isEmpty())
-                .flatMap(source -> IncompleteData.describeMissingRows(sibling, source, state.topology()));
-    }
-
-    private static Optional<String> ineligibilityReason(
-            Member sibling, Instance instance, Optional<Instance> failedServer, RelocationState state) {
-        if (!instance.binaryLog().canBeIntermediateSource()) {
-            return Optional.of("it does not log replicated transactions");
-        }
-        if (!sibling.isReplicating()) {
-            return Optional.of("it does not replicate");
-        }
-        if (!instance.impairments().applierWaitState().isEmpty()) {
-            return Optional.of(Blockage.APPLIER_WAITING.describe());
-        }
-        if (!sibling.isLagWithin(state.policy().thresholds().maintenanceLag())) {
-            return Optional.of("its lag is too high or unknown (ReasonableMaintenanceReplicationLagSeconds)");
-        }
-        boolean matchesFailedServer = failedServer
-                .map(failedInstance -> failedInstance.isBinlogServer() == instance.isBinlogServer()
-                        && isFiltered(failedInstance) == isFiltered(instance))
-                .orElse(true);
-        return matchesFailedServer
-                ? Optional.empty()
-                : Optional.of("its replication filters or server type differ from the failed server's");
+    private static boolean isAlike(Instance failed, Instance sibling) {
+        return failed.isBinlogServer() == sibling.isBinlogServer() && isFiltered(failed) == isFiltered(sibling);
     }
 
     private static boolean isFiltered(Instance instance) {
