@@ -253,7 +253,7 @@ class IntermediatePlannerTest {
                 + db3 stopped
                 """)).isEqualTo("""
                 db5 stays: the source of db2 is unreachable, and no sibling is eligible as a source (db3: it\
-                 does not replicate)
+                 does not replicate: I/O thread STOPPED, SQL thread STOPPED)
                 """);
     }
 
