@@ -12,6 +12,7 @@ import io.quorate.reconcile.plan.ServerRepair;
 import io.quorate.recovery.run.FenceAttempt;
 import io.quorate.recovery.run.LoweredTimeouts;
 import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.statemachine.Claims;
 import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.time.Instant;
@@ -123,13 +124,15 @@ final class RepairActions {
      */
     private void restoreNetTimeout(InstanceKey replica, LeaderLease lease) {
         try (ServerGateway gateway = services.gateways().forOperations(replica)) {
-            // Connect before checking the tag and the lease. Connecting can take seconds, in which the lease can end or
-            // another step can remove the tag.
+            // Connect before checking the tag, the lease and the claims. Connecting can take seconds, in which any of
+            // them can change.
             gateway.readStatus();
             long currentTimeout = gateway.netTimeout();
             Optional<Long> originalTimeout = ServerFacts.tag(services.log().state(), replica, OriginalNetTimeout.TAG)
                     .flatMap(OriginalNetTimeout::parse);
-            if (originalTimeout.isPresent() && lease.rejectionReason().isEmpty()) {
+            if (originalTimeout.isPresent()
+                    && lease.rejectionReason().isEmpty()
+                    && Claims.recoveryOn(services.log().state(), replica).isEmpty()) {
                 if (LoweredTimeouts.isLoweredValue(currentTimeout)) {
                     gateway.restoreNetTimeout(currentTimeout, originalTimeout.get());
                 }

@@ -7,10 +7,10 @@ import io.quorate.model.ServerStatus;
 import io.quorate.operations.run.StatusWriter;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.SuccessorChain;
+import io.quorate.recovery.plan.takeover.TakeoverCommand;
+import io.quorate.recovery.plan.takeover.TakeoverRequest;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.RecoveryCommands;
-import io.quorate.service.port.TakeoverCommands.ForcedRequest;
-import io.quorate.service.port.TakeoverCommands.PlannedRequest;
 import io.quorate.service.port.TakeoverCommands.TakeoverOutcome;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.RecoveryChange.SetRecoveriesDisabled;
@@ -48,16 +48,30 @@ public record Recoveries(FleetLookup fleet, Changes changes, Ports ports) {
                         primary + " is not the primary of a known cluster; only a primary's recovery has a dry run"));
         return ports.recovery()
                 .takeovers()
-                .force(new ForcedRequest(cluster, candidate, "recover", /* isDryRun= */ true, Optional.empty()));
+                .run(new TakeoverCommand.Forced(
+                        cluster.topology(),
+                        cluster.alias(),
+                        cluster.domain(),
+                        candidate,
+                        "recover",
+                        /* isDryRun= */ true,
+                        Optional.empty()));
     }
 
-    public CompletionStage<TakeoverOutcome> takeOver(Requester requester, PlannedRequest takeover) {
-        requireOperator(requester, takeover.cluster(), takeover.designated());
-        return commands(
-                        requester,
-                        "let a replica take over in " + takeover.cluster().alias())
+    /** {@link TakeoverRequest} describes the target and the two options. */
+    public CompletionStage<TakeoverOutcome> takeOver(
+            Requester requester,
+            ClusterView cluster,
+            Optional<InstanceKey> target,
+            boolean mayChooseTarget,
+            boolean startsOldPrimary,
+            Optional<String> planId) {
+        requireOperator(requester, cluster, target);
+        TakeoverRequest request = new TakeoverRequest(target, mayChooseTarget, startsOldPrimary);
+        return commands(requester, "let a replica take over in " + cluster.alias())
                 .takeovers()
-                .takeOver(takeover);
+                .run(new TakeoverCommand.Graceful(
+                        cluster.topology(), cluster.alias(), cluster.domain(), request, requester.isDryRun(), planId));
     }
 
     public CompletionStage<TakeoverOutcome> forceFailover(
@@ -66,7 +80,14 @@ public record Recoveries(FleetLookup fleet, Changes changes, Ports ports) {
         String command = target.isPresent() ? "force-master-takeover" : "force-master-failover";
         return commands(requester, "replace the primary of " + cluster.alias())
                 .takeovers()
-                .force(new ForcedRequest(cluster, target, command, requester.isDryRun(), planId));
+                .run(new TakeoverCommand.Forced(
+                        cluster.topology(),
+                        cluster.alias(),
+                        cluster.domain(),
+                        target,
+                        command,
+                        requester.isDryRun(),
+                        planId));
     }
 
     /** Releases the server's fence. Completes with whether the server was fenced. */

@@ -316,18 +316,9 @@ public final class TestNode implements AutoCloseable {
 
         @Override
         public TakeoverCommands takeovers() {
-            return new TakeoverCommands() {
-                @Override
-                public CompletionStage<TakeoverOutcome> takeOver(PlannedRequest plannedRequest) {
-                    takeoverDryRunFlags.add(plannedRequest.isDryRun());
-                    return NONE.takeOver(plannedRequest);
-                }
-
-                @Override
-                public CompletionStage<TakeoverOutcome> force(ForcedRequest forcedRequest) {
-                    takeoverDryRunFlags.add(forcedRequest.isDryRun());
-                    return NONE.force(forcedRequest);
-                }
+            return command -> {
+                takeoverDryRunFlags.add(command.isDryRun());
+                return TakeoverCommands.NONE.run(command);
             };
         }
 

@@ -6,10 +6,9 @@ import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.run.RequestRegistry;
 import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.plan.takeover.TakeoverCommand;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
-import io.quorate.recovery.plan.takeover.TakeoverRequest;
 import io.quorate.recovery.run.RecoveryOutcome;
-import io.quorate.recovery.run.takeover.TakeoverCommand;
 import io.quorate.recovery.run.takeover.TakeoverService;
 import io.quorate.service.port.TakeoverCommands;
 import io.quorate.settings.RecoveryKeys;
@@ -65,32 +64,10 @@ public final class OperatorTakeovers implements TakeoverCommands {
     }
 
     @Override
-    public CompletionStage<TakeoverOutcome> takeOver(PlannedRequest request) {
-        TakeoverCommand.Graceful command = new TakeoverCommand.Graceful(
-                request.cluster().topology(),
-                request.cluster().alias(),
-                request.cluster().domain(),
-                new TakeoverRequest(
-                        request.designated(), request.mayChooseSuccessor(), request.startsReplicationOnOldPrimary()),
-                request.isDryRun(),
-                request.planId());
-        return run(command, () -> service.takeOver(command));
-    }
-
-    @Override
-    public CompletionStage<TakeoverOutcome> force(ForcedRequest request) {
-        TakeoverCommand.Forced command = new TakeoverCommand.Forced(
-                request.cluster().topology(),
-                request.cluster().alias(),
-                request.cluster().domain(),
-                request.designated(),
-                request.command(),
-                request.isDryRun(),
-                request.planId());
-        return run(command, () -> service.force(command));
-    }
-
-    private CompletionStage<TakeoverOutcome> run(TakeoverCommand command, Supplier<RecoveryOutcome> work) {
+    public CompletionStage<TakeoverOutcome> run(TakeoverCommand command) {
+        Supplier<RecoveryOutcome> work = () -> command instanceof TakeoverCommand.Graceful graceful
+                ? service.takeOver(graceful)
+                : service.force((TakeoverCommand.Forced) command);
         CompletionStage<RecoveryOutcome> outcome =
                 command.isDryRun() ? tasks.fork(work) : commandStarter.apply(() -> tasks.fork(work));
         return outcome.thenApply(OperatorTakeovers::toOutcome)

@@ -1,13 +1,11 @@
 package io.quorate.service.port;
 
-import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.Preview;
 import io.quorate.operations.plan.RefusalCode;
-import io.quorate.readmodel.ClusterView;
+import io.quorate.recovery.plan.takeover.TakeoverCommand;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -15,53 +13,8 @@ import java.util.concurrent.CompletionStage;
 public interface TakeoverCommands {
 
     /** For a node that monitors no servers; refuses every takeover. */
-    TakeoverCommands NONE = new TakeoverCommands() {
-        @Override
-        public CompletionStage<TakeoverOutcome> takeOver(PlannedRequest plannedRequest) {
-            return refused();
-        }
-
-        @Override
-        public CompletionStage<TakeoverOutcome> force(ForcedRequest forcedRequest) {
-            return refused();
-        }
-
-        private CompletionStage<TakeoverOutcome> refused() {
-            return CompletableFuture.completedFuture(new Refused(List.of(
-                    Refusal.of(RefusalCode.UNKNOWN_SERVER, "this node runs as 'quorate kv' and monitors no servers"))));
-        }
-    };
-
-    /**
-     * A graceful takeover.
-     *
-     * @param designated the replica to promote; if empty, the primary's only replica is promoted, or Quorate chooses
-     *     a replica (see {@code mayChooseSuccessor})
-     * @param mayChooseSuccessor whether the successor may be chosen automatically among several replicas
-     * @param startsReplicationOnOldPrimary whether to start replication on the old primary afterwards
-     * @param planId the plan ID from a dry run; the takeover runs only if the plan is unchanged
-     */
-    record PlannedRequest(
-            ClusterView cluster,
-            Optional<InstanceKey> designated,
-            boolean mayChooseSuccessor,
-            boolean startsReplicationOnOldPrimary,
-            boolean isDryRun,
-            Optional<String> planId) {}
-
-    /**
-     * A failover that treats the primary as dead.
-     *
-     * @param command the command name that hooks receive: {@code force-master-failover} or
-     *     {@code force-master-takeover}. A dry run may also use {@code recover}
-     * @param planId the plan ID from a dry run; the failover runs only if the plan is unchanged
-     */
-    record ForcedRequest(
-            ClusterView cluster,
-            Optional<InstanceKey> designated,
-            String command,
-            boolean isDryRun,
-            Optional<String> planId) {}
+    TakeoverCommands NONE = command -> CompletableFuture.completedFuture(new Refused(
+            List.of(Refusal.of(RefusalCode.UNKNOWN_SERVER, "this node runs as 'quorate kv' and monitors no servers"))));
 
     sealed interface TakeoverOutcome {}
 
@@ -86,9 +39,6 @@ public interface TakeoverCommands {
      */
     record Interrupted(String uid, String reason) implements TakeoverOutcome {}
 
-    /** Completes when the takeover has ended. */
-    CompletionStage<TakeoverOutcome> takeOver(PlannedRequest plannedRequest);
-
-    /** Completes when the failover has ended. */
-    CompletionStage<TakeoverOutcome> force(ForcedRequest forcedRequest);
+    /** Completes when the takeover or forced failover has ended. */
+    CompletionStage<TakeoverOutcome> run(TakeoverCommand command);
 }

@@ -15,7 +15,6 @@ import io.quorate.service.Failures;
 import io.quorate.service.Recoveries;
 import io.quorate.service.port.TakeoverCommands.Ended;
 import io.quorate.service.port.TakeoverCommands.Interrupted;
-import io.quorate.service.port.TakeoverCommands.PlannedRequest;
 import io.quorate.service.port.TakeoverCommands.Previewed;
 import io.quorate.service.port.TakeoverCommands.Refused;
 import io.quorate.service.port.TakeoverCommands.TakeoverOutcome;
@@ -53,9 +52,7 @@ public record TakeoverRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
     private CompletionStage<ApiResponse> takeOver(ApiRequest request, boolean isAuto) {
         ClusterView cluster = lookup.cluster(request);
         return lookup.optionalKey(request, "designated")
-                .thenCompose(target -> recoveries.takeOver(
-                        request,
-                        new PlannedRequest(cluster, target, isAuto, isAuto, request.isDryRun(), request.planId())))
+                .thenCompose(target -> recoveries.takeOver(request, cluster, target, isAuto, isAuto, request.planId()))
                 .handle((outcome, failure) -> toResponse(
                         outcome, failure, isAuto ? "graceful-master-takeover-auto" : "graceful-master-takeover"));
     }

@@ -23,7 +23,6 @@ import io.quorate.service.Recoveries;
 import io.quorate.service.Rejected;
 import io.quorate.service.port.TakeoverCommands.Ended;
 import io.quorate.service.port.TakeoverCommands.Interrupted;
-import io.quorate.service.port.TakeoverCommands.PlannedRequest;
 import io.quorate.service.port.TakeoverCommands.Previewed;
 import io.quorate.service.port.TakeoverCommands.Refused;
 import io.quorate.service.port.TakeoverCommands.TakeoverOutcome;
@@ -58,14 +57,11 @@ record TakeoverResource(FleetLookup fleet, Recoveries recoveries) {
         return fleet.resolveOptionalKey("target", request.target())
                 .thenCompose(target -> recoveries.takeOver(
                         call,
-                        new PlannedRequest(
-                                cluster,
-                                target,
-                                /* mayChooseSuccessor= */ true,
-                                /* startsReplicationOnOldPrimary= */ !request.leaveStopped()
-                                        .orElse(false),
-                                call.isDryRun(),
-                                request.planId())))
+                        cluster,
+                        target,
+                        /* mayChooseTarget= */ true,
+                        /* startsOldPrimary= */ !request.leaveStopped().orElse(false),
+                        request.planId()))
                 .thenApply(TakeoverResource::reply);
     }
 

@@ -19,6 +19,7 @@ import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.recovery.plan.failover.PrimaryFailure;
 import io.quorate.recovery.plan.readiness.RecoveryPreview;
+import io.quorate.recovery.plan.takeover.TakeoverCommand;
 import io.quorate.recovery.plan.takeover.TakeoverPlanner;
 import io.quorate.recovery.run.RecoveryOutcome;
 import io.quorate.recovery.run.RecoveryRequest;

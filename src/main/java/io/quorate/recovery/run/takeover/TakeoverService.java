@@ -13,6 +13,7 @@ import io.quorate.operations.plan.Preview;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.run.OperationServices;
 import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.plan.takeover.TakeoverCommand;
 import io.quorate.recovery.plan.takeover.TakeoverEvidence;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;

@@ -14,6 +14,7 @@ import io.quorate.recovery.plan.takeover.TakeoverPair;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.recovery.run.LoweredTimeouts;
 import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.statemachine.Claims;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -65,6 +66,8 @@ final class TrialConnection {
                     .runWithSavedTimeout(
                             server,
                             () -> services.log().leadership().isLeader()
+                                            && Claims.recoveryOn(services.log().state(), primary)
+                                                    .isEmpty()
                                     ? server.tryConnecting(target, credentials.get(), options)
                                     : Optional.empty());
             return failure.map(reason -> new PlanningResult.Refusal(

@@ -16,6 +16,7 @@ import io.quorate.operations.run.FakeServers;
 import io.quorate.policy.PoliciesFixtures;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.plan.takeover.TakeoverCommand;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.recovery.plan.takeover.TakeoverRequest;
 import io.quorate.recovery.run.RecoveryActivity;

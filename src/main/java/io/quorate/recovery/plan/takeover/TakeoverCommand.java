@@ -1,10 +1,9 @@
-package io.quorate.recovery.run.takeover;
+package io.quorate.recovery.plan.takeover;
 
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
-import io.quorate.recovery.plan.takeover.TakeoverRequest;
 import java.util.List;
 import java.util.Optional;
 
