@@ -2,6 +2,7 @@ package io.quorate.sim.cases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.hooks.HookPoint;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.Simulation;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The recovering leader crashes and stays down. The next leader must finish the recovery. */
 class LeaderDiesDuringRecoveryTest {
@@ -82,6 +84,28 @@ class LeaderDiesDuringRecoveryTest {
                             Stream.ofNullable(expectedPrimary).toList());
             assertThat(sim.state().recoveries().serverStatuses().isFenced(sim.key("primary")))
                     .isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aCandidateThatCopiedFromAReplicaThatMustNotBePromotedIsStillPromoted(Flavor flavor) {
+        Simulation.run(sim -> {
+            SimCluster cluster = new SimCluster(sim, flavor, "replica1", "replica2");
+            sim.hooks().set(HookPoint.FENCING, Duration.ofSeconds(8), values -> true);
+            sim.start();
+            sim.setPromotionRule("replica2", PromotionRule.MUST_NOT);
+            cluster.killPrimaryWithLaggingReplicas("replica1");
+            cluster.awaitHook(HookPoint.FENCING);
+            // The next leader has probed the candidate since it was repointed.
+            sim.sleep(Duration.ofSeconds(6));
+            assertThat(sim.server("replica1").source()).contains(sim.key("replica2"));
+
+            sim.faults().crashLeader(DOWNTIME);
+
+            RecoveryRecord recovery = sim.awaitRecovery();
+            assertThat(recovery.successor()).contains(sim.key("replica1"));
+            cluster.assertReplicasFollowSuccessor(recovery, "replica1", "replica2");
         });
     }
 

@@ -6,10 +6,16 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.plan.Plan;
+import io.quorate.operations.plan.ServerSteps;
+import io.quorate.operations.plan.Stage;
+import io.quorate.operations.plan.Step;
 import io.quorate.recovery.plan.Measurement;
+import io.quorate.recovery.plan.Refusal;
 import io.quorate.recovery.plan.adjustment.WritabilityAdjustment;
 import io.quorate.recovery.plan.failover.CompletionPlanner;
 import io.quorate.recovery.plan.failover.DeadPrimaryPlanner;
@@ -34,6 +40,9 @@ final class Resumption {
 
     /** Short, because the cluster has no writable server meanwhile. */
     private static final Duration REPLICA_PROBE_TIMEOUT = Duration.ofSeconds(2);
+
+    /** As long as the catch-up itself may take by default. */
+    private static final Duration RELAY_LOG_TIMEOUT = Duration.ofMinutes(10);
 
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
 
@@ -73,6 +82,7 @@ final class Resumption {
             return Optional.empty();
         }
         if (!CompletionPlanner.isPromoted(server.get(), state.failure)) {
+            server.get().channel().ifPresent(channel -> undoCatchUp(chosenSuccessor.get(), channel));
             return Optional.empty();
         }
         List<Instance> witnesses =
@@ -107,6 +117,31 @@ final class Resumption {
         promotedCandidate.restartLoss = restartLoss;
         restartLoss.ifPresent(context::record);
         return Optional.of(promotedCandidate);
+    }
+
+    /**
+     * A candidate that was copying transactions from another replica is no longer a replica of the failed primary, and
+     * so cannot be chosen. If no other replica may be promoted, this points the candidate back.
+     */
+    private void undoCatchUp(InstanceKey candidate, ReplicationChannel channel) {
+        if (!channel.usesGtid()
+                || !state.failure.stoppedByRecovery().contains(channel.source())
+                || !(planner.prepare(state.failure) instanceof Refusal)) {
+            return;
+        }
+        String name = channel.name();
+        context.run(Plan.of(Stage.of(
+                "Return " + candidate + " to its former source",
+                ServerSteps.of(
+                        candidate,
+                        ServerSteps.FailurePolicy.REPORT_ONLY,
+                        new Step.StopReplication(candidate, name, Step.Threads.IO),
+                        new Step.AwaitRelayLogsApplied(candidate, name, RELAY_LOG_TIMEOUT),
+                        new Step.StopReplication(candidate, name, Step.Threads.BOTH),
+                        Step.ChangeSource.byGtid(candidate, name, state.failure.failed(), channel.gtidMode()),
+                        new Step.StartReplication(candidate, name, Step.Threads.SQL)))));
+        state.failure = state.failure.withTopology(
+                context.refresh(state.failure.topology(), List.of(candidate), CANDIDATE_PROBE_TIMEOUT));
     }
 
     private boolean isReadOnlyAfterRestart(Instance candidate) {
