@@ -1,22 +1,18 @@
 package io.quorate.bench;
 
 import io.quorate.sim.SeedSeries;
-import java.util.Arrays;
 
 /**
  * Runs the failure simulation once for each random seed in a range, and measures the runs per second. Exits with
  * status 1 if a run fails.
  *
  * <p>Arguments: number of seeds (default 10,000), first seed (default 1), threads (default: one per processor).
- * With {@code erasure} before them, the seeds generate the scenario of copies and erasures instead.
  */
 public final class SimulationBench {
 
     private SimulationBench() {}
 
-    public static void main(String[] arguments) {
-        boolean isErasure = arguments.length > 0 && arguments[0].equals("erasure");
-        String[] args = Arrays.copyOfRange(arguments, isErasure ? 1 : 0, arguments.length);
+    public static void main(String[] args) {
         int seeds = args.length > 0 ? Integer.parseInt(args[0]) : 10_000;
         long firstSeed = args.length > 1 ? Long.parseLong(args[1]) : 1;
         int threads = args.length > 2
@@ -27,11 +23,10 @@ public final class SimulationBench {
         }
         Report.begin("Simulated failures, threads: " + threads);
 
-        SeedSeries series = SeedSeries.run(
-                isErasure ? SeedSeries.Kind.ERASURE : SeedSeries.Kind.FAILURE, firstSeed, seeds, threads);
+        SeedSeries series = SeedSeries.run(firstSeed, seeds, threads);
 
         Report.line("%s", series);
-        Report.line("target: 20 seeds per second; load average after: %s", Machine.loadAverage());
+        Report.line("load average after: %s", Machine.loadAverage());
         series.failureReport().ifPresent(System.out::println);
         System.exit(series.failureReport().isPresent() ? 1 : 0);
     }

@@ -4,6 +4,7 @@ package io.quorate.sim;
 public enum Coverage {
     MYSQL,
     MARIADB,
+    RECOMMENDED_CONFIGURATION,
 
     // What Quorate did
     FAILOVER,
@@ -17,6 +18,8 @@ public enum Coverage {
     ABANDONED_RECOVERY,
     /** A server that must be kept read-only was found writable, and was set read-only. */
     FENCE,
+    /** A node without a quorum set a server in its own data center read-only. */
+    ISOLATION_FENCE,
     REJOIN,
     /** A candidate copied transactions from another replica. */
     CATCH_UP,
@@ -24,29 +27,27 @@ public enum Coverage {
     /** A replica was marked to be repointed later. */
     PENDING_REPOINT,
     LEADER_CHANGE,
+    /** {@code RepairReplication} sent a statement. */
+    REPAIR,
+    REROUTED_PROXY,
 
     // Invariants that apply only to some seeds
     READINESS_CHECKED,
+    REFUSAL_FORECAST_CHECKED,
     SEMI_SYNC_COMMIT,
+    LOSSLESS_CHECKED,
+    RECOVERY_CHECKED,
+    /** Clients could not commit at first, but could in the {@link ObservedRun}. */
+    OBSERVED_RUN,
 
-    // Database server faults
-    KILL,
-    POWER_OFF,
-    HANG,
-    ISOLATE,
-    /** No Quorate node could reach the server. */
-    CUT_FROM_NODES,
-    /** Only the Raft leader could not reach the server. */
-    CUT_FROM_LEADER,
+    // Faults of servers and proxies
     PRIMARY_LOST_DATA,
     REPLICA_LOST_DATA,
-    STOPPED_REPLICA,
-    ERRANT_TRANSACTION,
-    LOST_REPLY,
-    LOST_REQUEST,
-    FAILED_STATEMENT,
     /** A replica failed while a recovery was running. */
     SECOND_FAILURE,
+    /** The primary failed during the hook of a takeover. */
+    FAILURE_DURING_TAKEOVER,
+    PROXY_FAILURE,
 
     // Quorate node faults
     LEADER_CRASH,

@@ -3,6 +3,7 @@ package io.quorate.sim;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.ToIntFunction;
 
 /** The random choices of one script. */
 record Dice(SplittableRandom random) {
@@ -18,6 +19,22 @@ record Dice(SplittableRandom random) {
 
     <T> T pick(List<T> choices) {
         return choices.get(random.nextInt(choices.size()));
+    }
+
+    <T> T pickWeighted(List<T> choices, ToIntFunction<T> weight) {
+        int remaining = random.nextInt(choices.stream().mapToInt(weight).sum());
+        for (T choice : choices) {
+            remaining -= weight.applyAsInt(choice);
+            if (remaining < 0) {
+                return choice;
+            }
+        }
+        throw new IllegalStateException("the weights have changed");
+    }
+
+    /** A seed for other dice. */
+    long seed() {
+        return random.nextInt(1_000_000_000);
     }
 
     Duration millis(int min, int max) {

@@ -1,6 +1,6 @@
 package io.quorate.sim;
 
-/** Events of the {@link ErasureScenario}. A product that refused every copy would reach none of the results. */
+/** Events of copies and erasures. A product that refused every copy would reach none of the results. */
 public enum ErasureCoverage {
     // Results
     /** A server was erased, filled and attached, and its record was removed. */

@@ -2,6 +2,7 @@ package io.quorate.sim;
 
 import io.quorate.model.LostTransactions;
 import io.quorate.mysql.ReplicationThreads;
+import io.quorate.operations.run.OperationReport;
 import io.quorate.sim.ErasureOperator.Consent;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.SimServer;
@@ -10,61 +11,40 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The random incidents of one cluster, each of which may end with an erasure. The methods block. */
+/** The incidents that may end with an erasure. The methods block. */
 final class ErasureIncidents {
 
     /** How long Quorate gets to notice a change, or to begin an automatic copy. */
     private static final Duration REACTION_TIME = Duration.ofMillis(2_500);
 
+    private final Stage stage;
     private final Simulation sim;
     private final Faults faults;
     private final Dice dice;
-    private final ErasureCluster cluster;
-    private final ErasureCluster neighbor;
+    private final ScenarioCluster cluster;
+    private final Tampering tampering;
     private final ErasureOperator operator;
     private final ErasureSteps steps;
 
-    ErasureIncidents(
-            Simulation sim,
-            Dice dice,
-            ErasureCluster cluster,
-            ErasureCluster neighbor,
-            ErasureOperator operator,
-            ErasureSteps steps) {
-        this.sim = sim;
-        this.faults = sim.faults();
-        this.dice = dice;
-        this.cluster = cluster;
-        this.neighbor = neighbor;
-        this.operator = operator;
-        this.steps = steps;
-    }
-
-    void run() {
-        for (int left = dice.oneIn(4) ? 2 : 1; left > 0; left--) {
-            sim.sleep(dice.millis(0, 1_000));
-            if (cluster.hasStrangers()
-                    || !cluster.primary().isUp()
-                    || cluster.replicas().isEmpty()) {
-                return;
-            }
-            SimServer replica = dice.pick(cluster.replicas());
-            switch (dice.between(1, 13)) {
-                case 1, 2 -> addReplica();
-                case 3, 4, 5 -> rebuildReplica(replica);
-                case 6, 7, 8, 9 -> failOver();
-                case 10 -> reuseGtids();
-                case 11, 12 -> keepRowsInRelayLog(replica);
-                default -> resetErrantGtids(replica);
-            }
+    ErasureIncidents(Stage stage) {
+        this.stage = stage;
+        this.sim = stage.sim();
+        this.faults = stage.faults();
+        this.dice = stage.dice();
+        this.cluster = stage.cluster();
+        this.tampering = new Tampering(stage);
+        this.operator = stage.erasureOperator();
+        this.steps = stage.erasureSteps();
+        if (dice.oneIn(10)) {
+            stage.extraFaults().atStep(dice.between(1, 60), stage.extraFaults()::failNode);
         }
     }
 
     // Incidents
 
-    private void addReplica() {
+    void addReplica() {
         maybeSpoilDonor();
-        SimServer server = cluster.addMonitoredServer(newServer -> {
+        SimServer server = tampering.addMonitoredServer(newServer -> {
             switch (dice.between(1, 6)) {
                 case 1 -> newServer.commitErrantTransaction();
                 case 2 -> newServer.insertUnloggedRow();
@@ -94,7 +74,8 @@ final class ErasureIncidents {
         });
     }
 
-    private void rebuildReplica(SimServer replica) {
+    void rebuildReplica() {
+        SimServer replica = dice.pick(cluster.replicas());
         maybeSpoilDonor();
         if (replica.isUp() && !dice.oneIn(8)) {
             faults.stopReplica(replica.name());
@@ -110,21 +91,29 @@ final class ErasureIncidents {
         rebuild(replica);
     }
 
-    private void resetErrantGtids(SimServer replica) {
+    void resetErrantGtids() {
+        SimServer replica = dice.pick(cluster.replicas());
         faults.writeErrantTransaction(replica.name());
         sim.sleep(dice.millis(0, 500));
         if (dice.oneIn(3)) {
-            cluster.attachUnmonitoredReplica(replica);
+            tampering.attachUnmonitoredReplica(replica);
         }
-        disturb(replica, () -> operator.resetErrantGtids(replica.name()));
+        disturb(replica, () -> {
+            // A failed reset may have emptied the GTID history, so the command does not start replication again.
+            if (operator.resetErrantGtids(replica.name())
+                    .filter(report -> report instanceof OperationReport.RunResult result && result.isDone())
+                    .isEmpty()) {
+                faults.recordLeftStopped(replica);
+            }
+        });
     }
 
     /** The primary fails with commits that no replica has. Then the primary, or another server, answers there. */
-    private void failOver() {
+    void failOver() {
         SimServer primary = cluster.primary();
         List<SimServer> replicas = cluster.replicas();
         if (dice.oneIn(6)) {
-            cluster.makeIncomplete(dice.pick(replicas));
+            tampering.makeIncomplete(dice.pick(replicas));
         }
         if (!dice.oneIn(5)) {
             replicas.forEach(replica -> faults.delayReceiver(replica.name(), Duration.ofMillis(600)));
@@ -135,7 +124,7 @@ final class ErasureIncidents {
         }
         sim.sleep(dice.millis(0, 1_000));
         if (dice.oneIn(3)) {
-            cluster.reuseAddress(primary.name(), neighbor);
+            tampering.reuseAddress(primary.name());
             sim.sleep(REACTION_TIME);
             return;
         }
@@ -144,7 +133,7 @@ final class ErasureIncidents {
             faults.writeErrantTransaction(primary.name());
         }
         if (dice.oneIn(8)) {
-            cluster.attachUnmonitoredReplica(primary);
+            tampering.attachUnmonitoredReplica(primary);
         }
         disturb(primary, () -> sim.sleep(REACTION_TIME));
         if (dice.oneIn(2) && !primary.isRetired() && !ErasurePermissions.isCopyUnderWay(sim, primary)) {
@@ -163,7 +152,7 @@ final class ErasureIncidents {
     }
 
     /** The primary restarts without its last commits, and gives their GTIDs to new commits. */
-    private void reuseGtids() {
+    void reuseGtids() {
         SimServer primary = cluster.primary();
         List<SimServer> replicas = cluster.replicas();
         if (dice.oneIn(4)) {
@@ -185,11 +174,10 @@ final class ErasureIncidents {
             if (!replica.skippedWritesOf(cluster.primary()).isEmpty()) {
                 sim.recordCoverage(ErasureCoverage.DIVERGED_REPLICA);
             }
-            if (replica.isUp() && replica != cluster.primary() && !cluster.hasStrangers()) {
+            if (replica.isUp() && replica != cluster.primary() && !tampering.hasStrangers()) {
                 faults.stopReplica(replica.name());
                 if (logs == 1) {
-                    sim.traceSetup(replica + " runs without log_replica_updates");
-                    replica.disableLogReplicaUpdates();
+                    tampering.change(replica + " runs without log_replica_updates", replica::disableLogReplicaUpdates);
                 } else if (logs == 2) {
                     sim.traceSetup(replica + " purges its binary logs");
                     replica.purgeBinaryLogs();
@@ -200,12 +188,13 @@ final class ErasureIncidents {
     }
 
     /** Only a delayed replica has received the last commits of a primary that fails. */
-    private void keepRowsInRelayLog(SimServer replica) {
+    void keepRowsInRelayLog() {
+        SimServer replica = dice.pick(cluster.replicas());
         SimServer primary = cluster.primary();
         cluster.replicas().stream()
                 .filter(other -> other != replica)
                 .forEach(other -> faults.delayReceiver(other.name(), Duration.ofMillis(600)));
-        replica.setSqlDelay(Duration.ofHours(1));
+        tampering.change(replica + " is delayed by an hour", () -> replica.setSqlDelay(Duration.ofHours(1)));
         sim.sleep(Duration.ofMillis(500));
         if (!replace(primary, Outage.KILL)) {
             return;
@@ -246,7 +235,7 @@ final class ErasureIncidents {
 
     private void maybeSpoilDonor() {
         if (dice.oneIn(4)) {
-            cluster.makeIncomplete(dice.oneIn(6) ? cluster.primary() : dice.pick(cluster.replicas()));
+            tampering.makeIncomplete(dice.oneIn(6) ? cluster.primary() : dice.pick(cluster.replicas()));
         }
     }
 
@@ -256,10 +245,11 @@ final class ErasureIncidents {
             return;
         }
         switch (dice.between(1, 16)) {
-            case 1 -> server.setReadOnly(false);
-            case 2 -> cluster.attachUnmonitoredReplica(server);
+            case 1 -> makeWritable(server);
+            case 2 -> tampering.attachUnmonitoredReplica(server);
             case 3 -> {
-                SimServer replica = cluster.addMonitoredServer(newServer -> {
+                cluster.checked().markTamperedWith();
+                SimServer replica = tampering.addMonitoredServer(newServer -> {
                     newServer.setReadOnly(true);
                     newServer.replicateFrom(server);
                     newServer.stopReplication(ReplicationThreads.BOTH);
@@ -272,10 +262,14 @@ final class ErasureIncidents {
         }
     }
 
+    private void makeWritable(SimServer server) {
+        tampering.change(server + " is made writable", () -> server.setReadOnly(false));
+    }
+
     private void addSecondChannel(SimServer server) {
         if (server.source().isPresent()) {
-            sim.traceSetup(server + " gets a second channel");
-            server.setSecondSource(Optional.of(sim.key("elsewhere")));
+            tampering.change(
+                    server + " gets a second channel", () -> server.setSecondSource(Optional.of(sim.key("elsewhere"))));
             sim.recordCoverage(ErasureCoverage.SECOND_CHANNEL);
         }
     }
@@ -295,10 +289,10 @@ final class ErasureIncidents {
             case 1, 2 -> {
                 faults.crashLeader(dice.millis(100, 5_000));
                 if (!dice.oneIn(4)) {
-                    faults.runAfter(dice.millis(1, 500), () -> change(server));
+                    stage.extraFaults().after(dice.millis(1, 500), () -> change(server));
                 }
             }
-            case 3 -> faults.runAfter(dice.millis(50, 1_000), this::failOtherServer);
+            case 3 -> stage.extraFaults().after(dice.millis(50, 1_000), this::failOtherServer);
             default -> change(server);
         }
     }
@@ -306,11 +300,11 @@ final class ErasureIncidents {
     private void failOtherServer() {
         List<SimServer> replicas = cluster.replicas();
         SimServer server = replicas.isEmpty() || dice.oneIn(2) ? cluster.primary() : dice.pick(replicas);
-        faults.kill(server.name());
+        stage.extraFaults().beginOutage(server, Outage.KILL);
         if (server == cluster.primary() && dice.oneIn(3)) {
             faults.restart(server.name(), /* isWritable= */ true, dice.between(2, 4));
         } else {
-            faults.runAfter(dice.millis(1_000, 5_000), () -> faults.endOutage(server.name()));
+            stage.extraFaults().after(dice.millis(1_000, 5_000), () -> faults.endOutage(server.name()));
         }
     }
 
@@ -321,24 +315,21 @@ final class ErasureIncidents {
         }
         // A server accepts no statement in the middle of a clone.
         switch (server.isReceivingClone() ? 1 : dice.between(1, 16)) {
-            case 1, 2, 3 -> cluster.reuseAddress(server.name(), neighbor);
+            case 1, 2, 3 -> tampering.reuseAddress(server.name());
             case 4, 5, 6, 7 -> faults.writeErrantTransaction(server.name());
-            case 8 -> {
-                sim.traceSetup(server + " is made writable");
-                server.setReadOnly(false);
-            }
-            case 9, 10 -> cluster.attachUnmonitoredReplica(server);
-            case 11, 12 -> {
-                sim.traceSetup(server + " becomes a delayed replica of the primary");
-                server.setSqlDelay(Duration.ofHours(1));
-                server.connectAtOnceTo(cluster.primary());
-            }
+            case 8 -> makeWritable(server);
+            case 9, 10 -> tampering.attachUnmonitoredReplica(server);
+            case 11, 12 ->
+                tampering.change(server + " becomes a delayed replica of the primary", () -> {
+                    server.setSqlDelay(Duration.ofHours(1));
+                    server.connectAtOnceTo(cluster.primary());
+                });
             case 13 -> addSecondChannel(server);
             case 14 ->
                 cluster.replicas().stream()
                         .findFirst()
-                        .ifPresent(donor -> cluster.reuseAddressForOtherData(donor.name(), neighbor));
-            case 15 -> cluster.reuseAddressForOtherData(cluster.primary().name(), neighbor);
+                        .ifPresent(donor -> tampering.reuseAddressForOtherData(donor.name()));
+            case 15 -> tampering.reuseAddressForOtherData(cluster.primary().name());
             default -> cluster.replicas().forEach(replica -> faults.stopReplica(replica.name()));
         }
     }

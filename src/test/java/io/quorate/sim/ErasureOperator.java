@@ -48,7 +48,6 @@ final class ErasureOperator {
         this.permissions = new ErasurePermissions(sim);
         this.checks = new ErasureChecks(sim, permissions, exportDirectory);
         sim.configure(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY, exportDirectory.toString());
-        sim.invariants().skipFailoverChecks();
     }
 
     ErasureChecks checks() {

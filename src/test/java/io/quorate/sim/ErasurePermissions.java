@@ -77,7 +77,7 @@ final class ErasurePermissions implements SimRaft.Listener {
     }
 
     private void onPrimaryReplaced(SimServer failedServer, RecoveryRecord.Result result) {
-        String onReturn = sim.configuration().get(RecoveryKeys.AUTOMATIC_REJOIN);
+        String onReturn = sim.checkedCluster(failedServer).setting(RecoveryKeys.AUTOMATIC_REJOIN);
         boolean discardsAll = onReturn.equals("clone");
         if (!result.isSuccessful()) {
             sim.recordCoverage(ErasureCoverage.UNSUCCESSFUL_FAILOVER);

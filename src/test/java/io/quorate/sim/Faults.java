@@ -1,6 +1,9 @@
 package io.quorate.sim;
 
-import io.quorate.model.RecoveryKind;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.partitioningBy;
+import static java.util.stream.Collectors.toList;
+
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
@@ -13,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** Injects faults, and records them for the invariant checks. No method blocks. */
@@ -52,9 +56,19 @@ public final class Faults {
         final List<String> disconnectedHosts = new ArrayList<>();
         long endNanos = ONGOING;
         boolean hasLostData;
+        boolean restartsWritable;
+        int lostTransactions;
 
-        OutagePeriod(SimServer server, Outage outage, long startNanos) {
+        /** The server that was the cluster's primary when the outage began. */
+        final SimServer primary;
+
+        /** The replicas that were connected to the server when the outage began. */
+        final List<SimServer> replicas;
+
+        OutagePeriod(SimServer server, SimServer primary, Outage outage, long startNanos) {
             this.server = server;
+            this.primary = primary;
+            this.replicas = server.connectedReplicas();
             this.outage = outage;
             this.startNanos = startNanos;
         }
@@ -64,7 +78,20 @@ public final class Faults {
         }
     }
 
-    private record StepTrigger(long step, Runnable fault) {}
+    private static final class StepTrigger {
+        final BooleanSupplier counts;
+        final Runnable fault;
+        int remainingSteps;
+
+        StepTrigger(int remainingSteps, BooleanSupplier counts, Runnable fault) {
+            this.remainingSteps = remainingSteps;
+            this.counts = counts;
+            this.fault = fault;
+        }
+    }
+
+    /** An operator has stopped threads of a replica. */
+    record Stop(long nanos, ReplicationThreads threads) {}
 
     private record StatementTrigger(Predicate<Statement> condition, StatementOutcome outcome, Runnable fault) {}
 
@@ -74,18 +101,16 @@ public final class Faults {
     private final Map<SimServer, Long> lastStatementFailureNanos = new HashMap<>();
     private final List<StepTrigger> stepTriggers = new ArrayList<>();
     private final List<StatementTrigger> statementTriggers = new ArrayList<>();
-    private final Set<SimServer> serversRestartedWritable = new HashSet<>();
-    private final Set<SimServer> serversMadeWritableByDeposedLeader = new HashSet<>();
     private final List<SimServer> slowAppliers = new ArrayList<>();
     private final Set<SimServer> stoppedReplicas = new HashSet<>();
-    private final Set<Long> errantWrites = new HashSet<>();
+    private final Map<SimServer, Stop> stops = new HashMap<>();
     private final Set<SimServer> errantServers = new HashSet<>();
+    private final Map<SimServer, Long> lastLagNanos = new HashMap<>();
+    private final Map<SimServer, Long> lastServerFaultChangeNanos = new HashMap<>();
+    private final List<Long> nodeFaultEnds = new ArrayList<>();
     private long stepCount;
     private long lastNodeFaultEnd = -1;
-    private int nodeFaultCount;
     private long lastFaultChangeNanos;
-    private boolean wasLagInjected;
-    private boolean mayReuseGtids;
 
     Faults(Simulation simulation, EventLoop loop) {
         this.simulation = simulation;
@@ -104,9 +129,12 @@ public final class Faults {
         if (ongoingOutage(server).isPresent()) {
             return;
         }
-        OutagePeriod period = new OutagePeriod(server, outage, loop.now());
+        SimServer primary = actsAsPrimary(server)
+                ? server
+                : simulation.checkedCluster(server).newestPrimary();
+        OutagePeriod period = new OutagePeriod(server, primary, outage, loop.now());
         outagePeriods.add(period);
-        traceFault(outage + " " + host);
+        traceFault(server, outage + " " + host);
         switch (outage) {
             case KILL -> server.kill();
             case POWER_OFF -> server.powerOff();
@@ -142,21 +170,21 @@ public final class Faults {
         }
         period.endNanos = loop.now();
         if (period.outage.needsRestart()) {
-            traceFault("start " + host + (isWritable ? " writable" : " read-only")
-                    + (lostTransactions > 0 ? " without its last " + lostTransactions + " transactions" : ""));
+            period.restartsWritable = isWritable;
+            period.lostTransactions = lostTransactions;
+            traceFault(
+                    server,
+                    "start " + host + (isWritable ? " writable" : " read-only")
+                            + (lostTransactions > 0 ? " without its last " + lostTransactions + " transactions" : ""));
             if (lostTransactions > 0) {
                 period.hasLostData = true;
-                mayReuseGtids |= isWritable;
                 server.loseBinlogTail(lostTransactions);
                 server.loseRelayLog();
-            }
-            if (isWritable) {
-                serversRestartedWritable.add(server);
             }
             server.start(isWritable);
             return;
         }
-        traceFault("end " + period.outage + " " + host);
+        traceFault(server, "end " + period.outage + " " + host);
         if (period.outage == Outage.HANG) {
             server.resume();
         }
@@ -168,10 +196,36 @@ public final class Faults {
                 .forEach(other -> simulation.network().heal(host, other));
     }
 
+    /** Cuts a node, and the cluster's servers in that node's data center, off from everything else for a while. */
+    void isolateDataCenter(String node, CheckedCluster cluster, Duration duration) {
+        traceNodeFault("isolate " + node + " and its data center for " + duration, duration);
+        Map<Boolean, List<String>> hostsByIsLocal = cluster.servers().stream()
+                .filter(server -> ongoingOutage(server).isEmpty())
+                .collect(partitioningBy(
+                        server -> server.dataCenter().equals(Simulation.dataCenterOf(node)),
+                        mapping(SimServer::name, toList())));
+        List<String> localHosts = hostsByIsLocal.get(true);
+        List<String> remoteHosts = hostsByIsLocal.get(false);
+        localHosts.forEach(host -> beginOutage(host, Outage.ISOLATE));
+        for (String host : localHosts) {
+            simulation.network().heal(host, node);
+            localHosts.forEach(other -> simulation.network().heal(host, other));
+        }
+        remoteHosts.forEach(host -> simulation.network().cut(host, node));
+        simulation.raft().setIsolated(node, true);
+        runAfter(duration, () -> {
+            localHosts.forEach(this::endOutage);
+            remoteHosts.forEach(host -> simulation.network().heal(host, node));
+            simulation.raft().setIsolated(node, false);
+        });
+    }
+
     /** Removes the server for good, and starts an empty, writable server at its address. */
     public SimServer reuseAddress(String host, boolean keepsServerId) {
         SimServer oldServer = simulation.server(host);
-        traceFault("another server takes over the address of " + host + (keepsServerId ? ", with its server_id" : ""));
+        traceFault(
+                oldServer,
+                "another server takes over the address of " + host + (keepsServerId ? ", with its server_id" : ""));
         ongoingOutage(oldServer).ifPresent(period -> {
             period.endNanos = loop.now();
             period.disconnectedHosts.forEach(other -> simulation.network().heal(host, other));
@@ -183,8 +237,8 @@ public final class Faults {
     public void delayReceiver(String host, Duration duration) {
         SimServer replica = simulation.server(host);
         replica.source().map(simulation.network()::server).ifPresent(source -> {
-            wasLagInjected = true;
-            traceFault(host + " receives nothing from " + source.name() + " for " + duration);
+            lastLagNanos.put(replica, loop.now() + duration.toNanos());
+            traceFault(replica, host + " receives nothing from " + source.name() + " for " + duration);
             simulation.network().cut(host, source.name());
             loop.environmentTasks().after(duration, () -> {
                 if (!isIsolated(replica) && !isIsolated(source)) {
@@ -196,24 +250,40 @@ public final class Faults {
 
     /** Makes the replica's SQL thread take the given time for each transaction. */
     public void slowApplier(String host, Duration perTransaction) {
-        wasLagInjected = true;
-        traceFault(host + " now applies each transaction in " + perTransaction);
+        lastLagNanos.put(simulation.server(host), loop.now());
+        traceFault(simulation.server(host), host + " now applies each transaction in " + perTransaction);
         slowAppliers.add(simulation.server(host));
         simulation.server(host).setApplyTime(perTransaction);
     }
 
     /** Stops the replica's threads, as an operator would. */
     public void stopReplica(String host) {
-        traceFault("stop replication on " + host);
-        stoppedReplicas.add(simulation.server(host));
-        simulation.server(host).stopReplication(ReplicationThreads.BOTH);
+        stopReplica(host, ReplicationThreads.BOTH);
+    }
+
+    void stopReplica(String host, ReplicationThreads threads) {
+        SimServer replica = simulation.server(host);
+        traceFault(replica, "stop replication on " + host + (threads == ReplicationThreads.BOTH ? "" : ": " + threads));
+        stoppedReplicas.add(replica);
+        stops.put(replica, new Stop(loop.now(), threads));
+        replica.stopReplication(threads);
+    }
+
+    /** Makes the replica notice a lost connection after seconds, and give up after two attempts. */
+    void shortenConnectionAttempts(String host) {
+        SimServer replica = simulation.server(host);
+        traceFault(replica, host + " now gives up after two connection attempts");
+        stoppedReplicas.add(replica);
+        replica.setRetryLimit(2);
+        replica.setConnectRetry(Duration.ofSeconds(1));
+        replica.setNetTimeout(Duration.ofSeconds(4));
     }
 
     /** Commits an errant transaction on a replica, as an administrator might. */
     public void writeErrantTransaction(String host) {
-        traceFault("write an errant transaction on " + host);
+        traceFault(simulation.server(host), "write an errant transaction on " + host);
         errantServers.add(simulation.server(host));
-        errantWrites.add(simulation.server(host).commitErrantTransaction().id());
+        simulation.server(host).commitErrantTransaction();
     }
 
     /** Sets whether the next matching statement runs, fails or is lost. */
@@ -307,7 +377,12 @@ public final class Faults {
      * statement that changes a server counts as one step, on whichever node it runs.
      */
     public void atStep(int step, Runnable fault) {
-        stepTriggers.add(new StepTrigger(stepCount + step, fault));
+        atStep(step, () -> true, fault);
+    }
+
+    /** Counts only the steps that happen while the condition holds. */
+    void atStep(int step, BooleanSupplier counts, Runnable fault) {
+        stepTriggers.add(new StepTrigger(step, counts, fault));
     }
 
     /** The number of steps so far. */
@@ -331,9 +406,9 @@ public final class Faults {
     void countStepAndInjectDueFaults() {
         stepCount++;
         for (StepTrigger trigger : List.copyOf(stepTriggers)) {
-            if (trigger.step() <= stepCount && stepTriggers.remove(trigger)) {
+            if (trigger.counts.getAsBoolean() && --trigger.remainingSteps <= 0 && stepTriggers.remove(trigger)) {
                 simulation.recordCoverage(Coverage.FAULT_AT_STEP);
-                trigger.fault().run();
+                trigger.fault.run();
             }
         }
     }
@@ -345,7 +420,9 @@ public final class Faults {
                 statementTriggers.remove(trigger);
                 trigger.fault().run();
                 if (trigger.outcome() != StatementOutcome.EXECUTE) {
-                    traceFault(trigger.outcome() + " on " + statement.server().name() + ": " + statement.text());
+                    traceFault(
+                            statement.server(),
+                            trigger.outcome() + " on " + statement.server().name() + ": " + statement.text());
                     lastStatementFailureNanos.put(statement.server(), loop.now());
                     return trigger.outcome();
                 }
@@ -391,8 +468,16 @@ public final class Faults {
         return lastNodeFaultEnd;
     }
 
-    int nodeFaultCount() {
-        return nodeFaultCount;
+    /** The number of faults of nodes that ended, or will end, at the given time or later. */
+    long nodeFaultCount(long since) {
+        return nodeFaultEnds.stream().filter(end -> end >= since).count();
+    }
+
+    /** The latest start or end of a fault of the nodes or of the cluster's servers. */
+    long lastFaultChangeNanos(CheckedCluster cluster) {
+        return cluster.servers().stream()
+                .mapToLong(server -> lastServerFaultChangeNanos.getOrDefault(server, 0L))
+                .reduce(lastNodeFaultEnd, Math::max);
     }
 
     /** The latest start or end of any fault. It is in the future if a fault is scheduled. */
@@ -405,16 +490,11 @@ public final class Faults {
         return stoppedReplicas.contains(server) || (errantServers.contains(server) && server.isApplierBroken());
     }
 
-    /** Records that a deposed leader, which was paused after its last lease check, made the server writable. */
-    void recordMadeWritableByDeposedLeader(SimServer server) {
-        serversMadeWritableByDeposedLeader.add(server);
-    }
-
     /**
-     * Records a {@code STOP REPLICA} from a paused and deposed leader. The invariant checks treat the replica as
-     * if an administrator had stopped it.
+     * Records that a deposed leader's late statement, or an operator's failed command, has stopped the replica. The
+     * invariant checks treat the replica as if an administrator had stopped it.
      */
-    void recordStoppedByDeposedLeader(SimServer server) {
+    void recordLeftStopped(SimServer server) {
         stoppedReplicas.add(server);
     }
 
@@ -426,50 +506,53 @@ public final class Faults {
                 .isPresent();
     }
 
-    /** Whether there may be a second writable server that Quorate does not fence; see {@link Invariant#FENCE}. */
-    boolean hasUnfencedWriter() {
-        return serversRestartedWritable.stream().anyMatch(this::isDemotedByTakeover)
-                || serversMadeWritableByDeposedLeader.stream().anyMatch(this::isUnfencedSecondWriter);
-    }
-
-    private boolean isDemotedByTakeover(SimServer server) {
-        return simulation.recoveries().stream()
-                .filter(recovery -> recovery.kind() == RecoveryKind.TAKEOVER
-                        && recovery.failure().key().equals(server.key()))
-                .anyMatch(
-                        takeover -> takeover.isRunning() || takeover.successor().isPresent());
-    }
-
-    private boolean isUnfencedSecondWriter(SimServer server) {
+    /** A takeover makes its target writable while the target still has its source. */
+    private boolean actsAsPrimary(SimServer server) {
         return server.isWritable()
-                && !simulation.state().recoveries().serverStatuses().isFenced(server.key())
-                && simulation.recoveries().stream()
-                        .flatMap(recovery -> recovery.successor().stream())
-                        .noneMatch(server.key()::equals)
-                && simulation.servers().stream().anyMatch(other -> other != server && other.isWritable());
+                && !isFenced(server)
+                && server.source()
+                        .flatMap(simulation.network()::find)
+                        .filter(SimServer::isWritable)
+                        .isEmpty();
     }
 
-    Set<Long> errantWrites() {
-        return errantWrites;
+    private boolean isFenced(SimServer server) {
+        return simulation.state().recoveries().serverStatuses().isFenced(server.key());
+    }
+
+    /** The latest stop of the server's threads by an operator. */
+    Optional<Stop> stop(SimServer server) {
+        return Optional.ofNullable(stops.get(server));
+    }
+
+    boolean hasErrantTransactions(SimServer server) {
+        return errantServers.contains(server);
     }
 
     boolean hasLostData(SimServer server) {
         return outages(server).stream().anyMatch(period -> period.hasLostData);
     }
 
-    boolean wasLagInjected() {
-        return wasLagInjected;
+    boolean wasLagInjected(CheckedCluster cluster, long since) {
+        return cluster.servers().stream()
+                .anyMatch(server -> lastLagNanos.getOrDefault(server, Long.MIN_VALUE) >= since);
     }
 
     /** Whether a server restarted writable after losing its last transactions, and so may reuse their GTIDs. Quorate
      * does not always detect this. */
-    boolean mayReuseGtids() {
-        return mayReuseGtids;
+    boolean mayReuseGtids(CheckedCluster cluster) {
+        return outagePeriods.stream()
+                .anyMatch(period -> period.hasLostData && period.restartsWritable && cluster.contains(period.server));
     }
 
     private void traceNodeFault(String text, Duration duration) {
-        nodeFaultCount++;
+        nodeFaultEnds.add(loop.now() + duration.toNanos());
         lastNodeFaultEnd = Math.max(lastNodeFaultEnd, loop.now() + duration.toNanos());
+        traceFault(text);
+    }
+
+    private void traceFault(SimServer server, String text) {
+        lastServerFaultChangeNanos.put(server, loop.now());
         traceFault(text);
     }
 

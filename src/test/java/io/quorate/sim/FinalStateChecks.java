@@ -11,9 +11,6 @@ import io.quorate.recovery.plan.readiness.Readiness;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.RecoveryChange;
-import io.quorate.statemachine.Transition;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -25,7 +22,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Checks {@link Invariant#CONVERGENCE}, {@link Invariant#TABLES_AGREE} and {@link Invariant#DURABILITY} at the end. */
-final class FinalStateChecks implements SimRaft.Listener {
+final class FinalStateChecks {
 
     private static final List<String> TEMPORARY_TAGS =
             List.of(StatementChecks.RECONNECT_TAG, "original-net-timeout", "isolation-fence");
@@ -46,37 +43,41 @@ final class FinalStateChecks implements SimRaft.Listener {
 
     private final Simulation simulation;
     private final EventLoop loop;
-    private long lastRecoveryEndNanos;
-    private int unsuccessfulRecoveries;
+    private final CheckedCluster cluster;
+    private final long lastRecoveryEndNanos;
 
-    FinalStateChecks(Simulation simulation, EventLoop loop) {
+    /** The checks of one cluster at this moment. */
+    FinalStateChecks(Simulation simulation, EventLoop loop, CheckedCluster cluster) {
         this.simulation = simulation;
         this.loop = loop;
-        simulation.raft().listen(this);
+        this.cluster = cluster;
+        this.lastRecoveryEndNanos = lastRecoveryEndNanos(cluster);
     }
 
-    @Override
-    public void committed(String node, Change change, Transition transition) {
-        if (change instanceof RecoveryChange.ResolveRecovery resolution) {
-            // A refused recovery is repeated for as long as the failure lasts.
-            RecoveryRecord.Result result = resolution.result();
-            if (result.successor().isPresent()
-                    || ++unsuccessfulRecoveries <= MAX_FAILED_RECOVERIES_THAT_RESET_QUIET_PERIOD) {
-                lastRecoveryEndNanos = loop.now();
+    /** A refused recovery is repeated for as long as the failure lasts, so only its first attempts count. */
+    private static long lastRecoveryEndNanos(CheckedCluster cluster) {
+        long endNanos = 0;
+        int failedAttempts = 0;
+        for (RecoveryRecord recovery : cluster.recoveries()) {
+            failedAttempts = recovery.successor().isPresent() ? 0 : failedAttempts + 1;
+            if (failedAttempts <= MAX_FAILED_RECOVERIES_THAT_RESET_QUIET_PERIOD) {
+                endNanos = Math.max(
+                        endNanos,
+                        recovery.ended().map(Invariants::toSimulatedNanos).orElse(0L));
             }
-        } else if (change instanceof RecoveryChange.AbandonRecovery) {
-            lastRecoveryEndNanos = loop.now();
         }
+        return endNanos;
     }
 
     /** The first violation in the current state; empty if there is none. */
     Optional<InvariantViolation> violation() {
-        if (simulation.faults().hasUnfencedWriter()) {
+        if (cluster.isTamperedWith()) {
             return findUnfinishedWork().map(text -> new InvariantViolation(Invariant.CONVERGENCE, text));
         }
         return findUnfinishedWork()
                 .or(this::findWrongPrimaryCount)
                 .or(this::findUnreportedBrokenReplica)
+                .or(this::findWrongRoute)
                 .map(text -> new InvariantViolation(Invariant.CONVERGENCE, text))
                 .or(() -> findTableMismatch().map(text -> new InvariantViolation(Invariant.TABLES_AGREE, text)))
                 .or(() -> loop.stacksOfTasksWaitingSince(loop.now() - MAX_TASK_WAIT_NANOS).stream()
@@ -97,7 +98,7 @@ final class FinalStateChecks implements SimRaft.Listener {
         if (nanosSinceLastChange() < QUIET_PERIOD_NANOS || simulation.leader().isEmpty()) {
             return Optional.of("there is no leader, or faults and recoveries have not stopped");
         }
-        for (RecoveryRecord recovery : simulation.recoveries()) {
+        for (RecoveryRecord recovery : cluster.recoveries()) {
             if (recovery.isRunning() || recovery.hasPendingHooks()) {
                 return Optional.of("recovery " + recovery.id()
                         + (recovery.isRunning() ? " is still running" : " has pending hooks"));
@@ -116,11 +117,13 @@ final class FinalStateChecks implements SimRaft.Listener {
             }
             if (status(server).equals(Optional.of(ServerStatus.State.REPOINT_PENDING))
                     && primary().isPresent()
+                    && !cluster.isTamperedWith()
                     && !lacksReplicationAccount(server)) {
                 return Optional.of(server.name() + " is still waiting to be repointed");
             }
         }
         return simulation.state().metadata().maintenances().values().stream()
+                .filter(lock -> cluster.contains(lock.key()))
                 .filter(lock -> lock.ends()
                         .filter(simulation.clock().instant()::isBefore)
                         .isPresent())
@@ -153,17 +156,16 @@ final class FinalStateChecks implements SimRaft.Listener {
                             simulation.state().recoveries().serverStatuses().isFenced(server.key()))
                     .map(server -> server.name() + " is fenced but writable");
         }
-        if (simulation.servers().stream()
-                        .noneMatch(server -> simulation.faults().wasImpaired(server, 0))
-                && simulation.faults().nodeFaultCount() <= 1
-                && simulation.recoveries().stream().noneMatch(Invariants::isForced)) {
+        if (cluster.servers().stream().noneMatch(server -> simulation.faults().wasImpaired(server, 0))
+                && simulation.faults().nodeFaultCount(0) <= 1
+                && cluster.recoveries().stream().noneMatch(Invariants::isForced)) {
             return Optional.of("no server failed, but none is writable");
         }
         SimNode leader = simulation.leader().orElseThrow();
         if (nanosSinceLastChange() < QUIET_PERIOD_WITHOUT_PRIMARY_NANOS || !isRefusalRecorded(leader)) {
             return Optional.of("no server is writable, and no reason for refusing a failover is recorded");
         }
-        return leader.view().clusters().stream()
+        return viewsOf(leader).stream()
                 .map(leader::readiness)
                 .filter(readiness -> readiness.state() == Readiness.State.READY)
                 .findFirst()
@@ -178,7 +180,7 @@ final class FinalStateChecks implements SimRaft.Listener {
         if (isRestartedPrimaryLeftReadOnly()) {
             return true;
         }
-        List<RecoveryRecord> recoveries = simulation.recoveries().stream()
+        List<RecoveryRecord> recoveries = cluster.recoveries().stream()
                 .filter(recovery -> recovery.kind() != RecoveryKind.INTERMEDIATE_SOURCE)
                 .toList();
         if (!recoveries.isEmpty()
@@ -190,9 +192,9 @@ final class FinalStateChecks implements SimRaft.Listener {
                         .isPresent()) {
             return true;
         }
-        for (ClusterView cluster : leader.view().clusters()) {
-            for (Diagnosis diagnosis : cluster.diagnoses()) {
-                if (cluster.recoveryRefusalReason(diagnosis.key()).isPresent()
+        for (ClusterView view : viewsOf(leader)) {
+            for (Diagnosis diagnosis : view.diagnoses()) {
+                if (view.recoveryRefusalReason(diagnosis.key()).isPresent()
                         || (diagnosis.code() != DiagnosisCode.NO_PROBLEM && !diagnosis.isActionable())) {
                     return true;
                 }
@@ -206,10 +208,10 @@ final class FinalStateChecks implements SimRaft.Listener {
      * replica. In all other cases it stays read-only, and only the {@code readiness} command reports it.
      */
     private boolean isRestartedPrimaryLeftReadOnly() {
-        boolean recoversReadOnlyPrimaries = simulation.configuration().get(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER);
+        boolean recoversReadOnlyPrimaries = cluster.setting(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER);
         return reachableServers().stream()
                 .filter(server -> !recoversReadOnlyPrimaries
-                        || simulation.servers().stream()
+                        || cluster.servers().stream()
                                 .noneMatch(replica -> replica.source().equals(Optional.of(server.key()))))
                 .filter(server -> server.source().isEmpty()
                         && status(server)
@@ -222,7 +224,7 @@ final class FinalStateChecks implements SimRaft.Listener {
     /** A replica that had no fault must still replicate, unless a recovery reported it or its source is down. */
     private Optional<String> findUnreportedBrokenReplica() {
         SimServer primary = primary().orElse(null);
-        for (SimServer server : simulation.servers()) {
+        for (SimServer server : cluster.servers()) {
             if (server == primary
                     || simulation.faults().wasImpaired(server, 0)
                     || simulation.faults().wasStopped(server)
@@ -282,7 +284,7 @@ final class FinalStateChecks implements SimRaft.Listener {
                         .of(server.key())
                         .filter(ServerStatus::isUnresolved)
                         .isPresent()
-                || simulation.recoveries().stream()
+                || cluster.recoveries().stream()
                         .flatMap(recovery -> recovery.result().stream())
                         .anyMatch(result -> result.lostReplicas().contains(server.key())
                                 || result.errors().stream()
@@ -290,9 +292,18 @@ final class FinalStateChecks implements SimRaft.Listener {
                                                 error.contains(server.key().toString())));
     }
 
+    private Optional<String> findWrongRoute() {
+        return primary()
+                .flatMap(primary -> simulation.proxies().of(cluster).stream()
+                        .map(SimProxy::state)
+                        .filter(state -> state.isHeld() || !state.writers().equals(List.of(primary.key())))
+                        .findFirst()
+                        .map(state -> "a proxy does not send writes to " + primary.name() + ": " + state));
+    }
+
     private Optional<String> findTableMismatch() {
         SimServer primary = primary().orElse(null);
-        if (primary == null || simulation.faults().mayReuseGtids()) {
+        if (primary == null || simulation.faults().mayReuseGtids(cluster)) {
             return Optional.empty();
         }
         Set<Long> expected = clientWrites(primary);
@@ -318,8 +329,15 @@ final class FinalStateChecks implements SimRaft.Listener {
 
     private Set<Long> clientWrites(SimServer server) {
         Set<Long> writes = new HashSet<>(server.rows().values());
-        writes.removeAll(simulation.faults().errantWrites());
+        simulation.network().writes().stream()
+                .filter(write -> write.isByAdministrator() || isOfReplicaThatRestartedWritable(write))
+                .forEach(write -> writes.remove(write.id()));
         return writes;
+    }
+
+    private boolean isOfReplicaThatRestartedWritable(Write write) {
+        return write.wasLoggedByReplica()
+                && simulation.faults().outages(write.server()).stream().anyMatch(period -> period.restartsWritable);
     }
 
     private static Set<Long> difference(Set<Long> all, Set<Long> excluded) {
@@ -328,7 +346,7 @@ final class FinalStateChecks implements SimRaft.Listener {
 
     private boolean replicatesFrom(SimServer server, SimServer primary) {
         SimServer current = server;
-        for (int hops = 0; hops < simulation.servers().size(); hops++) {
+        for (int hops = 0; hops < cluster.servers().size(); hops++) {
             if (!current.isReplicating()
                     || simulation.faults().ongoingOutage(current).isPresent()) {
                 return false;
@@ -345,9 +363,12 @@ final class FinalStateChecks implements SimRaft.Listener {
         SimServer primary = primary().orElse(null);
         Faults faults = simulation.faults();
         List<Write> acknowledgedWrites = simulation.network().writes().stream()
-                .filter(write -> write.isAcknowledged() && write.wasAcknowledgedByReplicas())
+                .filter(write -> cluster.contains(write.server()) && write.wasAcknowledgedByReplicas())
                 .toList();
-        if (primary == null || acknowledgedWrites.isEmpty() || faults.mayReuseGtids() || faults.hasUnfencedWriter()) {
+        if (primary == null
+                || acknowledgedWrites.isEmpty()
+                || faults.mayReuseGtids(cluster)
+                || cluster.isTamperedWith()) {
             return;
         }
         simulation.recordCoverage(Coverage.SEMI_SYNC_COMMIT);
@@ -367,14 +388,14 @@ final class FinalStateChecks implements SimRaft.Listener {
 
     /** No diagnosis detects that a restarted primary has lost transactions that it did not write itself. */
     private boolean hasLostReplicatedWriteInRestart(SimServer primary, Write write) {
-        long promotedAt = simulation.recoveries().stream()
+        long promotedAt = cluster.recoveries().stream()
                 .filter(recovery -> recovery.kind().replacesPrimary()
                         && recovery.successor().equals(Optional.of(primary.key())))
                 .mapToLong(recovery -> Invariants.toSimulatedNanos(recovery.startedAt()))
                 .min()
                 .orElse(Long.MAX_VALUE);
         return write.server() != primary
-                && simulation.recoveries().stream()
+                && cluster.recoveries().stream()
                         .anyMatch(recovery -> recovery.failure().key().equals(primary.key()))
                 && simulation.faults().outages(primary).stream()
                         .anyMatch(period -> period.hasLostData && period.startNanos > promotedAt);
@@ -385,7 +406,7 @@ final class FinalStateChecks implements SimRaft.Listener {
      * lists every replica that acknowledged the write as lost.
      */
     private boolean isReportedByForcedFailover(Write write) {
-        return simulation.recoveries().stream()
+        return cluster.recoveries().stream()
                 .filter(recovery -> Invariants.isForced(recovery)
                         && recovery.failure().key().equals(write.server().key())
                         && simulation
@@ -398,7 +419,7 @@ final class FinalStateChecks implements SimRaft.Listener {
 
     private boolean isLossReported(Write write) {
         return isReportedByForcedFailover(write)
-                || simulation.recoveries().stream()
+                || cluster.recoveries().stream()
                         .filter(recovery ->
                                 recovery.failure().key().equals(write.server().key()))
                         .flatMap(recovery -> recovery.result().stream())
@@ -406,8 +427,15 @@ final class FinalStateChecks implements SimRaft.Listener {
                                 && (!result.isSuccessful() || result.loss().isPresent()));
     }
 
+    /** After a failover, the leader may see the servers as several clusters. */
+    private List<ClusterView> viewsOf(SimNode leader) {
+        return leader.view().clusters().stream()
+                .filter(view -> view.topology().members().stream().anyMatch(member -> cluster.contains(member.key())))
+                .toList();
+    }
+
     private List<SimServer> reachableServers() {
-        return simulation.servers().stream()
+        return cluster.servers().stream()
                 .filter(server -> simulation
                         .faults()
                         .ongoingOutage(server)

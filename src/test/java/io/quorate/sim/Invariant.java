@@ -15,7 +15,7 @@ public enum Invariant {
     /**
      * A node changes a server only while it holds the leader lease. As exceptions, a node that has lost the lease may
      * finish its current step, restart an I/O thread that it stopped for a reconnect, and, within a few seconds, roll
-     * back a takeover.
+     * back a takeover. With {@code FenceIsolatedPrimary}, any node may fence a server in its own data center.
      */
     LEASE,
 
@@ -34,9 +34,6 @@ public enum Invariant {
 
     /**
      * A second writable server is set read-only within two poll intervals, once a stable leader can reach it.
-     * Two kinds of server are not fenced: a primary that restarts writable after a takeover has demoted it, and a
-     * former candidate that is made writable by a node that lost its leadership while paused. If such a server exists,
-     * the final roles and rows are not checked either.
      */
     FENCE,
 
@@ -72,10 +69,33 @@ public enum Invariant {
 
     /**
      * If the primary fails and no other server does, the outcome matches the {@code readiness} forecast: whether a
-     * replica is promoted, which one, and whether a commit is lost. With a lagging replica or a failing node, another
-     * successor is allowed.
+     * replica is promoted, which one, and whether a commit is lost. A refusal that is forecast must happen. With a
+     * lagging replica or a failing node, another successor is allowed.
      */
     READINESS,
+
+    /**
+     * Clients can commit after an incident if they can in an {@link ObservedRun} of the same faults. The exception is a
+     * lossless cluster with {@code onTooFewReplicas=block} that has too few usable replicas left.
+     */
+    DO_NO_HARM,
+
+    /**
+     * Writes resume after the primary has failed if the policy allows a failover, a replica that may be promoted has
+     * every acknowledged commit, and no other replica has had a recent fault. Jobs and takeovers are no excuse. Without
+     * further faults, this takes seconds.
+     */
+    RECOVER,
+
+    /**
+     * {@code RepairReplication} leaves a deliberate stop and a running backup alone, connects no replica to a fenced
+     * server, and discards no relay log that has writes which the primary lacks. In the end each replica works, or
+     * Quorate has reported that the repair failed.
+     */
+    REPAIR,
+
+    /** Only a node that holds the lease changes a proxy's writer, and never to a fenced server. */
+    PROXY_ROUTE,
 
     /**
      * After the faults end: no recovery runs, no hook is pending, and no temporary tag or lock is left.

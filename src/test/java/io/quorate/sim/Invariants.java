@@ -1,21 +1,16 @@
 package io.quorate.sim;
 
-import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.mapping;
-import static java.util.stream.Collectors.toList;
-
 import io.quorate.model.RecoveryRecord;
-import io.quorate.mysql.MySqlSettings;
 import io.quorate.settings.DiscoveryKeys;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.StatementOutcome;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** Runs the checks of each {@link Invariant}: at every statement, at every commit, periodically, and at the end. */
 final class Invariants {
@@ -32,33 +27,21 @@ final class Invariants {
     private final EventLoop loop;
     private final StatementChecks statementChecks;
     private final PromotionChecks promotionChecks;
-    private final FinalStateChecks finalStateChecks;
-    private Optional<ReadinessCheck> readinessCheck = Optional.empty();
-    private long lastSingleWriterNanos;
-    private boolean checksFailovers = true;
+    private final Map<CheckedCluster, Long> lastSingleWriterNanos = new HashMap<>();
 
     Invariants(Simulation simulation, EventLoop loop) {
         this.simulation = simulation;
         this.loop = loop;
         this.statementChecks = new StatementChecks(simulation, loop);
         this.promotionChecks = new PromotionChecks(simulation, loop);
-        this.finalStateChecks = new FinalStateChecks(simulation, loop);
         simulation.raft().listen(statementChecks);
         simulation.raft().listen(promotionChecks);
-        loop.environmentTasks().every(CHECK_INTERVAL, this::checkSingleWritableServer);
-    }
-
-    /**
-     * Leaves out the invariants of failovers and fences. They assume that one recovery runs at a time, that an address
-     * keeps its server, and that only Quorate makes a replica writable.
-     */
-    void skipFailoverChecks() {
-        checksFailovers = false;
-        simulation.raft().removeListener(promotionChecks);
+        loop.environmentTasks()
+                .every(CHECK_INTERVAL, () -> simulation.checkedClusters().forEach(this::checkSingleWritableServer));
     }
 
     void checkBeforeStatement(Statement statement, StatementOutcome outcome) {
-        if (!checksFailovers) {
+        if (simulation.checkedCluster(statement.server()).isTamperedWith()) {
             return;
         }
         statementChecks.check(statement);
@@ -67,42 +50,31 @@ final class Invariants {
         }
     }
 
-    /** Records what {@code readiness} predicts. The caller then makes the primary fail. */
-    void recordReadinessForecast(String primary) {
-        readinessCheck = Optional.of(new ReadinessCheck(simulation, primary));
-    }
-
-    private void checkSingleWritableServer() {
-        if (!checksFailovers) {
-            return;
-        }
+    private void checkSingleWritableServer(CheckedCluster cluster) {
         Faults faults = simulation.faults();
-        List<String> writableHosts = simulation.servers().stream()
+        List<SimServer> writableServers = cluster.servers().stream()
                 .filter(server ->
                         server.isWritable() && faults.ongoingOutage(server).isEmpty())
-                .collect(groupingBy(simulation::separateClusterOf, TreeMap::new, mapping(SimServer::name, toList())))
-                .values()
-                .stream()
-                .max(Comparator.comparingInt(List::size))
-                .orElse(List.of());
-        if (writableHosts.size() < 2 || faults.hasUnfencedWriter()) {
-            lastSingleWriterNanos = loop.now();
+                .toList();
+        if (writableServers.size() < 2 || cluster.isTamperedWith()) {
+            lastSingleWriterNanos.put(cluster, loop.now());
             return;
         }
         Duration pollInterval = simulation.configuration().duration(DiscoveryKeys.INSTANCE_POLL_SECONDS);
         long limit = pollInterval.multipliedBy(2).plusSeconds(3).toNanos();
-        if (loop.now() - Math.max(lastSingleWriterNanos, faults.lastFaultChangeNanos()) > limit) {
+        long since = Math.max(lastSingleWriterNanos.getOrDefault(cluster, 0L), faults.lastFaultChangeNanos(cluster));
+        if (loop.now() - since > limit) {
             throw new InvariantViolation(
-                    Invariant.FENCE, writableHosts + " are all still writable; only one should be");
+                    Invariant.FENCE, writableServers + " are all still writable; only one should be");
         }
     }
 
     /** A statement without a reply blocks its caller until the gateway's read timeout expires. */
-    private long settleTimeoutNanos() {
+    long settleTimeoutNanos() {
         boolean hasLostOrFailedStatement = simulation.servers().stream()
                 .anyMatch(server -> simulation.faults().hadFailedStatement(server, 0));
         return SETTLE_TIMEOUT
-                .plus(hasLostOrFailedStatement ? MySqlSettings.TimeLimits.DEFAULT.operationRead() : Duration.ZERO)
+                .plus(hasLostOrFailedStatement ? simulation.network().statementTimeout() : Duration.ZERO)
                 .toNanos();
     }
 
@@ -114,10 +86,13 @@ final class Invariants {
         Optional<InvariantViolation> violation = Optional.empty();
         while (loop.now() - Math.max(startNanos, simulation.faults().lastFaultChangeNanos()) < settleTimeoutNanos()) {
             simulation.sleep(CHECK_INTERVAL);
-            violation = finalStateChecks.violation().or(() -> readinessCheck.flatMap(ReadinessCheck::violation));
+            List<FinalStateChecks> checks = simulation.checkedClusters().stream()
+                    .map(cluster -> new FinalStateChecks(simulation, loop, cluster))
+                    .toList();
+            violation =
+                    checks.stream().flatMap(check -> check.violation().stream()).findFirst();
             if (violation.isEmpty()) {
-                finalStateChecks.checkDurability();
-                readinessCheck.ifPresent(ReadinessCheck::recordCoverage);
+                checks.forEach(FinalStateChecks::checkDurability);
                 return;
             }
         }

@@ -18,17 +18,22 @@ import java.util.Set;
 final class LosslessChecks implements SimRaft.Listener {
 
     private final Simulation sim;
+    private final CheckedCluster cluster;
     private final boolean blocksWrites;
     private final int earlierWriteCount;
 
     /** The primaries that had no guarantee when a recovery replaced them. */
     private final Set<InstanceKey> degradedPrimaries = new HashSet<>();
 
-    /** The guarantee must be in force. */
+    /** Checks the first cluster, whose guarantee must be in force. */
     LosslessChecks(Simulation sim) {
+        this(sim, sim.checkedClusters().get(0));
+    }
+
+    LosslessChecks(Simulation sim, CheckedCluster cluster) {
         this.sim = sim;
-        this.blocksWrites =
-                sim.configuration().get(DurabilityKeys.ON_TOO_FEW_REPLICAS).equals("block");
+        this.cluster = cluster;
+        this.blocksWrites = cluster.setting(DurabilityKeys.ON_TOO_FEW_REPLICAS).equals("block");
         this.earlierWriteCount = sim.network().writes().size();
         sim.raft().listen(this);
     }
@@ -50,18 +55,31 @@ final class LosslessChecks implements SimRaft.Listener {
         }
     }
 
+    /** A server that starts writable commits without semi-sync until Quorate notices. */
+    private boolean followsWritableRestart(Write write) {
+        return sim.faults().outages(write.server()).stream()
+                .anyMatch(period -> period.restartsWritable && period.endNanos <= write.loggedAtNanos());
+    }
+
+    /** Whether the server has lost transactions in a restart while it was the primary. */
+    private boolean hasLostDataAsPrimary(SimServer server) {
+        return sim.faults().outages(server).stream().anyMatch(period -> period.hasLostData && period.primary == server);
+    }
+
     /** Must be called while no recovery is running. */
     void check() {
         List<Write> writes = sim.network().writes().stream()
                 .skip(earlierWriteCount)
-                .filter(Write::isAcknowledged)
+                .filter(write -> write.isAcknowledged() && cluster.contains(write.server()))
+                .filter(write -> !write.isByAdministrator() && !followsWritableRestart(write))
                 .toList();
-        Optional<SimServer> primary = sim.recoveries().stream()
+        Optional<SimServer> primary = cluster.recoveries().stream()
                 .filter(recovery -> recovery.kind().replacesPrimary())
                 .map(RecoveryRecord::successor)
                 .flatMap(Optional::stream)
                 .reduce((earlier, later) -> later)
-                .map(sim.network()::server);
+                .map(sim.network()::server)
+                .filter(server -> !hasLostDataAsPrimary(server));
         for (Write write : writes) {
             if (blocksWrites && !write.wasAcknowledgedByReplicas()) {
                 throw new InvariantViolation(Invariant.LOSSLESS, write + " did not wait for a replica");

@@ -23,9 +23,6 @@ import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Write;
 import io.quorate.statemachine.ClusterChange;
 import io.quorate.statemachine.MetadataChange;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +30,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -489,22 +485,5 @@ class LosslessFailoverTest {
                     .isTrue();
             checks.check();
         });
-    }
-
-    static LongStream seeds() {
-        long first = Long.getLong("lossless.seed", 1);
-        return LongStream.range(first, first + Long.getLong("lossless.seeds", 40));
-    }
-
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void noAcknowledgedCommitIsLost(long seed) throws IOException {
-        Simulation.Result result = LosslessScenario.run(seed);
-        Path trace = Path.of("target/simulation/lossless-" + seed + ".txt");
-        if (result.failure().isPresent()) {
-            Files.createDirectories(trace.getParent());
-            Files.writeString(trace, result.describeFailure());
-        }
-        assertThat(result.failure()).as("seed %d; see %s", seed, trace).isEmpty();
     }
 }

@@ -49,7 +49,7 @@ final class PromotionChecks implements SimRaft.Listener {
                 && simulation.state().recoveries().serverStatuses().isFenced(server.key())) {
             simulation.recordCoverage(Coverage.FENCE);
         }
-        simulation.state().recoveries().running().stream()
+        simulation.checkedCluster(server).runningRecoveries().stream()
                 .filter(recovery -> recovery.kind().replacesPrimary()
                         && !recovery.failure().key().equals(server.key()))
                 .findFirst()
@@ -94,7 +94,7 @@ final class PromotionChecks implements SimRaft.Listener {
     private boolean justifiesFailover(Faults.OutagePeriod period, SimServer primary) {
         Duration stallPeriod = primary.instance().semiSync().sourceEnabled()
                 ? SHORTEST_STALL
-                : simulation.configuration().duration(RecoveryKeys.PRIMARY_STALL_SECONDS);
+                : Duration.ofSeconds(simulation.checkedCluster(primary).setting(RecoveryKeys.PRIMARY_STALL_SECONDS));
         // Quorate measures the stall from the last successful ping, which may precede an earlier outage.
         long firstOutageStartNanos = simulation.faults().outages(primary).get(0).startNanos;
         return period.outage.needsRestart()
@@ -104,7 +104,8 @@ final class PromotionChecks implements SimRaft.Listener {
 
     private void checkSuccessorHasAllCommits(SimServer successor, SimServer failedPrimary, RecoveryRecord recovery) {
         Faults faults = simulation.faults();
-        if (faults.mayReuseGtids()) {
+        CheckedCluster cluster = simulation.checkedCluster(successor);
+        if (faults.mayReuseGtids(cluster)) {
             return;
         }
         List<Write> missingWrites = simulation.network().writes().stream()
@@ -116,7 +117,7 @@ final class PromotionChecks implements SimRaft.Listener {
                         .configuration()
                         .duration(DiscoveryKeys.INSTANCE_POLL_SECONDS)
                         .toNanos();
-        for (SimServer serverWithCommit : simulation.servers()) {
+        for (SimServer serverWithCommit : cluster.servers()) {
             Optional<Write> missingWrite =
                     missingWrites.stream().filter(serverWithCommit::hasReceived).findFirst();
             if (missingWrite.isEmpty() || faults.wasImpaired(serverWithCommit, since)) {
@@ -167,7 +168,11 @@ final class PromotionChecks implements SimRaft.Listener {
             resolution.result().errors().forEach(this::checkNoInternalError);
             RecoveryRecord recovery =
                     transition.state().recoveries().recovery(resolution.uid()).orElseThrow();
-            if (recovery.kind().replacesPrimary() && resolution.result().isSuccessful()) {
+            SimServer failedServer =
+                    simulation.network().server(recovery.failure().key());
+            if (recovery.kind().replacesPrimary()
+                    && resolution.result().isSuccessful()
+                    && !simulation.checkedCluster(failedServer).isTamperedWith()) {
                 checkSuccessfulRecovery(recovery, resolution.result());
             }
         }

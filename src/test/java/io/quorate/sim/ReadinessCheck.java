@@ -7,59 +7,104 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.recovery.plan.readiness.MaxLoss;
 import io.quorate.recovery.plan.readiness.Readiness;
 import io.quorate.sim.server.SimServer;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Checks {@link Invariant#READINESS}: compares the {@code readiness} forecast with the actual failover. */
 final class ReadinessCheck {
 
+    /** Faults from this long before the forecast may be unknown to the leader. */
+    private static final long UNSEEN_NANOS = Duration.ofSeconds(7).toNanos();
+
     private final Simulation simulation;
+    private final ScenarioCluster cluster;
     private final SimServer primary;
     private final ReadinessSummary forecast;
     private final long forecastAtNanos;
 
-    ReadinessCheck(Simulation simulation, String primary) {
+    /** Whether a refusal depends on who receives the last commit, because a replica really cannot pass commits on. */
+    private final boolean dependsOnLastCommit;
+
+    private ReadinessCheck(Simulation simulation, ScenarioCluster cluster, ReadinessSummary forecast) {
         this.simulation = simulation;
-        this.primary = simulation.server(primary);
-        this.forecast = simulation.readiness(primary);
+        this.cluster = cluster;
+        this.primary = cluster.primary();
+        this.forecast = forecast;
         this.forecastAtNanos = simulation.clock().nanoTime();
-        simulation.traceSetup("readiness: " + forecast.state() + ", " + forecast.description() + ", maxLoss "
+        this.dependsOnLastCommit = forecast.maxLoss().equals(Optional.of(MaxLoss.UNRECEIVED_BY_DONORS))
+                && cluster.checked().servers().stream()
+                        .anyMatch(server -> server.isApplierBroken() || server.isDelayed());
+        simulation.traceSetup("readiness of " + primary + ": " + forecast.state() + ", " + forecast.description()
+                + ", obstacle " + forecast.obstacle().orElse(null) + ", maxLoss "
                 + forecast.maxLoss().orElse(null));
     }
 
-    Optional<InvariantViolation> violation() {
-        return isApplicable()
-                ? findMismatch()
-                        .map(actual -> new InvariantViolation(
-                                Invariant.READINESS,
-                                "the forecast was " + forecast.state() + " (" + forecast.description() + "), but "
-                                        + actual))
-                : Optional.empty();
+    /** Records what the leader predicts; empty if no leader knows the cluster. The caller then fails the primary. */
+    static Optional<ReadinessCheck> forecast(Simulation simulation, ScenarioCluster cluster) {
+        return simulation
+                .leader()
+                .flatMap(leader ->
+                        leader.view().clusterOf(cluster.primary().key()).map(leader::readiness))
+                .map(forecast -> new ReadinessCheck(simulation, cluster, forecast));
     }
 
-    void recordCoverage() {
-        if (isApplicable()) {
-            simulation.recordCoverage(Coverage.READINESS_CHECKED);
+    /** Call before the primary returns. Blocks until a failover that was forecast has ended. */
+    void check() {
+        if (forecast.state() == Readiness.State.READY) {
+            simulation.waitUntil(
+                    () -> !isApplicable() || successor().isPresent(),
+                    Duration.ofNanos(simulation.invariants().settleTimeoutNanos()));
         }
+        if (!isApplicable()) {
+            return;
+        }
+        findMismatch().ifPresent(actual -> {
+            throw new InvariantViolation(
+                    Invariant.READINESS,
+                    "the forecast was " + forecast.state() + " (" + forecast.description() + "), but " + actual);
+        });
+        simulation.recordCoverage(
+                forecast.obstacle().isPresent() ? Coverage.REFUSAL_FORECAST_CHECKED : Coverage.READINESS_CHECKED);
+    }
+
+    /** The failovers since the forecast. */
+    private Stream<RecoveryRecord> failovers() {
+        return cluster.checked().recoveries().stream()
+                .filter(recovery -> recovery.kind() == RecoveryKind.PRIMARY
+                        && Invariants.toSimulatedNanos(recovery.startedAt()) >= forecastAtNanos);
+    }
+
+    private Optional<InstanceKey> successor() {
+        return failovers().flatMap(recovery -> recovery.successor().stream()).findFirst();
     }
 
     /**
      * Whether the forecast can be checked: the primary stayed down until it was replaced, no other server failed
-     * or came back, and at most one node failed.
+     * or came back, at most one node failed, and no operator switched recoveries on or off.
      */
     private boolean isApplicable() {
         Faults faults = simulation.faults();
-        long replacedAt = simulation.recoveries().stream()
-                .filter(recovery -> recovery.successor().isPresent() && recovery.kind() == RecoveryKind.PRIMARY)
+        long replacedAt = failovers()
+                .filter(recovery -> recovery.successor().isPresent())
                 .mapToLong(
                         recovery -> Invariants.toSimulatedNanos(recovery.ended().orElseThrow()))
                 .findFirst()
                 .orElse(Long.MAX_VALUE);
-        return faults.nodeFaultCount() <= 1
-                && faults.outages(primary).stream().allMatch(period -> period.endNanos >= replacedAt)
+        return faults.nodeFaultCount(forecastAtNanos - UNSEEN_NANOS) <= 1
+                && !cluster.checked().isTamperedWith()
+                && !cluster.operator().wasSwitchChangedSince(forecastAtNanos)
+                && firstOutage().filter(period -> period.endNanos >= replacedAt).isPresent()
                 && !faults.hadFailedStatement(primary, forecastAtNanos)
-                && simulation.servers().stream()
+                && cluster.checked().servers().stream()
                         .filter(server -> server != primary)
                         .noneMatch(this::hasFailedOrReturnedSinceForecast);
+    }
+
+    private Optional<Faults.OutagePeriod> firstOutage() {
+        return simulation.faults().outages(primary).stream()
+                .filter(period -> period.startNanos >= forecastAtNanos)
+                .findFirst();
     }
 
     private boolean hasFailedOrReturnedSinceForecast(SimServer server) {
@@ -70,28 +115,27 @@ final class ReadinessCheck {
     }
 
     private Optional<String> findMismatch() {
-        Optional<InstanceKey> successor = simulation.recoveries().stream()
-                .filter(recovery -> recovery.kind() == RecoveryKind.PRIMARY)
-                .flatMap(recovery -> recovery.successor().stream())
-                .findFirst();
+        Optional<InstanceKey> successor = successor();
         if (forecast.state() != Readiness.State.READY) {
             // A cluster may be reported as not ready for a reason that does not prevent a promotion.
             // An obstacle can disappear, as when a delayed replica catches up, so only the first attempt counts.
-            return simulation.recoveries().stream()
-                    .filter(recovery -> recovery.kind() == RecoveryKind.PRIMARY
-                            && recovery.acknowledgement().isEmpty())
+            return failovers()
+                    .filter(recovery -> recovery.acknowledgement().isEmpty())
                     .findFirst()
+                    .filter(recovery -> forecast.obstacle().isPresent() && !dependsOnLastCommit)
+                    .filter(recovery -> forecast.successor().isEmpty()
+                            || recovery.result()
+                                    .filter(RecoveryRecord.Result::isSuccessful)
+                                    .isPresent())
                     .flatMap(RecoveryRecord::successor)
-                    .filter(promotedServer -> forecast.obstacle().isPresent()
-                            && forecast.successor().isEmpty())
                     .map(promotedServer -> promotedServer + " was promoted");
         }
         if (successor.isEmpty()) {
             return Optional.of("no replica was promoted");
         }
         String successorName = successor.get().toString();
-        boolean isUndisturbed =
-                !simulation.faults().wasLagInjected() && simulation.faults().nodeFaultCount() == 0;
+        boolean isUndisturbed = !simulation.faults().wasLagInjected(cluster.checked(), forecastAtNanos - UNSEEN_NANOS)
+                && simulation.faults().nodeFaultCount(forecastAtNanos - UNSEEN_NANOS) == 0;
         if (isUndisturbed
                 && !forecast.successor().equals(Optional.of(successorName))
                 && !forecast.alternativeSuccessors().contains(successorName)) {
@@ -110,6 +154,6 @@ final class ReadinessCheck {
     }
 
     private long primaryReturnedAtNanos() {
-        return simulation.faults().outages(primary).get(0).endNanos;
+        return firstOutage().orElseThrow().endNanos;
     }
 }

@@ -11,11 +11,8 @@ public final class SeedRunner implements LongFunction<String> {
 
     @Override
     public String apply(long seed) {
-        return describe(Scenario.run(seed));
-    }
-
-    static String describe(Simulation.Result result) {
-        return result.failure()
+        return Scenario.run(seed)
+                .failure()
                 .map(failure -> failure instanceof InvariantViolation ? failure.getMessage() : failure.toString())
                 .orElse("");
     }

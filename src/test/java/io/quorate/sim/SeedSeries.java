@@ -19,7 +19,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
@@ -27,52 +26,26 @@ import java.util.zip.CRC32;
 /** Runs the scenarios of consecutive seeds, and saves the trace of each seed that fails. */
 public final class SeedSeries {
 
-    /** The scenario that a seed generates. */
-    public enum Kind {
-        FAILURE(Scenario::run, "", "SimulationTest#invariantsHold -Dsimulation.seeds=1"),
-        ERASURE(ErasureScenario::run, "erasure-", "ErasureSeedsTest -Derasure.seeds=1");
-
-        @SuppressWarnings("ImmutableEnumChecker") // A reference to a static method.
-        private final LongFunction<Simulation.Result> scenario;
-
-        private final String tracePrefix;
-        private final String replayTest;
-
-        Kind(LongFunction<Simulation.Result> scenario, String tracePrefix, String replayTest) {
-            this.scenario = scenario;
-            this.tracePrefix = tracePrefix;
-            this.replayTest = replayTest;
-        }
-
-        private Path traceFile(long seed) {
-            return TRACE_DIRECTORY.resolve(tracePrefix + seed + ".txt");
-        }
-
-        private String replayHint(long seed) {
-            return "Replay with: mvn test -Dtest=" + replayTest + " -Dquorate.seed=" + seed;
-        }
-    }
-
     private static final int MAX_LINE_LENGTH = 300;
 
     private static final Path TRACE_DIRECTORY = Path.of("target", "simulation");
 
-    private final Kind kind;
     private final long firstSeed;
     private final int seedCount;
     private final SortedMap<Long, String> failures = new TreeMap<>();
-    private final Map<Enum<?>, Long> coverage = new TreeMap<>(Comparator.<Enum<?>, String>comparing(Enum::name));
+    private final Map<Enum<?>, Long> coverage = new TreeMap<>(Comparator.<Enum<?>, String>comparing(
+                    event -> event.getDeclaringClass().getName())
+            .thenComparing(Enum::name));
     private Duration elapsed = Duration.ZERO;
 
-    private SeedSeries(Kind kind, long firstSeed, int seedCount) {
-        this.kind = kind;
+    private SeedSeries(long firstSeed, int seedCount) {
         this.firstSeed = firstSeed;
         this.seedCount = seedCount;
     }
 
     /** Prints each failure as it happens. */
-    public static SeedSeries run(Kind kind, long firstSeed, int seedCount, int threadCount) {
-        SeedSeries series = new SeedSeries(kind, firstSeed, seedCount);
+    public static SeedSeries run(long firstSeed, int seedCount, int threadCount) {
+        SeedSeries series = new SeedSeries(firstSeed, seedCount);
         series.runInParallel(threadCount);
         return series;
     }
@@ -85,7 +58,7 @@ public final class SeedSeries {
             workers.add(CompletableFuture.runAsync(
                     () -> {
                         for (long n = nextOffset.getAndIncrement(); n < seedCount; n = nextOffset.getAndIncrement()) {
-                            recordResult(kind.scenario.apply(firstSeed + n));
+                            recordResult(Scenario.run(firstSeed + n));
                         }
                     },
                     task -> new Thread(task, "simulation").start()));
@@ -109,10 +82,18 @@ public final class SeedSeries {
     private void saveTrace(Simulation.Result result) {
         try {
             Files.createDirectories(TRACE_DIRECTORY);
-            Files.writeString(kind.traceFile(result.seed()), describe(kind, result));
+            Files.writeString(traceFile(result.seed()), describe(result));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static Path traceFile(long seed) {
+        return TRACE_DIRECTORY.resolve(seed + ".txt");
+    }
+
+    private static String replayHint(long seed) {
+        return "Replay with: mvn test -Dtest=SimulationTest#invariantsHold -Dsimulation.seeds=1 -Dquorate.seed=" + seed;
     }
 
     /** The number of seeds in which the event happened. */
@@ -126,23 +107,23 @@ public final class SeedSeries {
             return Optional.empty();
         }
         long first = failures.firstKey();
-        return Optional.of(failures.size() + " of " + seedCount + " seeds failed. " + kind.replayHint(first)
-                + "\nThe trace of that seed is in " + kind.traceFile(first) + "\n"
+        return Optional.of(failures.size() + " of " + seedCount + " seeds failed. " + replayHint(first)
+                + "\nThe trace of that seed is in " + traceFile(first) + "\n"
                 + String.join("\n", failures.values()));
     }
 
     /** The seed's trace, followed by its failure. */
-    static String trace(Kind kind, long seed) {
-        return describe(kind, kind.scenario.apply(seed));
+    static String trace(long seed) {
+        return describe(Scenario.run(seed));
     }
 
-    private static String describe(Kind kind, Simulation.Result result) {
+    private static String describe(Simulation.Result result) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);
         result.trace().lines().forEach(out::println);
         result.failure().ifPresent(failure -> {
             failure.printStackTrace(out);
-            out.println(kind.replayHint(result.seed()));
+            out.println(replayHint(result.seed()));
         });
         return text.toString();
     }
@@ -154,9 +135,18 @@ public final class SeedSeries {
                 .toList();
     }
 
+    /** The seed's trace without the names of temporary files, which are random. */
+    static List<String> comparableTrace(long seed) {
+        return Scenario.run(seed).trace().lines().stream()
+                .map(line -> line.contains(Scenario.DIRECTORY_PREFIX)
+                        ? line.replaceAll(Scenario.DIRECTORY_PREFIX + "\\S*", "")
+                        : line)
+                .toList();
+    }
+
     private static String fingerprint(long seed) {
         CRC32 checksum = new CRC32();
-        Scenario.run(seed).trace().lines().forEach(line -> checksum.update(line.getBytes(UTF_8)));
+        comparableTrace(seed).forEach(line -> checksum.update(line.getBytes(UTF_8)));
         return seed + " " + checksum.getValue();
     }
 
@@ -177,13 +167,12 @@ public final class SeedSeries {
     public static void main(String[] args) {
         long first = Long.parseLong(args[1]);
         switch (args[0]) {
-            case "trace" ->
-                Stream.of(args).skip(1).forEach(seed -> System.out.println(trace(Kind.FAILURE, Long.parseLong(seed))));
+            case "trace" -> Stream.of(args).skip(1).forEach(seed -> System.out.println(trace(Long.parseLong(seed))));
             case "fingerprint" -> fingerprints(first, Integer.parseInt(args[2])).forEach(System.out::println);
             case "run" -> {
                 int threadCount = Integer.getInteger(
                         "simulation.threads", Runtime.getRuntime().availableProcessors());
-                SeedSeries series = run(Kind.FAILURE, first, Integer.parseInt(args[2]), threadCount);
+                SeedSeries series = run(first, Integer.parseInt(args[2]), threadCount);
                 System.out.println(series);
                 System.exit(series.failures.isEmpty() ? 0 : 1);
             }

@@ -14,11 +14,13 @@ import io.quorate.model.users.Permissions;
 import io.quorate.operations.run.RequestRegistry;
 import io.quorate.service.Jobs;
 import io.quorate.service.Requester;
+import io.quorate.statemachine.JobChange;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -30,6 +32,8 @@ import java.util.stream.Stream;
 public final class SimJobs {
 
     private static final Duration JOB_TIMEOUT = Duration.ofMinutes(30);
+
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
 
     /** The ways in which a leader can be lost. */
     public enum LeaderLoss {
@@ -124,6 +128,32 @@ public final class SimJobs {
         return call(jobs -> jobs.start(admin(), request, Optional.empty()));
     }
 
+    /** Empty if the request is refused, or if the leader fails before it answers and has stored no job. */
+    Optional<Job> tryToStart(JobRequest request) {
+        sim.traceOperator("start " + request);
+        List<Job> earlierJobs = sim.state().jobRegistry().jobs();
+        CompletableFuture<Job> reply = sim.awaitLeader()
+                .services()
+                .jobs()
+                .start(admin(), request, Optional.empty())
+                .toCompletableFuture();
+        sim.clock().waitFor(reply, REPLY_TIMEOUT);
+        var unused = reply.exceptionally(failure -> {
+            sim.traceOperator("the job is refused: " + failure.getMessage());
+            return null;
+        });
+        return sim.state().jobRegistry().jobs().stream()
+                .filter(job -> earlierJobs.stream().noneMatch(earlier -> earlier.id() == job.id()))
+                .filter(job -> job.request().clusterIds().equals(request.clusterIds()))
+                .findFirst();
+    }
+
+    /** Repeats the cancellation until a leader has answered. */
+    void cancelPersistently(long id) {
+        sim.traceOperator("cancel job " + id);
+        sim.commitPersistently(new JobChange.CancelJob(id, "dba", sim.clock().instant()));
+    }
+
     public Job pause(long id) {
         return call(jobs -> jobs.pause(admin(), id));
     }
@@ -153,7 +183,7 @@ public final class SimJobs {
         return get(id);
     }
 
-    private static boolean isAtRest(Job job) {
+    static boolean isAtRest(Job job) {
         return job.state().hasEnded()
                 || ((job.state() == JobState.PAUSED || job.state() == JobState.STOPPED)
                         && job.clusters().stream().noneMatch(work -> work.needsCleanUp() || work.mustContinue()));

@@ -43,8 +43,10 @@ import io.quorate.service.port.RecoveryCommands;
 import io.quorate.settings.PublishingKeys;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.server.SimGateways;
+import io.quorate.supervision.isolation.IsolationGuard;
 import io.quorate.supervision.peers.Agreement;
 import io.quorate.supervision.peers.Peers;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +65,8 @@ public final class SimNode {
             SimHooks hooks,
             SimProxies proxies,
             Configuration configuration,
-            int largeFleetSize) {}
+            int largeFleetSize,
+            Optional<Path> dataDirectory) {}
 
     private final String name;
     private final SimTasks tasks;
@@ -123,6 +126,21 @@ public final class SimNode {
         this.services = newServices(recoveryServices, configuredPolicy);
         controlPlane.startJobs(services.ports().findings());
         log.onCurrentAndFutureLeadership(this::onLeadership);
+        environment
+                .dataDirectory()
+                .ifPresent(directory -> guardIsolation(recoveryServices, environment.raft(), directory));
+    }
+
+    private void guardIsolation(RecoveryServices recoveryServices, SimRaft raft, Path directory) {
+        IsolationGuard guard = new IsolationGuard(
+                recoveryServices,
+                Simulation.dataCenterOf(name),
+                () -> readModel.lookupView().clusters().stream()
+                        .map(ClusterView::topology)
+                        .toList(),
+                () -> Optional.of(Duration.ZERO).filter(contactAge -> raft.hasLeaderContact(name)),
+                directory.resolve(name + "-isolation-fences.properties"));
+        tasks.every(IsolationGuard.TICK_INTERVAL, guard::tick);
     }
 
     private Services newServices(RecoveryServices recoveryServices, ConfiguredPolicy policy) {

@@ -7,6 +7,8 @@ import io.quorate.proxy.Proxy;
 import io.quorate.proxy.ProxyKind;
 import io.quorate.settings.ProxyKeys;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +23,7 @@ public final class SimProxies {
     private final Simulation simulation;
     private final EventLoop loop;
     private final Map<String, SimProxy> proxies = new TreeMap<>();
+    private final Map<CheckedCluster, List<SimProxy>> proxiesByCluster = new HashMap<>();
     private final Map<String, ProxyDefinition> definitions = new TreeMap<>();
 
     SimProxies(Simulation simulation, EventLoop loop) {
@@ -39,6 +42,17 @@ public final class SimProxies {
         SimProxy proxy = new SimProxy(name, simulation, loop);
         proxies.put(name, proxy);
         return proxy;
+    }
+
+    /** Adds a proxy for the cluster that has this alias. The final checks include the proxy's route. */
+    SimProxy add(String name, String alias, CheckedCluster cluster) {
+        SimProxy proxy = add(name, "alias=" + alias);
+        proxiesByCluster.computeIfAbsent(cluster, key -> new ArrayList<>()).add(proxy);
+        return proxy;
+    }
+
+    List<SimProxy> of(CheckedCluster cluster) {
+        return proxiesByCluster.getOrDefault(cluster, List.of());
     }
 
     ProxyKind forNode(SimTasks tasks) {

@@ -5,6 +5,7 @@ import io.quorate.model.proxies.ProxyRoute;
 import io.quorate.model.proxies.ProxyState;
 import io.quorate.proxy.Proxy;
 import io.quorate.proxy.ProxyException;
+import io.quorate.sim.server.SimServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,6 +47,11 @@ public final class SimProxy {
 
     public ProxyState state() {
         return new ProxyState(writers, readers, isHeld);
+    }
+
+    /** The server that gets a client's next write; empty while the proxy holds writes or has no writer. */
+    Optional<SimServer> writer() {
+        return isHeld ? Optional.empty() : writers.stream().findFirst().flatMap(simulation.network()::find);
     }
 
     /** The writers that Quorate has set, oldest first. */

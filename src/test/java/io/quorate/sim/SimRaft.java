@@ -105,6 +105,10 @@ final class SimRaft {
         return !member.tasks().isCrashed() && !member.tasks().isPaused() && !isolatedNodes.contains(member.node());
     }
 
+    boolean hasLeaderContact(String node) {
+        return isConnected(node) && canCommit();
+    }
+
     boolean canCommit() {
         return leader != null && isConnected(leader) && hasQuorum() && loop.now() >= leaseSuspendedUntil;
     }

@@ -27,9 +27,11 @@ import io.quorate.statemachine.MetadataChange;
 import io.quorate.statemachine.Outcome;
 import io.quorate.statemachine.ReplicatedState;
 import io.quorate.supervision.Supervisors;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +44,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Three nodes, one cluster of servers and its clients, under simulated time. A script adds servers, calls
+ * Three nodes, clusters of servers and their clients, under simulated time. A script adds servers, calls
  * {@link #start}, injects {@link #faults} and waits for their results. The {@link Invariant invariants} are checked
  * throughout.
  *
@@ -59,6 +61,7 @@ import java.util.function.Consumer;
 public final class Simulation {
 
     private static final List<String> NODES = List.of("node1", "node2", "node3");
+    private static final List<String> DATA_CENTERS = List.of("east", "west", "north");
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(3);
 
@@ -86,12 +89,15 @@ public final class Simulation {
     private final SimProxies proxies;
     private final Invariants invariants;
     private final Map<String, SimNode> nodes = new TreeMap<>();
-    private final Map<String, String> separateClusters = new TreeMap<>();
+    private final CheckedCluster defaultCluster = new CheckedCluster(this, "db");
+    private final Map<String, CheckedCluster> separateClustersByHost = new HashMap<>();
+    private final Set<String> spareHosts = new HashSet<>();
     private final List<SimClient> clients = new ArrayList<>();
     private final Set<Enum<?>> coverage = new HashSet<>();
     private final List<Consumer<Statement>> statementWatchers = new ArrayList<>();
     private Configuration configuration = CONFIGURATION;
     private Flavor flavor = Flavor.MYSQL;
+    private Optional<Path> dataDirectory = Optional.empty();
     private int awaitedRecoveryCount;
     private int largeFleetSize = Supervisors.LARGE_FLEET_SIZE;
 
@@ -163,6 +169,15 @@ public final class Simulation {
         largeFleetSize = 1;
     }
 
+    /** Lets the nodes fence a primary in an isolated data center. They store those fences in the directory. */
+    void guardIsolation(Path directory) {
+        dataDirectory = Optional.of(directory);
+    }
+
+    static String dataCenterOf(String node) {
+        return DATA_CENTERS.get(NODES.indexOf(node));
+    }
+
     public <T> void configure(Key<T> key, T value) {
         loop.trace().add("setup", key.name() + " = " + value);
         configuration = configuration.with(key, value);
@@ -175,23 +190,42 @@ public final class Simulation {
         List.of(replicas).forEach(replica -> addReplica(replica, primary));
     }
 
-    /**
-     * Adds a cluster that has nothing to do with the others. The checks at each statement and the check for a single
-     * writable server then apply to each cluster, but {@link #settle} supports only one.
-     */
+    /** Adds a cluster that has nothing to do with the others. The invariants apply to each cluster. */
     public void addSeparateCluster(String primary, String... replicas) {
+        separateClustersByHost.put(primary, new CheckedCluster(this, primary));
         addCluster(primary, replicas);
-        separateClusters.put(primary, primary);
-        List.of(replicas).forEach(replica -> separateClusters.put(replica, primary));
     }
 
-    /** The first primary of the server's {@linkplain #addSeparateCluster separate cluster}; otherwise empty. */
-    String separateClusterOf(SimServer server) {
-        return separateClusters.getOrDefault(server.name(), "");
+    /** Adds an empty, writable server. The server joins a cluster once it gets a source. */
+    SimServer addSpareServer(String host) {
+        spareHosts.add(host);
+        separateClustersByHost.put(host, new CheckedCluster(this, host));
+        SimServer server = network.addServer(host, flavor);
+        checkedCluster(server).markTamperedWith();
+        return server;
+    }
+
+    private void addToCluster(SimServer server, CheckedCluster cluster) {
+        separateClustersByHost.put(server.name(), cluster);
+    }
+
+    CheckedCluster checkedCluster(SimServer server) {
+        if (spareHosts.contains(server.name())) {
+            server.source().flatMap(network::find).ifPresent(source -> {
+                spareHosts.remove(server.name());
+                addToCluster(server, checkedCluster(source));
+            });
+        }
+        return separateClustersByHost.getOrDefault(server.name(), defaultCluster);
+    }
+
+    List<CheckedCluster> checkedClusters() {
+        return servers().stream().map(this::checkedCluster).distinct().toList();
     }
 
     public SimServer addReplica(String host, String source) {
         SimServer replica = network.addServer(host, flavor);
+        addToCluster(replica, checkedCluster(server(source)));
         replica.setReadOnly(true);
         replica.replicateFrom(server(source));
         loop.trace().add("setup", host + " replicates from " + source);
@@ -221,7 +255,8 @@ public final class Simulation {
                 new SimNode(
                         tasks,
                         network.gateways(name, tasks),
-                        new SimNode.Environment(loop, raft, peers, hooks, proxies, configuration, largeFleetSize)));
+                        new SimNode.Environment(
+                                loop, raft, peers, hooks, proxies, configuration, largeFleetSize, dataDirectory)));
     }
 
     // What an operator does
@@ -470,7 +505,12 @@ public final class Simulation {
         loop.fail(violation);
     }
 
-    /** @param event a {@link Coverage} or an {@link ErasureCoverage} */
+    /** Adds a line to the trace that says what an operator does. */
+    void traceOperator(String text) {
+        loop.trace().add("admin", text);
+    }
+
+    /** @param event a constant of one of the enums that {@code SimulationTest} requires the seeds to cover */
     void recordCoverage(Enum<?> event) {
         coverage.add(event);
     }

@@ -3,13 +3,16 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.TestSeed;
+import io.quorate.model.jobs.JobKind;
+import io.quorate.policy.Setting;
+import io.quorate.sim.server.StatementOutcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,34 +25,60 @@ import org.junit.jupiter.api.io.TempDir;
 class SimulationTest {
 
     private static final long FIXED_FIRST_SEED = 1;
-    private static final int FIXED_SEED_COUNT = 200;
-    private static final int COMPARED_SEED_COUNT = 12;
+    private static final int FIXED_SEED_COUNT = 300;
+    private static final int COMPARED_SEED_COUNT = 8;
 
     /**
      * Events that the seeds are not required to reach. These events depend on timing and are so rare that a change to
      * the product can make every seed miss them.
      */
-    private static final Set<Coverage> RARE_EVENTS = Set.of(Coverage.ABANDONED_RECOVERY);
+    private static final Set<Enum<?>> RARE_EVENTS = Set.of(Coverage.ABANDONED_RECOVERY);
+
+    private static final List<Enum<?>> EVENTS = Stream.<Enum<?>[]>of(
+                    Coverage.values(),
+                    ErasureCoverage.values(),
+                    Incident.values(),
+                    Circumstance.values(),
+                    Faults.Outage.values(),
+                    new StatementOutcome[] {
+                        StatementOutcome.FAIL, StatementOutcome.LOSE_REQUEST, StatementOutcome.LOSE_REPLY
+                    },
+                    new JobKind[] {JobKind.ROLLING_RESTART, JobKind.DRILL, JobKind.TAKEOVER})
+            .flatMap(Stream::of)
+            .toList();
 
     @Test
     void invariantsHold() {
         long firstSeed = TestSeed.get();
         int seedCount = Integer.getInteger("simulation.seeds", FIXED_SEED_COUNT);
         if (seedCount == 1) {
-            System.out.println(SeedSeries.trace(SeedSeries.Kind.FAILURE, firstSeed));
+            System.out.println(SeedSeries.trace(firstSeed));
         }
 
-        SeedSeries series = SeedSeries.run(SeedSeries.Kind.FAILURE, firstSeed, seedCount, threadCount());
+        SeedSeries series = SeedSeries.run(firstSeed, seedCount, threadCount());
 
         System.out.println("Simulation: " + series);
         series.failureReport().ifPresent(Assertions::fail);
         if (firstSeed == FIXED_FIRST_SEED && seedCount >= FIXED_SEED_COUNT) {
-            Set<Coverage> missedEvents = EnumSet.allOf(Coverage.class);
-            missedEvents.removeIf(event -> series.seedsWith(event) > 0);
-            assertThat(missedEvents)
-                    .as("events that no seed reaches; make them likelier in Scenario")
+            assertThat(EVENTS)
+                    .filteredOn(event -> series.seedsWith(event) == 0)
+                    .as("events that no seed reaches; make them likelier in the scenario")
                     .isSubsetOf(RARE_EVENTS);
+            // Refusing every copy would satisfy the invariants of erasures.
+            assertThat(series.seedsWith(ErasureCoverage.FINISHED_COPY))
+                    .as("seeds that finish a copy")
+                    .isGreaterThan(seedCount / 6);
         }
+    }
+
+    @Test
+    void theScenarioDrawsEverySettingOfAPolicy() {
+        assertThat(Setting.ALL)
+                .extracting(Setting::label)
+                .containsExactlyInAnyOrderElementsOf(Stream.concat(
+                                PolicyChoices.ALL.stream().map(PolicyChoices.Choice::setting),
+                                PolicyChoices.LEFT_OUT.stream())
+                        .toList());
     }
 
     /** Leaves half of the processors to the other test JVMs. */
@@ -62,10 +91,10 @@ class SimulationTest {
     void aSeedGivesTheSameTraceEachTime() {
         long seed = TestSeed.get();
 
-        List<String> trace = Scenario.run(seed).trace().lines();
+        List<String> trace = SeedSeries.comparableTrace(seed);
 
-        assertThat(Scenario.run(seed + 1).trace().lines()).isNotEqualTo(trace);
-        assertThat(Scenario.run(seed).trace().lines()).containsExactlyElementsOf(trace);
+        assertThat(SeedSeries.comparableTrace(seed + 1)).isNotEqualTo(trace);
+        assertThat(SeedSeries.comparableTrace(seed)).containsExactlyElementsOf(trace);
     }
 
     /**

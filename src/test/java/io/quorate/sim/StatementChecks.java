@@ -40,13 +40,18 @@ final class StatementChecks implements SimRaft.Listener {
     /** A takeover checks the replication login, and restores {@code replica_net_timeout} afterwards. */
     private static final long LOGIN_CHECK_NANOS = Duration.ofSeconds(5).toNanos() + MAX_STEP_NANOS;
 
+    /** A node can lack a leader for this long after a fault of the nodes has ended. */
+    private static final long ELECTION_NANOS = Duration.ofSeconds(5).toNanos();
+
     private record NodeAndServer(String node, InstanceKey server) {}
+
+    private record NodeAndCluster(String node, CheckedCluster cluster) {}
 
     private final Simulation simulation;
     private final EventLoop loop;
     private final Set<NodeAndServer> activeReconnects = new HashSet<>();
     private final Set<NodeAndServer> stoppedForReconnect = new HashSet<>();
-    private final Map<String, Long> takeoverWindowStarts = new HashMap<>();
+    private final Map<NodeAndCluster, Long> takeoverWindowStarts = new HashMap<>();
 
     private final Map<NodeAndServer, Long> netTimeoutSetAt = new HashMap<>();
     private final Map<NodeAndServer, Long> readOnlySentAt = new HashMap<>();
@@ -72,14 +77,15 @@ final class StatementChecks implements SimRaft.Listener {
     void check(Statement statement) {
         NodeAndServer nodeAndServer =
                 new NodeAndServer(statement.node(), statement.server().key());
-        Optional<RecoveryRecord> recovery = simulation.state().recoveries().running().stream()
+        CheckedCluster cluster = simulation.checkedCluster(statement.server());
+        Optional<RecoveryRecord> recovery = cluster.runningRecoveries().stream()
                 .filter(runningRecovery -> runningRecovery.node().equals(statement.node()))
                 .findFirst();
-        if (!hadLease(statement) && !isAllowedWithoutLease(statement, nodeAndServer)) {
+        if (!hadLease(statement) && !isAllowedWithoutLease(statement, nodeAndServer) && !isIsolationFence(statement)) {
             fail(Invariant.LEASE, statement, "without the lease");
         }
         if (statement.kind() == Kind.STOP_REPLICATION && isFromLeaderDeposedWhilePaused(statement)) {
-            simulation.faults().recordStoppedByDeposedLeader(statement.server());
+            simulation.faults().recordLeftStopped(statement.server());
         }
         if (statement.kind() == Kind.SET_NET_TIMEOUT && hadLease(statement)) {
             netTimeoutSetAt.put(nodeAndServer, statement.sentAtNanos());
@@ -99,7 +105,7 @@ final class StatementChecks implements SimRaft.Listener {
         if (statement.kind() == Kind.SET_READ_ONLY
                 && recovery.filter(runningRecovery -> runningRecovery.kind() == RecoveryKind.TAKEOVER)
                         .isPresent()) {
-            takeoverWindowStarts.put(statement.node(), statement.sentAtNanos());
+            takeoverWindowStarts.put(new NodeAndCluster(statement.node(), cluster), statement.sentAtNanos());
         }
         if (statement.kind() == Kind.SET_READ_ONLY && statement.server().waitingCommits() > 0) {
             readOnlySentAt.put(nodeAndServer, statement.sentAtNanos());
@@ -135,12 +141,25 @@ final class StatementChecks implements SimRaft.Listener {
                 && !simulation.raft().leader().equals(Optional.of(statement.node()));
     }
 
+    private boolean isIsolationFence(Statement statement) {
+        SimServer server = statement.server();
+        boolean isFence = (statement.kind() == Kind.SET_READ_ONLY || statement.kind() == Kind.KILL_CLIENTS)
+                && simulation.checkedCluster(server).setting(RecoveryKeys.FENCE_ISOLATED_PRIMARY)
+                && server.dataCenter().equals(Simulation.dataCenterOf(statement.node()))
+                && simulation.faults().lastNodeFaultEnd() >= statement.sentAtNanos() - ELECTION_NANOS;
+        if (isFence) {
+            simulation.recordCoverage(Coverage.ISOLATION_FENCE);
+        }
+        return isFence;
+    }
+
     private boolean isAllowedWithoutLease(Statement statement, NodeAndServer nodeAndServer) {
         long takeoverWindowNanos = simulation
                 .configuration()
                 .duration(RecoveryKeys.GRACEFUL_TAKEOVER_WINDOW_MILLISECONDS)
                 .toNanos();
-        Long windowStart = takeoverWindowStarts.get(statement.node());
+        Long windowStart = takeoverWindowStarts.get(
+                new NodeAndCluster(statement.node(), simulation.checkedCluster(statement.server())));
         boolean isRollback = windowStart != null
                 && statement.sentAtNanos() - windowStart < takeoverWindowNanos + ROLLBACK_GRACE_NANOS;
         boolean isReconnect = stoppedForReconnect.contains(nodeAndServer);
@@ -192,15 +211,13 @@ final class StatementChecks implements SimRaft.Listener {
         SimTasks node = simulation.node(statement.node()).tasks();
         long graceStart = statement.sentAtNanos() - RETURNED_SERVER_GRACE_NANOS;
         if (node.pausedUntil() > 0 && node.pausedUntil() >= statement.sentAtNanos() - MAX_STEP_NANOS) {
-            if (isFromLeaderDeposedWhilePaused(statement)) {
-                faults.recordMadeWritableByDeposedLeader(statement.server());
-            }
             return;
         }
         long since = node.pausedUntil() >= graceStart
                 ? Math.min(graceStart, node.pausedAt() - RETURNED_SERVER_GRACE_NANOS)
                 : graceStart;
-        for (SimServer otherServer : simulation.servers()) {
+        for (SimServer otherServer :
+                simulation.checkedCluster(statement.server()).servers()) {
             boolean couldNotBeSetReadOnly = recovery.filter(Invariants::isForced)
                     .filter(forcedRecovery -> forcedRecovery.failure().key().equals(otherServer.key()))
                     .map(forcedRecovery -> Invariants.toSimulatedNanos(forcedRecovery.startedAt()))
@@ -208,9 +225,6 @@ final class StatementChecks implements SimRaft.Listener {
                             || readOnlyBlockedAt.getOrDefault(otherServer, -1L) >= start)
                     .isPresent();
             if (otherServer != statement.server()
-                    && simulation
-                            .separateClusterOf(otherServer)
-                            .equals(simulation.separateClusterOf(statement.server()))
                     && otherServer.isWritable()
                     && !faults.hadOutage(otherServer, since)
                     && !couldNotBeSetReadOnly

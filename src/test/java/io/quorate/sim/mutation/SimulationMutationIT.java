@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.fail;
 
 import ch.qos.logback.classic.LoggerContext;
 import io.quorate.mutation.MutatedCode;
-import io.quorate.sim.ErasureSeedRunner;
-import io.quorate.sim.LosslessSeedRunner;
 import io.quorate.sim.SeedRunner;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +39,7 @@ class SimulationMutationIT {
     @ParameterizedTest(name = "{0}")
     @MethodSource("mutants")
     void aSeedCatchesTheBug(Mutant mutant) throws ReflectiveOperationException {
-        LongFunction<String> mutatedRunner = MutatedCode.load(mutant.patches(), "io.quorate.", runnerClass(mutant));
+        LongFunction<String> mutatedRunner = MutatedCode.load(mutant.patches(), "io.quorate.", SeedRunner.class);
         try {
             findCatchingSeed(mutant, mutatedRunner);
         } finally {
@@ -49,20 +47,8 @@ class SimulationMutationIT {
         }
     }
 
-    /** Runs the scenario that checks the mutant's invariant. */
-    private static Class<? extends LongFunction<String>> runnerClass(Mutant mutant) {
-        return switch (mutant.invariant()) {
-            case LOSSLESS -> LosslessSeedRunner.class;
-            case UNIQUE_ROWS_SAVED, ERASURE_PERMITTED, ERASED_SERVER_UNUSED, COPY_CAN_FINISH, COPY_COMPLETE ->
-                ErasureSeedRunner.class;
-            default -> SeedRunner.class;
-        };
-    }
-
-    private static void findCatchingSeed(Mutant mutant, LongFunction<String> mutatedRunner)
-            throws ReflectiveOperationException {
-        LongFunction<String> originalRunner =
-                runnerClass(mutant).getConstructor().newInstance();
+    private static void findCatchingSeed(Mutant mutant, LongFunction<String> mutatedRunner) {
+        LongFunction<String> originalRunner = new SeedRunner();
         Map<Long, String> otherFailures = new TreeMap<>();
         long[] seeds = LongStream.concat(LongStream.of(mutant.seed()), LongStream.rangeClosed(1, MAX_SEEDS))
                 .distinct()

@@ -234,7 +234,7 @@ final class ServerView {
                 commits.waitingCount(),
                 server.channel.receiver.isSemiSyncEnabled,
                 server.channel.receiver.isSemiSyncActive,
-                0,
+                server.semiSyncPriority,
                 commits.semiSyncSettings.isLossless());
     }
 

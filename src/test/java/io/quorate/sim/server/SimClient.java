@@ -2,7 +2,9 @@ package io.quorate.sim.server;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** An application that inserts rows. Its methods do not block. */
@@ -15,6 +17,7 @@ public final class SimClient {
     private @Nullable SimServer server;
     private boolean isPinned;
     private Predicate<SimServer> isKnown = candidate -> true;
+    private @Nullable Supplier<Optional<SimServer>> proxy;
     private @Nullable Write lastWrite;
     private long lastSentAt;
     /** Increased to cancel the background writes. */
@@ -73,6 +76,11 @@ public final class SimClient {
         isKnown = condition;
     }
 
+    /** Sends each background write to the server that a proxy names at that time, or nowhere. */
+    public void useProxy(Supplier<Optional<SimServer>> route) {
+        proxy = route;
+    }
+
     private void scheduleWrite(long interval, int expectedGeneration) {
         network.eventQueue.scheduleAfter(interval, () -> {
             if (generation == expectedGeneration) {
@@ -89,7 +97,9 @@ public final class SimClient {
             }
             lastWrite.end(Write.State.UNKNOWN);
         }
-        if (!isPinned && (server == null || (lastWrite != null && !lastWrite.isAcknowledged()))) {
+        if (proxy != null) {
+            server = proxy.get().orElse(null);
+        } else if (!isPinned && (server == null || (lastWrite != null && !lastWrite.isAcknowledged()))) {
             List<SimServer> writableServers = network.servers().stream()
                     .filter(isKnown)
                     .filter(candidate ->

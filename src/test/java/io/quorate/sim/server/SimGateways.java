@@ -38,7 +38,7 @@ public final class SimGateways implements ServerGateways {
 
     @Override
     public SimGateway forOperations(InstanceKey key) {
-        return withTimeout(key, LIMITS.operationRead());
+        return withTimeout(key, network.statementTimeout());
     }
 
     @Override

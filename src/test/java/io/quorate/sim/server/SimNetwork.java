@@ -2,6 +2,7 @@ package io.quorate.sim.server;
 
 import io.quorate.concurrent.Tasks;
 import io.quorate.model.InstanceKey;
+import io.quorate.mysql.MySqlSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -34,6 +35,8 @@ public final class SimNetwork {
     private Consumer<Statement> lateStatementListener = statement -> {};
     private @Nullable Consumer<String> trace;
     private int lastServerId;
+
+    private Duration statementTimeout = MySqlSettings.TimeLimits.DEFAULT.operationRead();
 
     Erasure.Listener erasureListener = new Erasure.Listener() {};
     Duration cloneTime = SimCloning.CLONE_TIME;
@@ -156,6 +159,15 @@ public final class SimNetwork {
     /** Sets how long a clone takes; {@link SimCloning#CLONE_TIME} by default. */
     public void setCloneTime(Duration time) {
         cloneTime = time;
+    }
+
+    /** {@code MySQLTopologyReadTimeoutSeconds}: how long a node waits for a statement that has no limit of its own. */
+    public Duration statementTimeout() {
+        return statementTimeout;
+    }
+
+    public void setStatementTimeout(Duration timeout) {
+        statementTimeout = timeout;
     }
 
     public void onErasure(Erasure.Listener newListener) {

@@ -87,6 +87,7 @@ public final class SimServer {
 
     ServerLocation serverLocation = ServerLocation.UNKNOWN;
     String clusterAlias = "";
+    int semiSyncPriority;
     Optional<PromotionRule> promotionRule = Optional.empty();
 
     private long configuredNetTimeout = netTimeout;
@@ -327,6 +328,11 @@ public final class SimServer {
         network.eventQueue.applyChange(() -> promotionRule = Optional.of(rule));
     }
 
+    /** The result of {@code DetectSemiSyncEnforcedQuery}. */
+    public void setSemiSyncPriority(int priority) {
+        network.eventQueue.applyChange(() -> semiSyncPriority = priority);
+    }
+
     public void setClusterAlias(String alias) {
         network.eventQueue.applyChange(() -> clusterAlias = alias);
     }
@@ -473,6 +479,15 @@ public final class SimServer {
     public boolean isReadOnly() {
         network.eventQueue.advance();
         return commits.isReadOnly;
+    }
+
+    public String dataCenter() {
+        return serverLocation.dataCenter();
+    }
+
+    /** Whether {@code SOURCE_DELAY} is set. */
+    public boolean isDelayed() {
+        return !channel.applier.delay.isZero();
     }
 
     public boolean isOffline() {

@@ -26,6 +26,7 @@ public final class Write {
     private State state = State.PENDING;
     private @Nullable Transaction transaction;
     private boolean wasAcknowledgedByReplicas;
+    private boolean wasLoggedByReplica;
     private long acknowledgedAt;
     private final List<String> receivers = new ArrayList<>();
 
@@ -102,7 +103,12 @@ public final class Write {
         return transaction != null && storage.committedGtids().contains(transaction.id());
     }
 
-    boolean isByAdministrator() {
+    /** Whether the server had a source when it logged the write, which makes the write an errant transaction. */
+    public boolean wasLoggedByReplica() {
+        return wasLoggedByReplica;
+    }
+
+    public boolean isByAdministrator() {
         return client == null;
     }
 
@@ -112,6 +118,7 @@ public final class Write {
 
     void markLogged(Transaction loggedTransaction) {
         transaction = loggedTransaction;
+        wasLoggedByReplica = server.channel.exists();
     }
 
     void markCommitted(boolean isAcknowledgedByReplicas) {

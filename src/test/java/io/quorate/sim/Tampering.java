@@ -1,22 +1,21 @@
 package io.quorate.sim;
 
-import io.quorate.model.InstanceKey;
-import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationGap;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.statemachine.FleetChange;
 import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** One cluster of the {@link ErasureScenario}, and the changes that others than Quorate make to its servers. */
-final class ErasureCluster {
+/**
+ * The changes that others than Quorate make to a cluster's servers. Most of them end the checks of that cluster's roles;
+ * see {@link CheckedCluster#markTamperedWith}.
+ */
+final class Tampering {
 
     /** What a server holds that takes over an address. */
     private enum Stranger {
@@ -30,73 +29,30 @@ final class ErasureCluster {
 
     private final Simulation sim;
     private final Dice dice;
-    private final String name;
-    private final List<String> hosts = new ArrayList<>();
+    private final ScenarioCluster cluster;
+    private final ScenarioCluster neighbor;
 
-    private int hostCount;
-
-    /** Adds a primary with replicas and a client. */
-    ErasureCluster(Simulation sim, Dice dice, String name, int size) {
-        this.sim = sim;
-        this.dice = dice;
-        this.name = name;
-        while (hosts.size() < size) {
-            hosts.add(nextHost());
-        }
-        sim.addSeparateCluster(hosts.get(0), hosts.subList(1, size).toArray(String[]::new));
-        hosts.forEach(host -> sim.server(host).setConnectRetry(Duration.ofSeconds(1)));
-        sim.addLoad(dice.millis(80, 200))
-                .pickOnly(server -> primaries().contains(server.name()) && !server.isNewAtAddress());
+    Tampering(Stage stage) {
+        this.sim = stage.sim();
+        this.dice = stage.dice();
+        this.cluster = stage.cluster();
+        this.neighbor = stage.neighbor();
     }
 
-    String name() {
-        return name;
-    }
-
-    private String nextHost() {
-        return name + ++hostCount;
-    }
-
-    /** The hosts that have been the primary, oldest first. */
-    private List<String> primaries() {
-        List<String> primaries = new ArrayList<>(List.of(hosts.get(0)));
-        for (RecoveryRecord recovery : sim.recoveries()) {
-            if (recovery.kind().replacesPrimary()
-                    && primaries.contains(recovery.failure().key().host())) {
-                recovery.successor().ifPresent(successor -> primaries.add(successor.host()));
-            }
-        }
-        return primaries;
-    }
-
-    SimServer primary() {
-        List<String> primaries = primaries();
-        return sim.server(primaries.get(primaries.size() - 1));
-    }
-
-    /** The monitored servers that replicate from the primary. */
-    List<SimServer> replicas() {
-        Optional<InstanceKey> primary = Optional.of(primary().key());
-        return hosts.stream()
-                .map(sim::server)
-                .filter(server -> server.isUp()
-                        && server.isReplicating()
-                        && server.source().equals(primary))
-                .toList();
-    }
-
-    boolean isGuaranteed() {
-        return LosslessChecks.recordOf(sim, primary().key()).isGuaranteed();
+    /** Makes a change that Quorate does not expect. */
+    void change(String description, Runnable change) {
+        cluster.checked().markTamperedWith();
+        sim.traceSetup(description);
+        change.run();
     }
 
     boolean hasStrangers() {
-        return hosts.stream().map(sim::server).anyMatch(SimServer::isNewAtAddress);
+        return cluster.checked().servers().stream().anyMatch(SimServer::isNewAtAddress);
     }
 
     /** Starts an empty, writable server, and lets Quorate discover it. Blocks. */
     SimServer addMonitoredServer(Consumer<SimServer> setUp) {
-        SimServer server = sim.network().addServer(nextHost(), primary().flavor());
-        hosts.add(server.name());
+        SimServer server = sim.addSpareServer(cluster.nextHost());
         setUp.accept(server);
         sim.commitPersistently(new FleetChange.Discover(new TreeSet<>(Set.of(server.key()))));
         sim.sleep(Duration.ofMillis(100));
@@ -105,7 +61,8 @@ final class ErasureCluster {
 
     /** Connects a replica that no node can reach. The source lists the replica, or shows only its dump thread. */
     void attachUnmonitoredReplica(SimServer source) {
-        SimServer replica = sim.network().addServer(nextHost(), source.flavor());
+        cluster.checked().markTamperedWith();
+        SimServer replica = sim.addSpareServer(cluster.nextHost());
         sim.traceSetup("the unmonitored " + replica + " replicates from " + source);
         sim.nodeNames().forEach(node -> sim.network().cut(node, replica.name()));
         replica.setReportsHost(dice.oneIn(3));
@@ -116,16 +73,17 @@ final class ErasureCluster {
     }
 
     /** Gives the host's address to a server that has rows of its own. */
-    void reuseAddress(String host, ErasureCluster neighbor) {
-        reuseAddress(host, neighbor, dice.pick(List.of(Stranger.values())));
+    void reuseAddress(String host) {
+        reuseAddress(host, dice.pick(List.of(Stranger.values())));
     }
 
     /** The new server has none of the cluster's data. */
-    void reuseAddressForOtherData(String host, ErasureCluster neighbor) {
-        reuseAddress(host, neighbor, dice.pick(List.of(Stranger.UNRELATED, Stranger.FROM_NEIGHBOR, Stranger.NO_GTIDS)));
+    void reuseAddressForOtherData(String host) {
+        reuseAddress(host, dice.pick(List.of(Stranger.UNRELATED, Stranger.FROM_NEIGHBOR, Stranger.NO_GTIDS)));
     }
 
-    private void reuseAddress(String host, ErasureCluster neighbor, Stranger kind) {
+    private void reuseAddress(String host, Stranger kind) {
+        cluster.checked().markTamperedWith();
         SimServer oldServer = sim.server(host);
         boolean keepsServerId = oldServer.flavor() == Flavor.MARIADB
                 && (kind == Stranger.UNRELATED || kind == Stranger.FROM_NEIGHBOR)
@@ -139,7 +97,9 @@ final class ErasureCluster {
                 }
             }
             case FROM_NEIGHBOR -> {
-                stranger.loadBackupOf(neighbor.primary());
+                if (neighbor != cluster) {
+                    stranger.loadBackupOf(neighbor.primary());
+                }
                 stranger.commitErrantTransaction();
             }
             case TWIN -> {
@@ -154,6 +114,7 @@ final class ErasureCluster {
 
     /** Deletes the server's rows, and tags the server as an operator would. Blocks. */
     void makeIncomplete(SimServer server) {
+        cluster.checked().markTamperedWith();
         sim.commitPersistently(new MetadataChange.PutTag(server.key(), ReplicationGap.TAG, "filtered"));
         if (server.isUp()) {
             server.deleteRowsUnlogged();

@@ -1,0 +1,145 @@
+package io.quorate.sim;
+
+import io.quorate.config.Configuration;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.policy.ClusterPolicy;
+import io.quorate.policy.ConfiguredPolicy;
+import io.quorate.settings.DurabilityKeys;
+import io.quorate.settings.Key;
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.SimServer;
+import io.quorate.statemachine.ClusterRegistry;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The servers that a script has set up as one cluster, with their recoveries and their policy. The invariants apply
+ * to each such cluster, however Quorate groups the servers.
+ */
+final class CheckedCluster {
+
+    private final Simulation sim;
+    private final String name;
+    private Optional<String> id = Optional.empty();
+    private Optional<CachedPolicy> cachedPolicy = Optional.empty();
+    private boolean isTamperedWith;
+
+    private record CachedPolicy(Configuration configuration, Map<String, String> settings, ClusterPolicy policy) {}
+
+    CheckedCluster(Simulation sim, String name) {
+        this.sim = sim;
+        this.name = name;
+    }
+
+    /** The first primary comes first. */
+    List<SimServer> servers() {
+        return sim.servers().stream().filter(this::contains).toList();
+    }
+
+    boolean contains(SimServer server) {
+        return sim.checkedCluster(server) == this;
+    }
+
+    boolean contains(InstanceKey key) {
+        return sim.network().find(key).filter(this::contains).isPresent();
+    }
+
+    /** Oldest first. */
+    List<RecoveryRecord> recoveries() {
+        return sim.recoveries().stream()
+                .filter(recovery -> contains(recovery.failure().key()))
+                .toList();
+    }
+
+    List<RecoveryRecord> runningRecoveries() {
+        return sim.state().recoveries().running().stream()
+                .filter(recovery -> contains(recovery.failure().key()))
+                .toList();
+    }
+
+    /** The successor that a recovery has recorded last, or else the first primary. */
+    SimServer newestPrimary() {
+        return recoveries().stream()
+                .filter(recovery -> recovery.kind().replacesPrimary())
+                .flatMap(recovery -> recovery.successor().stream())
+                .reduce((earlier, later) -> later)
+                .map(sim.network()::server)
+                .orElseGet(() -> servers().get(0));
+    }
+
+    boolean hasBeenPrimary(SimServer server) {
+        return server == servers().get(0)
+                || recoveries().stream()
+                        .anyMatch(recovery -> recovery.kind().replacesPrimary()
+                                && recovery.successor().equals(Optional.of(server.key())));
+    }
+
+    /** Empty until the leader has recorded the cluster. */
+    Optional<ClusterRegistry.Entry> entry() {
+        ClusterRegistry registry = sim.state().clusters();
+        Optional<ClusterRegistry.Entry> entry = id.flatMap(registry::nameOf)
+                .flatMap(registry::findByName)
+                .or(() -> registry.findByMember(newestPrimary().key()));
+        id = entry.map(ClusterRegistry.Entry::id);
+        return entry;
+    }
+
+    /** The configuration with the cluster's committed settings. */
+    @SuppressWarnings("ReferenceEquality") // An unchanged configuration is the same object.
+    ClusterPolicy policy() {
+        Configuration configuration = sim.configuration();
+        Map<String, String> settings = entry().<Map<String, String>>map(ClusterRegistry.Entry::settings)
+                .orElse(Map.of());
+        cachedPolicy = cachedPolicy
+                .filter(cached -> cached.configuration() == configuration
+                        && cached.settings().equals(settings))
+                .or(() -> Optional.of(new CachedPolicy(
+                        configuration,
+                        settings,
+                        new ConfiguredPolicy(configuration, Set.of(), name).forCluster(settings))));
+        return cachedPolicy.orElseThrow().policy();
+    }
+
+    <T> T setting(Key<T> key) {
+        return policy().values().get(key);
+    }
+
+    boolean isLossless() {
+        return setting(DurabilityKeys.DURABILITY).startsWith("lossless");
+    }
+
+    /** Whether the declared durability makes commits wait when too few replicas are left. */
+    boolean blocksWrites() {
+        return isLossless() && setting(DurabilityKeys.ON_TOO_FEW_REPLICAS).equals("block");
+    }
+
+    /** Whether enough of the servers could acknowledge the commits of this primary, as the durability demands. */
+    boolean canAcknowledge(SimServer primary, List<SimServer> servers) {
+        boolean needsOtherDataCenter = setting(DurabilityKeys.DURABILITY).equals("lossless-cross-dc");
+        long count = servers.stream()
+                .filter(server -> server != primary && !server.isDelayed())
+                .filter(server -> !needsOtherDataCenter || !server.dataCenter().equals(primary.dataCenter()))
+                .count();
+        return count >= (primary.flavor() == Flavor.MARIADB ? 1 : setting(DurabilityKeys.ACKNOWLEDGEMENTS));
+    }
+
+    /**
+     * Leaves out the invariants of roles from now on. They assume that an address keeps its server, that Quorate knows
+     * every replica, and that only Quorate changes a server's role.
+     */
+    void markTamperedWith() {
+        isTamperedWith = true;
+    }
+
+    boolean isTamperedWith() {
+        return isTamperedWith;
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

@@ -1,0 +1,66 @@
+package io.quorate.sim;
+
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The values that a scenario may give to each setting of a cluster's policy. */
+final class PolicyChoices {
+
+    /** The settings that select something that the simulation does not have. */
+    static final Set<String> LEFT_OUT = Set.of("hookSet", "credentialSet");
+
+    /** One in {@code rarity} policies has the setting. In a value, {@code %} stands for the cluster's name. */
+    record Choice(String setting, int rarity, List<String> values) {
+        Choice(String setting, int rarity, String... values) {
+            this(setting, rarity, List.of(values));
+        }
+    }
+
+    static final List<Choice> ALL = List.of(
+            new Choice("durability", 2, "unmanaged", "async", "lossless", "lossless", "lossless", "lossless-cross-dc"),
+            new Choice("acknowledgements", 6, "2"),
+            new Choice("onTooFewReplicas", 2, "block", "block", "continue"),
+            new Choice("onReturn", 2, "never", "attach", "attach", "attach", "clone", "rebuild"),
+            new Choice("stallSeconds", 2, "3", "3", "3", "30"),
+            new Choice("recoverPrimary", 25, "false"),
+            new Choice("recoverIntermediate", 2, "true", "true", "false"),
+            new Choice("recoveryBlockSeconds", 3, "1"),
+            new Choice("openReadOnlyPrimary", 3, "true"),
+            new Choice("repairReplication", 4, "true", "true", "false"),
+            new Choice("repairGraceSeconds", 3, "3"),
+            new Choice("recoverWritableReplicas", 6, "true"),
+            new Choice("semiSync", 6, "enough", "exact"),
+            new Choice("relayLogs", 10, "refuse", "wait-long"),
+            new Choice("refuseKnownLoss", 8, "true"),
+            new Choice("preventLastResort", 10, "true"),
+            new Choice("sameDataCenter", 8, "true"),
+            new Choice("sameRegion", 12, "true"),
+            new Choice("neverPromote", 12, "%2", "%3"),
+            new Choice("confirmationReplicas", 10, "2"),
+            new Choice("confirmationAttempts", 12, "1", "4"),
+            new Choice("confirmationSeconds", 12, "3"),
+            new Choice("detectionBlockMinutes", 12, "0", "1"),
+            new Choice("promotionLagLimitMinutes", 30, "1"),
+            new Choice("replaceUnwritablePrimary", 10, "true"),
+            new Choice("replaceRefusingPrimarySeconds", 10, "5"),
+            new Choice("reconnectStuckReplicas", 8, "true"),
+            new Choice("fenceIsolatedPrimary", 6, "true"),
+            new Choice("allowFiltered", 12, "true"),
+            new Choice("rebuildBandwidth", 12, "100"),
+            new Choice("moveScheduledEvents", 12, "false"),
+            new Choice("drillSchedule", 12, "daily 12:00 UTC"));
+
+    private PolicyChoices() {}
+
+    static SortedMap<String, String> draw(Dice dice, String clusterName) {
+        SortedMap<String, String> policy = new TreeMap<>();
+        for (Choice choice : ALL) {
+            if (dice.oneIn(choice.rarity())) {
+                policy.put(choice.setting(), dice.pick(choice.values()).replace("%", clusterName));
+            }
+        }
+        return policy;
+    }
+}

@@ -1,0 +1,47 @@
+package io.quorate.sim;
+
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.quorate.settings.Catalogue;
+import io.quorate.settings.Key;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The settings of {@code conf/quorate-recommended.conf.json}, without those of the parts that are simulated. */
+public final class RecommendedConfiguration {
+
+    private static final String SIMULATED_PARTS =
+            "ListenAddress|AuthenticationMethod|HTTPAuth.*|UseSSL|SSL.*|Raft.*|BackendDB|SQLite3.*|MySQLTopology.*";
+
+    private static final Map<String, Object> VALUES = read();
+
+    private RecommendedConfiguration() {}
+
+    /** Call before the simulation starts. */
+    public static void applyTo(Simulation sim) {
+        VALUES.forEach((name, value) -> configure(sim, Catalogue.get(name), value));
+    }
+
+    @SuppressWarnings("unchecked") // JSON gives a flag, a whole number, a word and a list the types of their keys.
+    private static <T> void configure(Simulation sim, Key<T> key, Object value) {
+        sim.configure(key, (T) value);
+    }
+
+    private static Map<String, Object> read() {
+        Path file = Path.of(System.getProperty("quorate.home", "."), "conf", "quorate-recommended.conf.json");
+        try {
+            Map<String, Object> values = JsonMapper.builder()
+                    .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
+                    .build()
+                    .readerFor(LinkedHashMap.class)
+                    .readValue(file.toFile());
+            values.keySet().removeIf(name -> name.matches(SIMULATED_PARTS));
+            return values;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

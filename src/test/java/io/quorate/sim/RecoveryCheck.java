@@ -1,0 +1,162 @@
+package io.quorate.sim;
+
+import io.quorate.jobs.plan.SpareServerCheck.Risk;
+import io.quorate.model.PromotionRule;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.sim.Faults.OutagePeriod;
+import io.quorate.sim.server.SimServer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks {@link Invariant#RECOVER} for one outage of a primary. It judges from the servers and the injected faults. */
+final class RecoveryCheck {
+
+    /** A replica that has been out for this long cannot hold a commit that the others lack. */
+    static final Duration LONG_OUTAGE = Duration.ofSeconds(45);
+
+    /** A replica is trusted once it has been free of faults for this long. */
+    private static final Duration STEADY_TIME = Duration.ofSeconds(15);
+
+    /** Covers detection, the slowest hooks of a plan, and the failover itself. */
+    private static final Duration FAILOVER_TIME = Duration.ofSeconds(25);
+
+    private final Simulation sim;
+    private final Faults faults;
+    private final ScenarioCluster cluster;
+    private final CheckedCluster checked;
+    private final OutagePeriod failure;
+    private final long steadySince;
+
+    private RecoveryCheck(Simulation sim, ScenarioCluster cluster, OutagePeriod failure) {
+        this.sim = sim;
+        this.faults = sim.faults();
+        this.cluster = cluster;
+        this.checked = cluster.checked();
+        this.failure = failure;
+        this.steadySince = failure.startNanos - STEADY_TIME.toNanos();
+    }
+
+    /** If the primary is down and Quorate must replace it, blocks until clients can commit on a successor. */
+    static void run(Simulation sim, ScenarioCluster cluster) {
+        sim.faults()
+                .ongoingOutage(cluster.primary())
+                .filter(period -> period.outage.affectsReplicas())
+                .ifPresent(period -> new RecoveryCheck(sim, cluster, period).awaitWrites());
+    }
+
+    private void awaitWrites() {
+        for (Optional<SimServer> candidate = safeCandidate(); candidate.isPresent(); candidate = safeCandidate()) {
+            if (cluster.primary() != failure.server && cluster.canCommit()) {
+                sim.recordCoverage(Coverage.RECOVERY_CHECKED);
+                return;
+            }
+            if (sim.clock().nanoTime() > deadlineNanos()) {
+                throw new InvariantViolation(
+                        Invariant.RECOVER,
+                        "writes have not resumed "
+                                + Duration.ofNanos(sim.clock().nanoTime() - failure.startNanos)
+                                + " after " + failure.server + " failed, although " + candidate.get()
+                                + " had every acknowledged commit: " + cluster.describeServers());
+            }
+            sim.sleep(Duration.ofMillis(200));
+        }
+    }
+
+    private long deadlineNanos() {
+        boolean isDisturbed = faults.nodeFaultCount(steadySince) > 0
+                || faults.wasLagInjected(checked, steadySince)
+                || faults.hadFailedStatement(failure.server, steadySince);
+        int waitSeconds = checked.setting(RecoveryKeys.FAILURE_CONFIRMATION_SECONDS)
+                + (failure.outage == Faults.Outage.KILL ? 0 : checked.setting(RecoveryKeys.PRIMARY_STALL_SECONDS));
+        return Math.max(failure.startNanos, faults.lastNodeFaultEnd())
+                + Duration.ofSeconds(waitSeconds).toNanos()
+                + (isDisturbed ? sim.invariants().settleTimeoutNanos() : FAILOVER_TIME.toNanos());
+    }
+
+    /** A replica that Quorate can prove complete, and may promote; empty if the invariant does not apply. */
+    private Optional<SimServer> safeCandidate() {
+        List<SimServer> steadyReplicas =
+                failure.replicas.stream().filter(this::isSteady).toList();
+        boolean isNoReplicaInDoubt = checked.servers().stream()
+                .allMatch(server -> server == failure.server || isSteady(server) || isLongGone(server));
+        if (!failure.isOngoing()
+                || checked.isTamperedWith()
+                || faults.mayReuseGtids(checked)
+                || !allowsFailover()
+                || hasPreviewRuledOutFailover()
+                || !isNoReplicaInDoubt
+                || steadyReplicas.size() < checked.setting(RecoveryKeys.FAILURE_CONFIRMATION_REPLICAS)
+                || !wouldHaveEnoughAcknowledgers(steadyReplicas)) {
+            return Optional.empty();
+        }
+        return steadyReplicas.stream()
+                .filter(this::mayBePromoted)
+                .filter(this::hasEveryAcknowledgedCommit)
+                .findFirst();
+    }
+
+    private boolean allowsFailover() {
+        return checked.policy().recoversPrimary(failure.server.key().toString(), cluster.name())
+                && !cluster.operator().hasRestrained(failure.server, failure.startNanos)
+                // This setting refuses a failover for any transaction that is still in a relay log.
+                && !checked.setting(RecoveryKeys.FAIL_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE)
+                // The simulated servers have no ReplicationLagQuery, and this setting refuses an unknown lag.
+                && checked.setting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES) == 0
+                && checked.recoveries().stream().noneMatch(this::startsBlockPeriod);
+    }
+
+    private boolean hasPreviewRuledOutFailover() {
+        return sim.state().jobRegistry().jobs().stream()
+                .filter(job -> !job.state().hasEnded() || Invariants.toSimulatedNanos(job.updatedAt()) >= steadySince)
+                .flatMap(job -> job.clusters().stream())
+                .flatMap(work -> work.steps().stream())
+                .anyMatch(step -> checked.contains(step.server()) && Risk.NO_FAILOVER.isAcceptedBy(step));
+    }
+
+    /** Planned work starts no block period. */
+    private boolean startsBlockPeriod(RecoveryRecord recovery) {
+        return !recovery.isPlanned()
+                && recovery.acknowledgement().isEmpty()
+                && Invariants.toSimulatedNanos(recovery.startedAt()) < failure.startNanos;
+    }
+
+    private boolean isSteady(SimServer replica) {
+        return !faults.wasImpaired(replica, steadySince)
+                && !faults.wasStopped(replica)
+                && !faults.hasErrantTransactions(replica)
+                && !cluster.operator().hasRestrained(replica, failure.startNanos)
+                && !replica.isDelayed();
+    }
+
+    private boolean isLongGone(SimServer server) {
+        return faults.ongoingOutage(server)
+                .filter(period -> period.outage.affectsReplicas()
+                        && failure.startNanos - period.startNanos >= LONG_OUTAGE.toNanos())
+                .isPresent();
+    }
+
+    /** With {@code block}, the declared durability may forbid commits on the successor. */
+    private boolean wouldHaveEnoughAcknowledgers(List<SimServer> steadyReplicas) {
+        return !checked.blocksWrites()
+                || steadyReplicas.stream().allMatch(successor -> checked.canAcknowledge(successor, steadyReplicas));
+    }
+
+    private boolean mayBePromoted(SimServer replica) {
+        boolean isInOtherDataCenter = !replica.dataCenter().equals(failure.server.dataCenter());
+        return cluster.operator().promotionRule(replica) != PromotionRule.MUST_NOT
+                && !(isInOtherDataCenter && checked.setting(RecoveryKeys.PREVENT_CROSS_DATA_CENTER_MASTER_FAILOVER))
+                && checked.setting(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS).stream()
+                        .noneMatch(replica.name()::equals);
+    }
+
+    private boolean hasEveryAcknowledgedCommit(SimServer replica) {
+        return sim.network().writes().stream()
+                .filter(write -> write.server() == failure.server && write.isAcknowledged())
+                .filter(write -> !write.isByAdministrator())
+                .reduce((earlier, later) -> later)
+                .map(replica::hasReceived)
+                .orElse(true);
+    }
+}

@@ -1,0 +1,48 @@
+package io.quorate.sim;
+
+import io.quorate.operations.plan.provision.PendingCopy;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.MetadataChange;
+import io.quorate.statemachine.Transition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** An operator who restores backups from before and during copies. */
+final class Restores implements SimRaft.Listener {
+
+    private final Simulation sim;
+    private final Dice dice;
+    private final List<byte[]> backups = new ArrayList<>();
+    private final Set<String> seenPhases = new HashSet<>();
+
+    Restores(Simulation sim, Dice dice) {
+        this.sim = sim;
+        this.dice = dice;
+    }
+
+    /** Takes a backup now, and one whenever a copy has been recorded or has changed its phase. */
+    void takeBackups() {
+        backups.add(SimBackups.take(sim));
+        sim.raft().listen(this);
+    }
+
+    @Override
+    public void committed(String node, Change change, Transition transition) {
+        if (change instanceof MetadataChange.PutTag tag
+                && tag.name().equals(PendingCopy.TAG)
+                && seenPhases.add(
+                        tag.key() + " " + PendingCopy.parse(tag.value()).map(PendingCopy::phase))) {
+            backups.add(SimBackups.take(sim));
+        }
+    }
+
+    /** A restore brings back outdated records of roles and policies, so it tampers with every cluster. */
+    void restoreAfter(Duration delay) {
+        sim.sleep(delay);
+        sim.checkedClusters().forEach(CheckedCluster::markTamperedWith);
+        SimBackups.restore(sim, dice.pick(backups), dice.oneIn(2));
+    }
+}
