@@ -76,7 +76,7 @@ export function readinessTab(state, cluster, actions) {
             ? callout("failing", `${doubt} The checks below do not take this into account.`)
             : loaded(readiness, ({ summary }) => summaryView(summary)),
         loaded(actions.load(path`clusters/${cluster.name}/why`), (why) => [
-            why.remarks.length > 0 && callout("info", bullets(why.remarks.map(inOwnTime))),
+            remarksView(why),
             why.votes?.map(tallyView),
             why.failures.map(current),
             why.primary && section("If the primary fails now", withPlan(why.primary)),
@@ -85,6 +85,19 @@ export function readinessTab(state, cluster, actions) {
             h("details", null, h("summary", null, `If ${source.instance} fails now`), outlook(source)),
         ),
     ];
+}
+
+/**
+ * Leaves out the remarks that repeat a finding, because the page shows the findings.
+ * @param {Json} why
+ */
+function remarksView(why) {
+    /** @type {string[]} */
+    const messages = (why.findings ?? []).map((/** @type {Json} */ finding) => finding.message);
+    /** @type {string[]} */
+    const remarks = why.remarks;
+    const others = remarks.filter((remark) => !messages.some((message) => remark.startsWith(message)));
+    return others.length > 0 && callout("info", bullets(others.map(inOwnTime)));
 }
 
 /** @param {Json} summary */

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.FreePort;
 import io.quorate.sandbox.Sandbox;
@@ -19,9 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A Group Replication secondary dies, and its asynchronous replica is repointed to the other member. */
+/** Members of a real replication group die. */
 class GroupMemberIT {
 
     private static final String GROUP_NAME = "bbbbbbbb-bbbb-bbbb-bbbb-bbbbbbbbbbbb";
@@ -96,6 +99,58 @@ class GroupMemberIT {
             await("the replica is connected to the other member")
                     .atMost(TIMEOUT)
                     .until(() -> replica.replication().isRunning());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theGroupElectsAPrimaryAndTheDeadOneStaysInItsCluster() throws Exception {
+        Sandbox sandbox = TestServers.sandbox(ServerDistribution.MYSQL_9);
+        try (SandboxServer primary = start(sandbox);
+                SandboxServer second = start(sandbox);
+                SandboxServer third = start(sandbox)) {
+            int firstPort = FreePort.allocate();
+            String seeds = "127.0.0.1:" + firstPort;
+            joinGroup(primary, firstPort, seeds, /* shouldBootstrap= */ true);
+            joinGroup(second, FreePort.allocate(), seeds, /* shouldBootstrap= */ false);
+            joinGroup(third, FreePort.allocate(), seeds, /* shouldBootstrap= */ false);
+            Map<String, Object> settings = Map.of(
+                    "RecoverMasterClusterFilters",
+                    List.of("*"),
+                    "RecoverIntermediateMasterClusterFilters",
+                    List.of("*"));
+            try (LocalNode node = LocalNode.withSeeds(List.of(primary.key()), settings)) {
+                await("the group is recorded and ready").atMost(TIMEOUT).untilAsserted(() -> {
+                    assertThat(node.readModel().view().clusters())
+                            .singleElement()
+                            .satisfies(cluster -> {
+                                assertThat(cluster.id()).isPresent();
+                                assertThat(cluster.topology().members())
+                                        .hasSize(3)
+                                        .allMatch(Member::isLastCheckValid);
+                            });
+                    JsonNode forecast = node.operator().readForecast("readiness", primary.key());
+                    assertThat(forecast.path("isRepaired").asBoolean())
+                            .as("%s", forecast)
+                            .isTrue();
+                    assertThat(forecast.path("successor").isNull())
+                            .as("%s", forecast)
+                            .isTrue();
+                });
+
+                primary.kill();
+
+                await("the only cluster has the elected primary")
+                        .atMost(TIMEOUT)
+                        .untilAsserted(() -> assertThat(LeftBehindServers.clusters(
+                                        node.readModel().view()))
+                                .singleElement()
+                                .satisfies(cluster -> assertThat(cluster.member(primary.key()))
+                                        .isEmpty()));
+                assertThat(node.operator().remarks(second.key()))
+                        .anySatisfy(remark ->
+                                assertThat(remark).contains(primary.key().toString()));
+            }
         }
     }
 
