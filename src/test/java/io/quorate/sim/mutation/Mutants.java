@@ -192,9 +192,11 @@ final class Mutants {
                     Invariant.COPY_COMPLETE,
                     4,
                     new Patch(
-                            DONOR_RULES,
-                            ".map(Reason::text)",
-                            ".filter(r -> !r.condition().isFilter() && r.condition() != Condition.GAP && r.condition() != Condition.COPY_PENDING).map(Reason::text)"),
+                            "model/health/ServerVerdict",
+                            "if (answer != Answer.YES) {",
+                            "if (answer != Answer.YES && !(use == Use.COPY"
+                                    + " && (condition.isFilter() || condition == Condition.GAP"
+                                    + " || condition == Condition.COPY_PENDING))) {"),
                     new Patch("operations/run/CopyDoubts", "tags.get(IncompleteData.TAG)", "(String) null")),
             new Mutant(
                     "A server whose commits are blocked is a donor",
