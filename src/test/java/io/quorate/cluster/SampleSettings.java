@@ -8,14 +8,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** The settings of a sample configuration file in {@code conf/}, with JSON values. */
-final class SampleSettings {
+public final class SampleSettings {
 
     private static final String LISTENER_KEYS = "ListenAddress|AuthenticationMethod|HTTPAuth.*|UseSSL|SSL.*|RaftTLS.*";
 
     private SampleSettings() {}
 
     /** Omits the listen address, TLS and authentication settings, so that a test can query nodes over plain HTTP. */
-    static Map<String, String> withoutListenerSettings(String sampleFileName) throws IOException {
+    public static Map<String, String> withoutListenerSettings(String sampleFileName) throws IOException {
         Map<String, String> settings = new LinkedHashMap<>();
         JsonMapper.builder()
                 .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)

@@ -155,14 +155,14 @@ public final class Soak {
         if (soakPlan.soakOptions().contains(SoakOption.REJOIN)) {
             settings.put("AutomaticRejoin", "\"attach\"");
         }
-        SoakEnvironment environment =
-                SoakEnvironment.open(sandbox, distribution, RoundPlan.REPLICAS, settings, options, WRITE_INTERVAL);
+        SoakEnvironment environment = SoakEnvironment.open(
+                sandbox, distribution, RoundPlan.REPLICAS, servers -> settings, options, WRITE_INTERVAL);
         environment.application().enableUpdates();
         return environment;
     }
 
     /** MariaDB does not expose the replication password, which a rejoin needs. */
-    private static Map<String, String> credentialSettings(ServerDistribution distribution) {
+    static Map<String, String> credentialSettings(ServerDistribution distribution) {
         return distribution.isMariaDb()
                 ? Map.of(
                         "ReplicationCredentialsQuery",
@@ -175,7 +175,12 @@ public final class Soak {
     public static void killPrimaries(
             Sandbox sandbox, ServerDistribution distribution, int roundCount, Consumer<RoundResult> onPassed) {
         try (SoakEnvironment environment = SoakEnvironment.open(
-                sandbox, distribution, 3, credentialSettings(distribution), List.of(), MEASURED_WRITE_INTERVAL)) {
+                sandbox,
+                distribution,
+                3,
+                servers -> credentialSettings(distribution),
+                List.of(),
+                MEASURED_WRITE_INTERVAL)) {
             for (int number = 1; number <= roundCount; number++) {
                 environment.awaitAllHealthy();
                 onPassed.accept(new SoakRound(

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -59,7 +60,10 @@ final class SoakEnvironment implements AutoCloseable {
     private final Map<SandboxServer, GtidSet> receivedGtids = new HashMap<>();
 
     private SoakEnvironment(
-            Sandbox sandbox, SandboxTopology servers, Map<String, String> settings, Duration writeInterval) {
+            Sandbox sandbox,
+            SandboxTopology servers,
+            Function<SandboxTopology, Map<String, String>> settings,
+            Duration writeInterval) {
         this.sandbox = sandbox;
         this.servers = servers;
         this.primary = servers.primary();
@@ -71,7 +75,7 @@ final class SoakEnvironment implements AutoCloseable {
                 "INSERT INTO " + CREDENTIALS_TABLE + " VALUES ('repl')",
                 "GRANT SELECT ON " + CREDENTIALS_TABLE + " TO quorate");
         servers.awaitCaughtUp(TIMEOUT);
-        this.nodes = new SoakNodes(List.of(servers.replicas().get(0).key()), settings);
+        this.nodes = new SoakNodes(List.of(servers.replicas().get(0).key()), settings.apply(servers));
         this.application = Application.start(servers.servers(), writeInterval);
     }
 
@@ -79,14 +83,14 @@ final class SoakEnvironment implements AutoCloseable {
      * Starts everything, and returns when every node sees all servers as healthy. Each server starts read-only, as the
      * manual advises, so a returning former primary accepts no writes.
      *
-     * @param settings additional node settings, with JSON values
+     * @param settings returns additional node settings, with JSON values, once the servers run
      * @param options additional options for each server
      */
     static SoakEnvironment open(
             Sandbox sandbox,
             ServerDistribution distribution,
             int replicas,
-            Map<String, String> settings,
+            Function<SandboxTopology, Map<String, String>> settings,
             List<String> options,
             Duration writeInterval) {
         SandboxTopology servers = sandbox.topology(distribution)

@@ -168,6 +168,14 @@ final class SoakNodes implements AutoCloseable {
                 .isPresent();
     }
 
+    List<JsonNode> stoppedJobs() {
+        return read(quorateCluster.leader(), "v2/jobs").stream()
+                .map(page -> page.path("items"))
+                .flatMap(SoakNodes::elements)
+                .filter(job -> job.path("state").asText().equals("stopped"))
+                .toList();
+    }
+
     /** Makes the leader probe a server, and returns whether the probe succeeded. */
     boolean probe(InstanceKey server) {
         try {

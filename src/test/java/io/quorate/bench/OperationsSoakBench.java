@@ -1,0 +1,41 @@
+package io.quorate.bench;
+
+import io.quorate.sandbox.Sandbox;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.soak.OperationsSoak;
+import io.quorate.soak.OperationsSoak.Event;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Runs the {@link OperationsSoak}, and exits with 1 if a round fails.
+ *
+ * <p>Arguments: number of rounds (default 13), seed (default 1), version (default {@code MYSQL_8_4}), then any events to
+ * run instead of random ones.
+ */
+public final class OperationsSoakBench {
+
+    private OperationsSoakBench() {}
+
+    public static void main(String[] args) throws IOException {
+        int rounds = args.length > 0 ? Integer.parseInt(args[0]) : Event.values().length;
+        long seed = args.length > 1 ? Long.parseLong(args[1]) : 1;
+        ServerDistribution distribution =
+                args.length > 2 ? ServerDistribution.valueOf(args[2]) : ServerDistribution.MYSQL_8_4;
+        List<Event> events = args.length > 3
+                ? Arrays.stream(args).skip(3).map(Event::valueOf).toList()
+                : OperationsSoak.draw(rounds, seed);
+        Report.begin("Soak of operations: " + distribution + ", recommended sample, HAProxy, seed " + seed);
+        Path folder = Files.createTempDirectory(
+                Files.createDirectories(Path.of("target").toAbsolutePath()), "soak");
+        int failures;
+        try (Sandbox sandbox = Sandbox.open(message -> {})) {
+            failures = OperationsSoak.run(sandbox, distribution, folder, events, seed, text -> Report.line("%s", text));
+        }
+        Report.line("%d of %d rounds passed", events.size() - failures, events.size());
+        System.exit(failures == 0 ? 0 : 1);
+    }
+}
