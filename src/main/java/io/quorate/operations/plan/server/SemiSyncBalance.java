@@ -5,7 +5,6 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.SemiSync;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -71,27 +70,19 @@ public record SemiSyncBalance(List<Candidate> eligible, List<Candidate> asynchro
 
     /**
      * Returns the changes that enable semi-sync on the best {@code requiredReplicas} replicas and disable it on all
-     * others. Changes that enable it come first.
+     * others. Changes that enable it come first. If too few replicas are eligible, replicas without a priority keep
+     * their setting as far as commits need them.
      */
     public List<SemiSyncChange> changesToEnableExactly(int requiredReplicas) {
-        List<SemiSyncChange> enablingChanges = new ArrayList<>();
-        List<SemiSyncChange> disablingChanges = new ArrayList<>();
-        for (int i = 0; i < eligible.size(); i++) {
-            addChangeIfNeeded(eligible.get(i), i < requiredReplicas, enablingChanges, disablingChanges);
-        }
-        asynchronous.forEach(candidate -> addChangeIfNeeded(candidate, false, enablingChanges, disablingChanges));
-        enablingChanges.addAll(disablingChanges);
-        return enablingChanges;
-    }
-
-    private static void addChangeIfNeeded(
-            Candidate candidate,
-            boolean shouldEnable,
-            List<SemiSyncChange> enablingChanges,
-            List<SemiSyncChange> disablingChanges) {
-        if (candidate.isSemiSyncEnabled() != shouldEnable) {
-            (shouldEnable ? enablingChanges : disablingChanges).add(new SemiSyncChange(candidate.key(), shouldEnable));
-        }
+        List<Candidate> wanted = Stream.concat(
+                        eligible.stream(), asynchronous.stream().filter(Candidate::isSemiSyncEnabled))
+                .limit(requiredReplicas)
+                .toList();
+        return Stream.concat(eligible.stream(), asynchronous.stream())
+                .filter(candidate -> candidate.isSemiSyncEnabled() != wanted.contains(candidate))
+                .sorted(Comparator.comparing(Candidate::isSemiSyncEnabled))
+                .map(candidate -> new SemiSyncChange(candidate.key(), !candidate.isSemiSyncEnabled()))
+                .toList();
     }
 
     /**

@@ -60,6 +60,17 @@ public record SemiSyncAdjustment(InstanceKey key, SemiSyncRule rule) implements 
         if (!semiSync.sourceEnabled() || semiSync.waitForReplicas() == 0 || requiredChanges.isEmpty()) {
             return Refusal.of(RefusalCode.NO_SUITABLE_SERVER, describeNoChange(semiSync, planContext));
         }
+        // Commits could hang if a replica were disabled although its replacement cannot be enabled.
+        List<InstanceKey> missingReplicas = requiredChanges.stream()
+                .filter(change -> change.enable() && plan(change, planContext).isEmpty())
+                .map(SemiSyncBalance.SemiSyncChange::key)
+                .toList();
+        if (!missingReplicas.isEmpty() && semiSync.sourceClients() > semiSync.waitForReplicas()) {
+            return Refusal.of(
+                    RefusalCode.WRONG_STATE,
+                    "semi-sync cannot be enabled on " + missingReplicas
+                            + ", so the surplus replicas keep it; enable-semi-sync-replica shows the reason");
+        }
         List<Stage> stages = new ArrayList<>();
         addStageIfNotEmpty(stages, "Disable source-side semi-sync on replicas", disableSourceSideSteps(planContext));
         addStageIfNotEmpty(
@@ -75,7 +86,9 @@ public record SemiSyncAdjustment(InstanceKey key, SemiSyncRule rule) implements 
         addStageIfNotEmpty(
                 stages,
                 "Disable semi-sync on the other replicas",
-                stepsForChanges(requiredChanges, /* isEnabling= */ false, planContext));
+                missingReplicas.isEmpty()
+                        ? stepsForChanges(requiredChanges, /* isEnabling= */ false, planContext)
+                        : List.of());
         return new Ready(new Plan(stages), Prediction.UNCHANGED);
     }
 

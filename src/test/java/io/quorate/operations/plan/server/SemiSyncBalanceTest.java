@@ -44,6 +44,14 @@ class SemiSyncBalanceTest {
     }
 
     @Test
+    void exactModeKeepsReplicasWithoutAPriorityThatCommitsDependOn() {
+        assertThat(SemiSyncBalance.of(List.of(
+                                candidate("db1", false, 0), candidate("db2", true, 0), candidate("db3", true, 0)))
+                        .changesToEnableExactly(1))
+                .containsExactly(disable("db3"));
+    }
+
+    @Test
     void changesNothingWhenTheCountIsCorrect() {
         assertThat(balanceOf(true, false, false).changesToEnableExactly(1)).isEmpty();
         assertThat(balanceOf(true, false, false).changesToEnableAtLeast(1, 1)).isEmpty();
