@@ -16,6 +16,7 @@ import io.quorate.model.ServerImpairments;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.health.SemiSyncVerdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -362,7 +363,7 @@ public final class Facts {
 
     boolean isApplierBlockedBySemiSync() {
         return isReachable()
-                && member.instance().filter(SemiSyncWait::blocksApplier).isPresent();
+                && member.instance().filter(SemiSyncVerdict::blocksApplier).isPresent();
     }
 
     /** Whether a replication thread is stopped and neither thread has an error, as after {@code STOP REPLICA}. */

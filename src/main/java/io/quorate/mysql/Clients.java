@@ -2,6 +2,7 @@ package io.quorate.mysql;
 
 import io.quorate.model.Blockage;
 import io.quorate.model.BusyClient;
+import io.quorate.model.Instance;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
@@ -34,6 +35,16 @@ public interface Clients {
      * @return the number of connections killed
      */
     int disconnect() throws ServerException;
+
+    /**
+     * Kills the binlog dump thread that serves the replica. If the server does not show its replicas' UUIDs, kills every
+     * dump thread that has the replica's address and account.
+     *
+     * @return whether there was such a thread
+     */
+    default boolean disconnectReplica(Instance replica) throws ServerException {
+        return false;
+    }
 
     /**
      * Ends the wait of MariaDB's commits for a semi-sync acknowledgement, so that they succeed. Does nothing if the

@@ -2,20 +2,25 @@ package io.quorate.reconcile;
 
 import io.quorate.analysis.ForcedReconnect;
 import io.quorate.model.Acknowledgers;
-import io.quorate.model.DurabilityPolicy;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
 import io.quorate.model.claims.Claim;
 import io.quorate.model.health.SemiSyncCluster;
-import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.LeaderLease;
+import io.quorate.operations.executor.PlanExecutor;
+import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.executor.ServerConnections;
+import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.plan.ClientStep;
+import io.quorate.operations.plan.Plan;
+import io.quorate.operations.plan.ServerSteps;
+import io.quorate.operations.plan.Stage;
+import io.quorate.operations.plan.Step;
 import io.quorate.operations.run.TopologyProbe;
-import io.quorate.reconcile.plan.DurabilityMessages;
 import io.quorate.reconcile.plan.DurabilityPlanner;
 import io.quorate.reconcile.plan.DurabilityRules;
 import io.quorate.reconcile.plan.DurabilityStep;
@@ -34,6 +39,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * Carries out the steps of the {@link DurabilityPlanner} on one cluster, with new probes after each change. Blocks the
  * calling thread. Each instance is used once.
  *
- * <p>The servers are not locked, because a locked primary is not failed over. Instead each change of a server follows
+ * <p>The work stores no claim, so a failover never waits for it. Instead each change of a server follows
  * this order: commit the weaker record, check that no recovery has started, send the statement. A failover that starts
  * later therefore reads the weaker record.
  */
@@ -109,8 +115,14 @@ final class DurabilityAction {
                 mayContinue = madeChanges.add(List.of(store)) && store(store.acknowledgers());
             } else if (step instanceof DurabilityStep.RemoveRecord remove) {
                 mayContinue = commit(new MetadataChange.DeleteTag(remove.server(), Acknowledgers.TAG));
+            } else if (step instanceof DurabilityStep.Disconnect disconnect) {
+                disconnect(disconnect.replica());
+                earlier = Optional.empty();
+                mayContinue = probe();
             } else if (step instanceof ServerChange change) {
-                boolean isRepeated = !madeChanges.add(identityOf(change));
+                boolean isRepeated = !madeChanges.add(List.of(
+                        change.server(),
+                        change.steps().stream().map(Step::describe).toList()));
                 attempt(change, isRepeated);
                 // Findings compare the published probes with the record, which may change next.
                 probeNow.accept(new TreeSet<>(List.of(change.server(), primary)));
@@ -124,17 +136,15 @@ final class DurabilityAction {
         }
     }
 
-    /** Equal for two changes that have the same effect on the same server. */
-    private static List<Object> identityOf(ServerChange change) {
-        return List.of(
-                change.getClass(),
-                change.server(),
-                change instanceof DurabilityStep.WaitForReplicas wait ? wait.count() : 0);
-    }
-
     private Optional<DurabilityStep> nextStep(Optional<SemiSyncCluster> earlier) {
         Instant now = services.tasks().instant();
-        return new DurabilityPlanner(cluster, earlier, services.log().state(), schedule.postponedServers(now), now)
+        return new DurabilityPlanner(
+                        cluster,
+                        earlier,
+                        services.log().state(),
+                        schedule.postponedServers(now),
+                        schedule.recentDisconnects(now),
+                        now)
                 .nextStep();
     }
 
@@ -168,14 +178,44 @@ final class DurabilityAction {
                 && lease.rejectionReason().isEmpty();
     }
 
-    private boolean mayChange(InstanceKey server) {
+    private Optional<String> obstacle(InstanceKey server) {
         return DurabilityRules.obstacle(
-                                services.log().state(),
-                                cluster.topology(),
-                                server,
-                                services.tasks().instant())
-                        .isEmpty()
-                && isUndisturbed();
+                        services.log().state(),
+                        cluster.topology(),
+                        server,
+                        services.tasks().instant())
+                .or(() -> isUndisturbed()
+                        ? Optional.empty()
+                        : Optional.of("the leader, the policy or the primary may have changed"));
+    }
+
+    /** Returns whether all steps ran. A rejection by the guard is no failure. */
+    private boolean execute(List<Step> steps, Consumer<String> onFailure) {
+        InstanceKey server = steps.get(0).key();
+        changedServers.add(server);
+        PlanReport report = new PlanExecutor(connections, services.tasks())
+                .run(
+                        Plan.of(Stage.of(
+                                "Maintain semi-sync", new ServerSteps(server, ServerSteps.FailurePolicy.ABORT, steps))),
+                        () -> obstacle(server),
+                        stepReport -> {});
+        if (report.guardRejection().isEmpty()) {
+            report.abortingFailure().map(ServerStepsReport::describeState).ifPresent(onFailure);
+        }
+        return report.ranToCompletion();
+    }
+
+    /** A failure does not postpone the primary's other changes, on which commits can depend. */
+    private void disconnect(Instance replica) {
+        schedule.recordDisconnect(replica.key(), services.tasks().instant());
+        if (execute(
+                List.of(new ClientStep.DisconnectReplica(primary, replica)),
+                failure -> RepairAudit.recordFailure(services, AUDIT_TYPE, primary, failure))) {
+            report(
+                    replica.key(),
+                    "Disconnected " + replica.key() + " from " + primary + ", because it is unreachable",
+                    /* isWarning= */ true);
+        }
     }
 
     private void attempt(ServerChange change, boolean isRepeated) {
@@ -191,15 +231,20 @@ final class DurabilityAction {
             return;
         }
         try {
-            if (mayChange(server)) {
-                changedServers.add(server);
-                if (apply(change, connections.to(server))) {
-                    DurabilityMessages.ofChange(change)
-                            .ifPresent(message -> report(server, message, /* isWarning= */ false));
-                }
+            if (change.channelToReconnect().isPresent()) {
+                connections
+                        .to(server)
+                        .requireRestartable(change.channelToReconnect().get().name());
             }
         } catch (ServerException e) {
             postpone(server, String.valueOf(e.getMessage()));
+            return;
+        }
+        if (execute(change.steps(), failure -> postpone(server, failure))) {
+            change.channelToReconnect().ifPresent(channel -> reconnect(server, channel));
+            if (!change.message().isEmpty()) {
+                report(server, change.message(), /* isWarning= */ false);
+            }
         }
     }
 
@@ -222,55 +267,10 @@ final class DurabilityAction {
         }
     }
 
-    /** Returns false if the change was abandoned, because it is no longer allowed or needed. */
-    private boolean apply(ServerChange change, ServerGateway gateway) throws ServerException {
-        InstanceKey server = change.server();
-        if (change instanceof DurabilityStep.LoadPlugins) {
-            gateway.loadSemiSyncPlugins();
-            services.gateways().rereadVariableNames(server);
-        } else if (change instanceof DurabilityStep.PresetSource) {
-            gateway.configureSemiSync(DurabilityPolicy.sourceSettings(1));
-            gateway.limitSemiSyncStopWait();
-        } else if (change instanceof DurabilityStep.DisableSource) {
-            gateway.setSemiSyncSource(false);
-        } else if (change instanceof DurabilityStep.WaitForReplicas wait) {
-            if (wait.count() > 0) {
-                // A takeover can make this server a semi-sync replica.
-                gateway.limitSemiSyncStopWait();
-                gateway.configureSemiSync(DurabilityPolicy.sourceSettings(wait.count()));
-                if (!mayChange(server)) {
-                    return false;
-                }
-            }
-            gateway.setSemiSyncSource(wait.count() > 0);
-        } else if (change instanceof DurabilityStep.EnableReplica enable) {
-            gateway.requireRestartable(enable.channel().name());
-            gateway.limitSemiSyncStopWait();
-            if (!mayChange(server)) {
-                return false;
-            }
-            gateway.setSemiSyncReplica(true);
-            reconnect(server, enable.channel());
-        } else if (change instanceof DurabilityStep.DisableReplica disable) {
-            gateway.setSemiSyncReplica(false);
-            disable.channelToReconnect().ifPresent(channel -> reconnect(server, channel));
-        } else if (change instanceof DurabilityStep.ReleaseCommits) {
-            // The write waits for an acknowledgement itself, so it gets a short timeout.
-            try (ServerGateway writer = services.gateways().withTimeout(server, REPLY_TIMEOUT)) {
-                writer.binaryLogs().writePseudoGtid(ClientStep.ReleaseCommits.STATEMENT);
-            }
-        } else if (change instanceof DurabilityStep.EndWait endWait) {
-            return gateway.clients().endSemiSyncWait(endWait.receivedGtids());
-        } else {
-            throw new IllegalArgumentException("Internal error: no action for " + change);
-        }
-        return true;
-    }
-
     /** A forced reconnect is finished by the next leader if this node fails while the I/O thread is stopped. */
     private void reconnect(InstanceKey replica, ReplicationChannel channel) {
         CompletableFuture<ForcedReconnect> result = new CompletableFuture<>();
-        if (mayChange(replica)
+        if (obstacle(replica).isEmpty()
                 && reconnects.mayStart(replica, channel.source())
                 && reconnects
                         .start(replica, channel, services.tasks().instant(), result::complete)
@@ -287,10 +287,21 @@ final class DurabilityAction {
         if (isStored) {
             // A failover compares the record with the primary's number of semi-sync clients.
             changedServers.add(primary);
-            DurabilityMessages.ofRecord(primary, before, record)
-                    .ifPresent(message -> report(primary, message, record.count() < before.count()));
+            if (before.count() != record.count() || !before.servers().equals(record.servers())) {
+                report(primary, describe(before, record), record.count() < before.count());
+            }
         }
         return isStored;
+    }
+
+    private String describe(Acknowledgers before, Acknowledgers after) {
+        String servers = after.servers().stream().map(InstanceKey::toString).collect(Collectors.joining(", "));
+        if (after.isGuaranteed()) {
+            return "Every acknowledged commit of " + primary + " is on at least " + after.count() + " of " + servers;
+        }
+        return before.isGuaranteed()
+                ? "Commits of " + primary + " are no longer guaranteed to survive a failover"
+                : "Chose " + servers + " to acknowledge the commits of " + primary;
     }
 
     private boolean commit(Change change) {

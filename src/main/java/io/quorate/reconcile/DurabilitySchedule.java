@@ -16,12 +16,17 @@ final class DurabilitySchedule {
     private static final Duration PAUSE_BETWEEN_ACTIONS = Duration.ofMillis(500);
     private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(32);
 
+    /** Long, because a replica that only Quorate cannot reach is disconnected in vain. */
+    private static final Duration DISCONNECT_INTERVAL = Duration.ofMinutes(2);
+
     private record Failure(Instant retryAt, Duration delay) {}
 
     /** {@link Instant#MAX} while an action is running. */
     private final Map<InstanceKey, Instant> nextStartByPrimary = new HashMap<>();
 
     private final Map<InstanceKey, Failure> failures = new HashMap<>();
+
+    private final Map<InstanceKey, Instant> disconnectTimes = new HashMap<>();
 
     synchronized boolean tryStart(InstanceKey primary, Instant now) {
         nextStartByPrimary.values().removeIf(now::isAfter);
@@ -40,6 +45,15 @@ final class DurabilitySchedule {
         Duration limitedDelay = delay.compareTo(MAX_RETRY_DELAY) > 0 ? MAX_RETRY_DELAY : delay;
         failures.put(server, new Failure(now.plus(limitedDelay), limitedDelay));
         return limitedDelay;
+    }
+
+    synchronized void recordDisconnect(InstanceKey replica, Instant now) {
+        disconnectTimes.put(replica, now);
+    }
+
+    synchronized Map<InstanceKey, Instant> recentDisconnects(Instant now) {
+        disconnectTimes.values().removeIf(now.minus(DISCONNECT_INTERVAL)::isAfter);
+        return Map.copyOf(disconnectTimes);
     }
 
     synchronized Set<InstanceKey> postponedServers(Instant now) {

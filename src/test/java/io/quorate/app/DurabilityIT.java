@@ -152,6 +152,61 @@ class DurabilityIT {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_9", "MARIADB_11_4"})
+    @Tag("long") // Also covered in the simulation by sim.DurabilityTest
+    void commitsContinueWhileTheReplicasRestartInADowntime(ServerDistribution distribution) {
+        try (DurabilityFixture fixture = new DurabilityFixture(distribution, 2, servers -> SETTINGS)) {
+            SandboxServer primary = fixture.cluster.primary();
+            List<SandboxServer> replicas = fixture.cluster.servers().replicas();
+            fixture.allowLoadingPlugins();
+            fixture.setPolicy(LOSSLESS);
+            fixture.awaitGuarantee(primary, replicas, 1);
+            fixture.cluster.operator().command("begin-cluster-downtime/" + primary.key() + "/tester/patch/1h");
+
+            for (SandboxServer replica : replicas) {
+                replica.restart();
+                fixture.awaitMoreRows();
+            }
+
+            fixture.awaitGuarantee(primary, replicas, 1);
+            fixture.awaitMoreRows();
+            assertThat(statusOf(primary, "no_times")).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_9", "MARIADB_11_4"})
+    @Tag("long") // Also covered in the simulation by sim.DurabilityTest
+    void aFrozenAcknowledgerIsDisconnectedSoThatAFailoverSucceeds(ServerDistribution distribution) {
+        try (DurabilityFixture fixture = new DurabilityFixture(distribution, 3, servers -> SETTINGS)) {
+            SandboxServer primary = fixture.cluster.primary();
+            List<SandboxServer> replicas = fixture.cluster.servers().replicas();
+            fixture.allowLoadingPlugins();
+            fixture.setPolicy(LOSSLESS);
+            fixture.awaitAsserted(
+                    "the guarantee is in force",
+                    () -> assertThat(fixture.record(primary).isGuaranteed()).isTrue());
+            SandboxServer frozen =
+                    fixture.cluster.server(fixture.record(primary).servers().first());
+
+            frozen.pause();
+            fixture.awaitGuarantee(
+                    primary,
+                    replicas.stream().filter(replica -> !replica.equals(frozen)).toList(),
+                    1);
+            assertThat(fixture.timeline())
+                    .map(entry -> entry.path("summary").asText())
+                    .anyMatch(summary -> summary.startsWith("Disconnected " + frozen.key()));
+            fixture.awaitMoreRows();
+            primary.kill();
+
+            fixture.writers.connectTo(fixture.cluster.server(
+                    fixture.cluster.awaitRecovery().successor().orElseThrow()));
+            fixture.awaitMoreRows();
+        }
+    }
+
     @Test
     @Tag("long")
     void theCountFollowsTheNumberOfReplicasIfWritesContinue() {

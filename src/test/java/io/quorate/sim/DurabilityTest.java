@@ -457,6 +457,34 @@ class DurabilityTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aFrozenAcknowledgerIsReplacedInTimeForAFailover(Flavor flavor) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            startLossless(sim, "db2", "db3", "db4");
+            sim.faults().beginOutage("db2", Outage.HANG);
+            sim.sleep(SEVERAL_PROBES.multipliedBy(2));
+            sim.faults().kill("db1");
+
+            InstanceKey successor = sim.awaitRecovery().successor().orElseThrow();
+            Write write = sim.network().addClient("later").write(sim.network().server(successor));
+            sim.await("the commit", write::isAcknowledged);
+        });
+    }
+
+    @Test
+    void anAcknowledgerThatOnlyQuorateCannotReachReconnectsAndStaysRecorded() {
+        Simulation.run(sim -> {
+            startLossless(sim, "db2", "db3");
+            sim.faults().beginOutage("db2", Outage.CUT_FROM_NODES);
+
+            assertThat(sim.waitUntil(() -> !isRecordTrue(sim), Duration.ofMinutes(1)))
+                    .isFalse();
+            assertThat(semiSync(sim, "db1").sourceClients()).isEqualTo(2);
+        });
+    }
+
     static LongStream seeds() {
         return LongStream.rangeClosed(1, Long.getLong("durability.seeds", 20));
     }

@@ -166,6 +166,15 @@ public record SemiSyncVerdict(Protection protection, int guaranteedCount, int ne
         return source.sourceTimeout().compareTo(MIN_SAFE_TIMEOUT) < 0;
     }
 
+    /** Whether the server is a replica whose applier commits to the binary log, and hangs there or is about to. */
+    public static boolean blocksApplier(Instance server) {
+        return !of(server).canCommit()
+                && server.upstream().isPresent()
+                && server.group().isEmpty()
+                && server.binaryLog().isEnabled()
+                && server.binaryLog().logsReplicaUpdates();
+    }
+
     public boolean canCommit() {
         return availableCount >= neededCount;
     }

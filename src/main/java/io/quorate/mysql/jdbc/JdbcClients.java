@@ -2,9 +2,12 @@ package io.quorate.mysql.jdbc;
 
 import io.quorate.model.Blockage;
 import io.quorate.model.BusyClient;
+import io.quorate.model.Instance;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.Clients;
 import io.quorate.mysql.probe.BlockageReader;
+import io.quorate.mysql.probe.ReplicaFinder;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.Session;
@@ -17,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 final class JdbcClients implements Clients {
 
@@ -79,10 +83,21 @@ final class JdbcClients implements Clients {
     private static final String SEMI_SYNC_WAITS =
             "SELECT query_id FROM information_schema.processlist" + " WHERE state LIKE 'Waiting for semi-sync ACK%'";
 
+    /** A MySQL replica sets one of these variables before it asks for the binary log. */
+    private static final String DUMP_THREAD_UUIDS =
+            "SELECT DISTINCT t.processlist_id AS id, CAST(v.variable_value AS CHAR) AS uuid"
+                    + " FROM performance_schema.threads t JOIN performance_schema.user_variables_by_thread v USING (thread_id)"
+                    + " WHERE t.processlist_command LIKE 'Binlog Dump%' AND v.variable_name IN ('replica_uuid', 'slave_uuid')";
+
+    private static final String DUMP_THREADS =
+            "SELECT id, user, host FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'";
+
+    private final BiPredicate<String, String> isSameHost;
     private final SessionRunner calls;
     private final BlockageReader blockageReader;
 
-    JdbcClients(SessionRunner calls, BlockageReader blockageReader) {
+    JdbcClients(SessionRunner calls, BlockageReader blockageReader, BiPredicate<String, String> isSameHost) {
+        this.isSameHost = isSameHost;
         this.calls = calls;
         this.blockageReader = blockageReader;
     }
@@ -96,7 +111,7 @@ final class JdbcClients implements Clients {
     public List<BusyClient> listBusyClients(Duration minAge) throws ServerException {
         return calls.call(session -> {
             Map<Long, BusyClient> clientsById = new LinkedHashMap<>();
-            intentionLocks(session).stream()
+            queryIfAvailable(session, INTENTION_LOCKS).stream()
                     // The performance schema is not a snapshot. A statement can end between the reads of its lock and
                     // its session, so an idle session with only an intention lock is ignored.
                     .filter(row -> !isIdle(row) || row.numberOrZero("locks_tables") > 0)
@@ -116,13 +131,10 @@ final class JdbcClients implements Clients {
         return row.textOrEmpty("command").equalsIgnoreCase("Sleep");
     }
 
-    /**
-     * The sessions that hold the global intention lock. The result is empty on old versions, which lack
-     * {@code metadata_locks}, and on servers that do not fill that table.
-     */
-    private static List<Row> intentionLocks(Session session) throws SQLException {
+    /** Returns no rows on a server that lacks the performance schema's table, or does not let Quorate read it. */
+    private static List<Row> queryIfAvailable(Session session, String query) throws SQLException {
         try {
-            return session.query(INTENTION_LOCKS);
+            return session.query(query);
         } catch (SQLException e) {
             if (SqlErrors.isUnknownToServer(e) || isForbidden(e)) {
                 return List.of();
@@ -150,20 +162,41 @@ final class JdbcClients implements Clients {
 
     @Override
     public int disconnect() throws ServerException {
+        return calls.call(session -> kill(session, session.query(CLIENT_CONNECTIONS)));
+    }
+
+    @Override
+    public boolean disconnectReplica(Instance replica) throws ServerException {
+        String user = replica.channel().map(ReplicationChannel::user).orElse("");
         return calls.call(session -> {
-            int killedCount = 0;
-            for (Row row : session.query(CLIENT_CONNECTIONS)) {
-                try {
-                    session.query("KILL " + row.numberOrZero("id"));
-                    killedCount++;
-                } catch (SQLException e) {
-                    if (e.getErrorCode() != NO_SUCH_THREAD) {
-                        throw e;
-                    }
+            List<Row> uuids = queryIfAvailable(session, DUMP_THREAD_UUIDS);
+            List<Row> threads = uuids.isEmpty()
+                    ? session.query(DUMP_THREADS).stream()
+                            .filter(row -> row.textOrEmpty("user").equals(user)
+                                    && isSameHost.test(
+                                            ReplicaFinder.host(row.textOrEmpty("host")),
+                                            replica.key().host()))
+                            .toList()
+                    : uuids.stream()
+                            .filter(row -> row.textOrEmpty("uuid").equalsIgnoreCase(replica.serverUuid()))
+                            .toList();
+            return kill(session, threads) > 0;
+        });
+    }
+
+    private static int kill(Session session, List<Row> connections) throws SQLException {
+        int killedCount = 0;
+        for (Row row : connections) {
+            try {
+                session.query("KILL " + row.numberOrZero("id"));
+                killedCount++;
+            } catch (SQLException e) {
+                if (e.getErrorCode() != NO_SUCH_THREAD) {
+                    throw e;
                 }
             }
-            return killedCount;
-        });
+        }
+        return killedCount;
     }
 
     /**

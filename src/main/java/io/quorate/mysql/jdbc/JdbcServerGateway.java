@@ -105,7 +105,7 @@ final class JdbcServerGateway implements ServerGateway {
         SessionRunner calls = new TimedCalls();
         this.binaryLogs = new JdbcBinaryLogs(calls, commands);
         this.history = new JdbcTransactionHistory(calls, commands, this::readStatus);
-        this.clients = new JdbcClients(calls, new BlockageReader(calls, script, guard::close));
+        this.clients = new JdbcClients(calls, new BlockageReader(calls, script, guard::close), peers::isSameHost);
         this.cloning = new JdbcCloning(calls, new NonRetryingCalls(), accounts);
         this.channelSettings = new JdbcChannelSettings(calls, commands, credentialsQuery);
     }

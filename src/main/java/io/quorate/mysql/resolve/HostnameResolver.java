@@ -6,6 +6,7 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -48,6 +49,18 @@ public final class HostnameResolver {
      */
     public String resolve(String host) {
         return resolveWithoutBlocking(host).orElseGet(() -> lookUp(host.trim(), clock.instant()));
+    }
+
+    /** Whether the two names are equal or have an address in common. Blocks for the DNS lookups. */
+    boolean isSameHost(String first, String second) {
+        try {
+            return first.equalsIgnoreCase(second)
+                    || !Collections.disjoint(
+                            nameService.addresses(first, settings.dnsTimeout()),
+                            nameService.addresses(second, settings.dnsTimeout()));
+        } catch (IOException unresolved) {
+            return false;
+        }
     }
 
     /** Like {@link #resolve}, but returns empty if a DNS lookup would be needed. */

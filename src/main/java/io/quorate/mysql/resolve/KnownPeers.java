@@ -83,6 +83,10 @@ public final class KnownPeers implements PeerNames {
         return resolver.resolve(host);
     }
 
+    public boolean isSameHost(String first, String second) {
+        return resolver.isSameHost(first, second);
+    }
+
     @Override
     public InstanceKey resolveSource(InstanceKey reportedKey, String uuid, boolean isConnected) {
         InstanceKey sourceKey = identifySource(reportedKey, uuid, isConnected);

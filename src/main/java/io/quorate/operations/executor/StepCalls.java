@@ -408,6 +408,30 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     }
 
     @Override
+    public Call endSemiSyncWait(ClientStep.EndSemiSyncWait step) {
+        return () -> connection.clients().endSemiSyncWait(step.receivedGtids())
+                ? Optional.empty()
+                : Optional.of("no commit waits, or a newer commit has not been received");
+    }
+
+    @Override
+    public Call disconnectReplica(ClientStep.DisconnectReplica step) {
+        return () -> connection.clients().disconnectReplica(step.replica())
+                ? Optional.empty()
+                : Optional.of("no binlog dump thread has its UUID or address; kill its thread yourself");
+    }
+
+    @Override
+    public Call prepareSemiSync(SettingStep.PrepareSemiSync step) {
+        return statement(() -> {
+            if (step.installsPlugins()) {
+                connection.loadSemiSyncPlugins();
+            }
+            connection.limitSemiSyncStopWait();
+        });
+    }
+
+    @Override
     public Call configureSemiSync(SettingStep.ConfigureSemiSync step) {
         return statement(() -> connection.configureSemiSync(step.settings()));
     }

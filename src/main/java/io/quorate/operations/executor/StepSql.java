@@ -175,6 +175,21 @@ final class StepSql implements Step.Visitor<List<String>> {
     }
 
     @Override
+    public List<String> endSemiSyncWait(ClientStep.EndSemiSyncWait step) {
+        return List.of();
+    }
+
+    @Override
+    public List<String> disconnectReplica(ClientStep.DisconnectReplica step) {
+        return List.of();
+    }
+
+    @Override
+    public List<String> prepareSemiSync(SettingStep.PrepareSemiSync step) {
+        return List.of();
+    }
+
+    @Override
     public List<String> configureSemiSync(SettingStep.ConfigureSemiSync step) {
         return sql.configureSemiSync(step.settings());
     }

@@ -1,6 +1,8 @@
 package io.quorate.operations.plan;
 
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 
 /** A step that acts on a server's client connections. */
@@ -29,6 +31,37 @@ public sealed interface ClientStep extends Step {
         @Override
         public <T> T accept(Visitor<T> visitor) {
             return visitor.disconnectClients(this);
+        }
+    }
+
+    /** Ends the binlog dump thread that serves the replica. A running replica reconnects at once. */
+    record DisconnectReplica(InstanceKey key, Instance replica) implements ClientStep {
+        @Override
+        public String describe() {
+            return "disconnect " + replica.key();
+        }
+
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.disconnectReplica(this);
+        }
+    }
+
+    /**
+     * Replaces {@link ReleaseCommits} on MariaDB while no write is possible, because a second commit group holds the
+     * binary log's mutex as it waits for the first.
+     *
+     * @param receivedGtids what an acknowledging replica has received
+     */
+    record EndSemiSyncWait(InstanceKey key, GtidSet receivedGtids) implements ClientStep {
+        @Override
+        public String describe() {
+            return "end the wait of the commits that a replica has received";
+        }
+
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.endSemiSyncWait(this);
         }
     }
 

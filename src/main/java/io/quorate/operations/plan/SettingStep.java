@@ -10,6 +10,19 @@ import java.util.List;
 /** A step that changes a server-wide setting, or restarts the server. */
 public sealed interface SettingStep extends Step {
 
+    /** Limits how long a semi-sync replica waits for a hung source when its I/O thread stops. */
+    record PrepareSemiSync(InstanceKey key, boolean installsPlugins) implements SettingStep {
+        @Override
+        public String describe() {
+            return installsPlugins ? "install the semi-sync plugins" : "prepare semi-sync";
+        }
+
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.prepareSemiSync(this);
+        }
+    }
+
     /** Sets the source-side semi-sync variables. */
     record ConfigureSemiSync(InstanceKey key, SemiSyncSettings settings) implements SettingStep {
         @Override

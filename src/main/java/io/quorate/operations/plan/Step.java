@@ -120,6 +120,12 @@ public sealed interface Step
 
         T releaseCommits(ClientStep.ReleaseCommits step);
 
+        T endSemiSyncWait(ClientStep.EndSemiSyncWait step);
+
+        T disconnectReplica(ClientStep.DisconnectReplica step);
+
+        T prepareSemiSync(SettingStep.PrepareSemiSync step);
+
         T configureSemiSync(SettingStep.ConfigureSemiSync step);
 
         T setEventsEnabled(SettingStep.SetEventsEnabled step);

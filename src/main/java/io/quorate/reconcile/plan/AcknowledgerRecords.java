@@ -11,7 +11,9 @@ import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -21,7 +23,8 @@ import java.util.TreeSet;
  *
  * @param chosen the replicas that acknowledge or are about to
  */
-record AcknowledgerRecords(SemiSyncCluster cluster, List<InstanceKey> chosen, Instant now) {
+record AcknowledgerRecords(
+        SemiSyncCluster cluster, List<InstanceKey> chosen, Map<InstanceKey, Instant> disconnectTimes, Instant now) {
 
     /**
      * How long an unreachable replica stays in the record after it has left the primary. A replica that returns with
@@ -73,6 +76,23 @@ record AcknowledgerRecords(SemiSyncCluster cluster, List<InstanceKey> chosen, In
         return isProven ? Optional.of(new DurabilityStep.StoreRecord(stronger)) : Optional.empty();
     }
 
+    /**
+     * The primary stays connected to a frozen replica until the socket's buffers are full, which can take hours. That
+     * replica may hold the only copy of a commit meanwhile, so no failover would be possible.
+     */
+    Optional<DurabilityStep> disconnectUnreachable(Acknowledgers record) {
+        boolean isUseful =
+                record.isGuaranteed() && cluster.hasOtherClients() && cluster.readyCount() >= cluster.awaitedCount();
+        return cluster.unreachableReplicas().stream()
+                .filter(replica -> isUseful && record.servers().contains(replica.key()))
+                .filter(replica -> !disconnectTimes.containsKey(replica.key()) && hasBeenUnreachableForLong(replica))
+                .flatMap(replica -> replica.instance().stream())
+                .filter(replica -> replica.semiSync().replicaEnabled()
+                        || replica.semiSync().replicaActive())
+                .findFirst()
+                .map(DurabilityStep.Disconnect::new);
+    }
+
     private SortedSet<InstanceKey> serversToKeep(SemiSyncCluster probed, Acknowledgers record) {
         SortedSet<InstanceKey> servers = new TreeSet<>(chosen);
         servers.addAll(keys(probed.mayAcknowledge()));
@@ -83,9 +103,11 @@ record AcknowledgerRecords(SemiSyncCluster cluster, List<InstanceKey> chosen, In
         return servers;
     }
 
+    /** A disconnect restarts the period, because a replica that only Quorate cannot reach connects again. */
     private boolean hasBeenUnreachableForLong(Member replica) {
         return replica.observation()
                 .failingSince()
+                .map(since -> Collections.max(List.of(since, disconnectTimes.getOrDefault(replica.key(), since))))
                 .filter(since -> now.isAfter(since.plus(UNREACHABLE_GRACE_PERIOD)))
                 .isPresent();
     }

@@ -16,21 +16,15 @@ import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.health.SemiSyncCluster;
-import io.quorate.reconcile.plan.DurabilityStep.DisableReplica;
-import io.quorate.reconcile.plan.DurabilityStep.DisableSource;
-import io.quorate.reconcile.plan.DurabilityStep.EnableReplica;
-import io.quorate.reconcile.plan.DurabilityStep.EndWait;
-import io.quorate.reconcile.plan.DurabilityStep.LoadPlugins;
-import io.quorate.reconcile.plan.DurabilityStep.PresetSource;
+import io.quorate.operations.plan.ClientStep;
 import io.quorate.reconcile.plan.DurabilityStep.ProbeAgain;
-import io.quorate.reconcile.plan.DurabilityStep.ReleaseCommits;
 import io.quorate.reconcile.plan.DurabilityStep.RemoveRecord;
 import io.quorate.reconcile.plan.DurabilityStep.StoreRecord;
-import io.quorate.reconcile.plan.DurabilityStep.WaitForReplicas;
 import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -49,6 +43,7 @@ public final class DurabilityPlanner {
     private final Optional<SemiSyncCluster> earlier;
     private final ReplicatedState state;
     private final Set<InstanceKey> postponedServers;
+    private final Map<InstanceKey, Instant> disconnectTimes;
     private final Instant now;
     private final Instance primary;
     private final DurabilityPolicy policy;
@@ -57,13 +52,16 @@ public final class DurabilityPlanner {
      * @param earlier the cluster at the previous probes, if no server has been changed since. In both, the primary must
      *     have been probed after the replicas.
      * @param postponedServers the servers that must not be changed for now, because a change has just failed
+     * @param disconnectTimes when replicas were recently {@linkplain DurabilityStep.Disconnect disconnected}
      */
     public DurabilityPlanner(
             SemiSyncCluster cluster,
             Optional<SemiSyncCluster> earlier,
             ReplicatedState state,
             Set<InstanceKey> postponedServers,
+            Map<InstanceKey, Instant> disconnectTimes,
             Instant now) {
+        this.disconnectTimes = disconnectTimes;
         this.cluster = cluster;
         this.earlier = earlier;
         this.state = state;
@@ -89,7 +87,9 @@ public final class DurabilityPlanner {
 
     private Optional<DurabilityStep> towardsAsync() {
         if (primary.semiSync().sourceEnabled()) {
-            return mayChange(primary.key()) ? Optional.of(new DisableSource(primary.key())) : Optional.empty();
+            return mayChange(primary.key())
+                    ? Optional.of(DurabilityStep.disableSource(primary.key()))
+                    : Optional.empty();
         }
         return disableSourceOnReplica().or(() -> disableReplicaSide(server -> true));
     }
@@ -104,14 +104,14 @@ public final class DurabilityPlanner {
                 .choose(cluster.directReplicas().stream()
                         .filter(this::canAcknowledge)
                         .toList());
-        AcknowledgerRecords records = new AcknowledgerRecords(cluster, keys(chosen), now);
+        AcknowledgerRecords records = new AcknowledgerRecords(cluster, keys(chosen), disconnectTimes, now);
         Acknowledgers record = records.weakened(stored);
         if (!stored.equals(Optional.of(record))) {
             return Optional.of(new StoreRecord(record));
         }
         // The primary's plugin comes first: a replica checks for it when its I/O thread connects.
         if (!primary.semiSync().isAvailable()) {
-            return mayChange(primary.key()) ? Optional.of(new LoadPlugins(primary.key())) : Optional.empty();
+            return mayChange(primary.key()) ? Optional.of(DurabilityStep.loadPlugins(primary.key())) : Optional.empty();
         }
         return restoreRequiredCount(record)
                 .or(this::disableSourceOnReplica)
@@ -120,6 +120,7 @@ public final class DurabilityPlanner {
                 .or(this::releaseCommits)
                 .or(() -> reconnectAfterRestart(record))
                 .or(() -> disableReplicaSide(server -> isSurplus(server, chosen)))
+                .or(() -> records.disconnectUnreachable(record).filter(step -> mayChange(primary.key())))
                 .or(() -> records.strengthen(record, earlier))
                 .or(this::prepareForPromotion);
     }
@@ -149,11 +150,11 @@ public final class DurabilityPlanner {
                         || (!semiSync(replica).replicaEnabled() && replica.isReplicating()))
                 .findFirst()
                 .map(replica -> semiSync(replica).isAvailable()
-                        ? new EnableReplica(
+                        ? DurabilityStep.enableReplica(
                                 replica.key(),
                                 replica.instance().flatMap(Instance::channel).orElseThrow(),
                                 record)
-                        : new LoadPlugins(replica.key()));
+                        : DurabilityStep.loadPlugins(replica.key()));
     }
 
     /** After a restart of the primary, its replicas would not connect before their retry interval ends. */
@@ -166,11 +167,11 @@ public final class DurabilityPlanner {
         return cluster.mayAcknowledge().stream()
                 .filter(replica ->
                         isNeeded && mayChange(replica.key()) && cluster.choice().isSuitable(replica))
-                .<DurabilityStep>flatMap(replica -> replica
+                .flatMap(replica -> replica
                         .instance()
                         .flatMap(Instance::channel)
                         .filter(ReplicationChannel::isFailingToConnect)
-                        .map(channel -> new EnableReplica(replica.key(), channel, record))
+                        .map(channel -> DurabilityStep.enableReplica(replica.key(), channel, record))
                         .stream())
                 .findFirst();
     }
@@ -251,13 +252,13 @@ public final class DurabilityPlanner {
                             .flatMap(channel -> channel.retrievedGtids().stream())
                             .filter(received -> received.contains(logged))
                             .findFirst())
-                    .map(received -> new EndWait(primary.key(), received));
+                    .map(received -> DurabilityStep.release(new ClientStep.EndSemiSyncWait(primary.key(), received)));
         }
         long replicasAtEnd = channels.stream()
                 .filter(channel -> channel.readCoordinates().equals(end))
                 .count();
         return replicasAtEnd >= cluster.awaitedCount()
-                ? Optional.of(new ReleaseCommits(primary.key()))
+                ? Optional.of(DurabilityStep.release(new ClientStep.ReleaseCommits(primary.key())))
                 : Optional.empty();
     }
 
@@ -278,7 +279,7 @@ public final class DurabilityPlanner {
                 primary.semiSync().sourceEnabled() && !primary.semiSync().sourceActive();
         int nextCount = hasFallenBack ? 0 : count;
         return mayChange(primary.key())
-                ? Optional.of(new WaitForReplicas(primary.key(), nextCount, record.withCountAtMost(nextCount)))
+                ? Optional.of(DurabilityStep.waitForReplicas(primary.key(), nextCount, record))
                 : Optional.empty();
     }
 
@@ -300,7 +301,7 @@ public final class DurabilityPlanner {
                         || channelToReconnect(server).isPresent())
                 .filter(condition)
                 .findFirst()
-                .map(server -> new DisableReplica(server.key(), channelToReconnect(server)));
+                .map(server -> DurabilityStep.disableReplica(server.key(), channelToReconnect(server)));
     }
 
     private static Optional<ReplicationChannel> channelToReconnect(Member server) {
@@ -315,21 +316,21 @@ public final class DurabilityPlanner {
                 .filter(server -> !isPrimary(server) && semiSync(server).sourceEnabled())
                 .filter(server -> server.instance().filter(Instance::isReadOnly).isPresent())
                 .findFirst()
-                .map(server -> new DisableSource(server.key()));
+                .map(server -> DurabilityStep.disableSource(server.key()));
     }
 
     private Optional<DurabilityStep> prepareForPromotion() {
         return changeableServers()
                 .filter(server -> !isPrimary(server))
-                .<DurabilityStep>flatMap(server -> {
+                .flatMap(server -> {
                     SemiSync semiSync = semiSync(server);
                     if (!semiSync.isAvailable()) {
-                        return Stream.of(new LoadPlugins(server.key()));
+                        return Stream.of(DurabilityStep.loadPlugins(server.key()));
                     }
                     return semiSync.sourceEnabled()
                                     || SemiSyncSettings.of(semiSync).equals(DurabilityPolicy.sourceSettings(1))
                             ? Stream.empty()
-                            : Stream.of(new PresetSource(server.key()));
+                            : Stream.of(DurabilityStep.presetSource(server.key()));
                 })
                 .findFirst();
     }

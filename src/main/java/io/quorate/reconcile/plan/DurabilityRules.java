@@ -17,6 +17,7 @@ import io.quorate.statemachine.ReplicatedState;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -61,7 +62,7 @@ public final class DurabilityRules {
                 .filter(cluster ->
                         !isPrimaryInDoubt(facts.state(), cluster.primary().key()))
                 .filter(cluster -> new DurabilityPlanner(
-                                cluster, Optional.empty(), facts.state(), Set.of(), facts.now())
+                                cluster, Optional.empty(), facts.state(), Set.of(), Map.of(), facts.now())
                         .nextStep()
                         .isPresent())
                 .map(ServerRepair.MaintainDurability::new);

@@ -1,10 +1,10 @@
 package io.quorate.reconcile.plan;
 
-import io.quorate.analysis.SemiSyncWait;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.Topology;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.OperationScope;
 import io.quorate.operations.plan.PlanContext;
@@ -81,7 +81,7 @@ final class SemiSyncReplicaRule {
         return observation.isLastCheckValid()
                 && observation
                         .instance()
-                        .filter(SemiSyncWait::blocksApplier)
+                        .filter(SemiSyncVerdict::blocksApplier)
                         .filter(server ->
                                 server.isReadOnly() && server.semiSync().sourceClients() == 0)
                         .isPresent();

@@ -2,6 +2,7 @@ package io.quorate.sim.server;
 
 import io.quorate.model.Blockage;
 import io.quorate.model.BusyClient;
+import io.quorate.model.Instance;
 import io.quorate.mysql.Clients;
 import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
@@ -35,6 +36,20 @@ record SimSessions(Connection connection) implements Clients {
                 "KILL all clients",
                 server -> killedCount[0] = server.commits.killClients());
         return killedCount[0];
+    }
+
+    @Override
+    public boolean disconnectReplica(Instance replica) throws ServerException {
+        boolean[] isFound = {false};
+        connection.change(Statement.Kind.SET_SEMI_SYNC, "KILL the dump thread of " + replica.key(), server -> {
+            for (BinlogDumpThread thread : List.copyOf(server.commits.binlogDumpThreads)) {
+                if (thread.replica.key().equals(replica.key())) {
+                    isFound[0] = true;
+                    thread.closeBySource();
+                }
+            }
+        });
+        return isFound[0];
     }
 
     @Override
