@@ -100,9 +100,15 @@ public final class DurabilityPlanner {
         if (stored.isEmpty() && cluster.directReplicas().isEmpty()) {
             return Optional.empty();
         }
+        // Just after a failover, a replica can acknowledge before it appears in the topology. It needs no replacement.
+        boolean isSpareHidden = cluster.hasUnknownClients()
+                && cluster.readyCount() >= policy.countFor(primary)
+                && stored.stream()
+                        .flatMap(record -> record.servers().stream())
+                        .anyMatch(key -> cluster.topology().member(key).isEmpty());
         List<Member> chosen = cluster.choice()
                 .choose(cluster.directReplicas().stream()
-                        .filter(this::canAcknowledge)
+                        .filter(isSpareHidden ? SemiSyncCluster::isAcknowledging : this::canAcknowledge)
                         .toList());
         AcknowledgerRecords records = new AcknowledgerRecords(cluster, keys(chosen), disconnectTimes, now);
         Acknowledgers record = records.weakened(stored);
