@@ -18,6 +18,12 @@ public enum Invariant {
      * back a takeover. With {@code FenceIsolatedPrimary}, any node may fence a server in its own data center.
      */
     LEASE,
+    /**
+     * Every statement runs under a claim. A recovery is registered, an operation holds its lock, and a job holds its
+     * cluster. No operation, job or repair changes a server of a running recovery, and no job or repair changes a locked
+     * server. Fences and a deposed leader's rollback of a takeover need no claim.
+     */
+    CLAIM,
 
     /**
      * A failover stops no replica before its intent is committed, and promotes only the server that the intent names.

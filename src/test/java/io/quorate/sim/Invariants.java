@@ -26,6 +26,7 @@ final class Invariants {
     private final Simulation simulation;
     private final EventLoop loop;
     private final StatementChecks statementChecks;
+    private final ClaimChecks claimChecks;
     private final PromotionChecks promotionChecks;
     private final Map<CheckedCluster, Long> lastSingleWriterNanos = new HashMap<>();
 
@@ -34,6 +35,8 @@ final class Invariants {
         this.loop = loop;
         this.statementChecks = new StatementChecks(simulation, loop);
         this.promotionChecks = new PromotionChecks(simulation, loop);
+        this.claimChecks = new ClaimChecks(simulation, loop);
+        simulation.raft().listen(claimChecks);
         simulation.raft().listen(statementChecks);
         simulation.raft().listen(promotionChecks);
         loop.environmentTasks()
@@ -41,6 +44,7 @@ final class Invariants {
     }
 
     void checkBeforeStatement(Statement statement, StatementOutcome outcome) {
+        claimChecks.check(statement);
         if (simulation.checkedCluster(statement.server()).isTamperedWith()) {
             return;
         }

@@ -8,6 +8,9 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.jobs.JobKind;
+import io.quorate.operations.plan.server.StopReplicaNicely;
+import io.quorate.operations.run.OperationReport;
+import io.quorate.operations.run.OperationRequest;
 import io.quorate.recovery.run.RecoveryOutcome;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
@@ -267,6 +270,30 @@ class PreemptionTest {
                         .isEqualTo(isLock);
             });
         }
+    }
+
+    @Test
+    void aFailoverStopsARunningOperationBeforeItsNextStatement() {
+        Simulation.run(sim -> {
+            start(sim);
+            sim.hooks().set(HookPoint.PRE_FAILOVER, Duration.ofSeconds(10), values -> true);
+            // The operation stops the I/O thread, and waits for the backlog before it stops the SQL thread.
+            sim.faults().beforeStatement(statement -> statement.kind() == Statement.Kind.STOP_REPLICATION, () -> {
+                sim.faults().kill("db1");
+            });
+            sim.faults().slowApplier("db3", Duration.ofSeconds(1));
+            sim.sleep(Duration.ofMillis(800));
+
+            OperationReport report = sim.await(sim.awaitLeader()
+                    .controlPlane()
+                    .operations()
+                    .run(OperationRequest.of(new StopReplicaNicely(sim.key("db3"), SLOW_HOOK), "ann"))
+                    .toCompletableFuture());
+
+            assertThat(((OperationReport.FinishedRun) report).report().guardRejection())
+                    .isPresent();
+            assertThat(sim.awaitRecovery().successor()).isPresent();
+        });
     }
 
     @Test
