@@ -85,7 +85,13 @@ class RollingRestartAvailabilityTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"MYSQL,block,nothing", "MARIADB,continue,nothing"})
+    @CsvSource({
+        "MYSQL,block,nothing",
+        "MARIADB,continue,nothing",
+        "MYSQL,block,downtime",
+        "MARIADB,block,downtime",
+        "MYSQL,continue,disabled"
+    })
     void aLosslessClusterCommitsThroughoutAndRaisesNoFalseAlarm(Flavor flavor, String onTooFew, String suspension) {
         Simulation.run(sim -> {
             sim.setFlavor(flavor);
@@ -116,7 +122,7 @@ class RollingRestartAvailabilityTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"MYSQL,unmanaged,false,1", "MYSQL,async,true,1"})
+    @CsvSource({"MYSQL,unmanaged,false,1", "MYSQL,lossless,false,2", "MYSQL,async,true,1", "MARIADB,lossless,false,2"})
     void aPairIsRestartedWithTheRisksThatItsPreviewNames(
             Flavor flavor, String durability, boolean isUpgrade, int risks) {
         Simulation.run(sim -> {
@@ -143,7 +149,7 @@ class RollingRestartAvailabilityTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"continue,true,durability,async"})
+    @CsvSource({"block,false,onTooFewReplicas,continue", "continue,true,durability,async"})
     void theRemedyForALosslessPairThatIsRefusedWorks(String onTooFew, boolean isUpgrade, String name, String value) {
         Simulation.run(sim -> {
             addCluster(sim, "lossless", onTooFew, "db2");

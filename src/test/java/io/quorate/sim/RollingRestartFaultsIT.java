@@ -5,6 +5,11 @@ import static io.quorate.sim.RollingRestartTest.assertNothingIsLeft;
 import static io.quorate.sim.RollingRestartTest.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.ArrayList;
+import java.time.Duration;
+import io.quorate.model.jobs.JobRequest;
+import io.quorate.sim.server.Write;
 import io.quorate.sim.SimJobs.LeaderLoss;
 import io.quorate.sim.server.SimServer;
 import java.util.Map;
@@ -29,14 +34,16 @@ class RollingRestartFaultsIT {
         RollingRestartTest.loseTheLeaderAtEveryStep(loss, isUpgrade, RollingRestartTest::addLosslessCluster);
     }
 
-    /** The simulation's invariants check that no commit is lost and that one server is writable. */
-    @Test
-    void thePrimaryMayFailAtAnyStep() {
+    @ParameterizedTest
+    @CsvSource({"block,db2 db3 db4", "block,db2 db3", "continue,db2 db3", "continue,db2"})
+    void writesResumeWithoutLossIfThePrimaryFailsAtAnyStep(String onTooFewReplicas, String replicas) {
+        List<LosslessChecks> checks = new ArrayList<>();
         SimJobs.runWithFaultAtEveryStep(
                 sim -> {
-                    addLosslessCluster(sim);
-                    sim.addReplica("db4", "db1");
-                    return start(sim, Map.of());
+                    RollingRestartAvailabilityTest.addCluster(sim, "lossless", onTooFewReplicas, replicas.split(" "));
+                    JobRequest request = start(sim, Map.of());
+                    checks.add(0, new LosslessChecks(sim));
+                    return request;
                 },
                 sim -> sim.servers().stream()
                         .filter(SimServer::isWritable)
@@ -45,6 +52,15 @@ class RollingRestartFaultsIT {
                     assertThat(sim.servers())
                             .allMatch(server -> server.restartBehavior().restarts() <= 1);
                     assertNothingIsLeft(sim);
+                    checks.remove(0).check();
+                    // The preview of a pair says that no failover is possible while a server is down.
+                    if (sim.servers().size() > 2) {
+                        int earlierWrites = sim.network().writes().size();
+                        sim.addLoad(Duration.ofMillis(500));
+                        sim.await("a commit", () -> sim.network().writes().stream()
+                                .skip(earlierWrites)
+                                .anyMatch(Write::isAcknowledged));
+                    }
                 });
     }
 }

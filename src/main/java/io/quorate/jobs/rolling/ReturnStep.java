@@ -1,5 +1,6 @@
 package io.quorate.jobs.rolling;
 
+import io.quorate.model.Acknowledgers;
 import io.quorate.jobs.StepContext;
 import io.quorate.jobs.plan.ClusterSnapshot;
 import io.quorate.jobs.plan.rolling.CatchUp;
@@ -75,7 +76,7 @@ final class ReturnStep {
                 + (restart.hasStartedWritable() ? ". It had started writable; set read_only in its option file" : "");
     }
 
-    /** The next replica can go down only when this one acknowledges again. */
+    /** The next replica can go down, and the job can end, only when this one acknowledges again. */
     private void awaitAcknowledgers() throws StepFailed {
         servers.await(ACKNOWLEDGER_TIMEOUT, "see the finding durability_degraded", () -> {
             servers.requireHealthyPrimary();
@@ -89,18 +90,21 @@ final class ReturnStep {
                     && SemiSyncCluster.of(
                                     cluster.topology(),
                                     cluster.policy().recovery().durability())
-                            .filter(ReturnStep::hasAllAcknowledgers)
+                            .filter(semiSync -> isRestored(semiSync, cluster.primary()))
                             .isPresent();
-            return isRestored ? Optional.empty() : Optional.of("the cluster lacks its spare acknowledging replica");
+            return isRestored ? Optional.empty() : Optional.of("the cluster lacks an acknowledging replica");
         });
     }
 
-    private static boolean hasAllAcknowledgers(SemiSyncCluster cluster) {
+    private static boolean isRestored(SemiSyncCluster cluster, Member primary) {
         List<Member> connected = cluster.directReplicas().stream()
                 .filter(SemiSyncCluster::isConnected)
                 .toList();
+        int chosen = cluster.choice().choose(connected).size();
         return cluster.directReplicas().stream().noneMatch(PendingRestart::isSetOn)
-                && cluster.readyCount() >= cluster.choice().choose(connected).size();
+                && cluster.readyCount() >= chosen
+                && Acknowledgers.of(primary).orElse(Acknowledgers.NONE).count()
+                        >= Math.min(chosen, cluster.policy().countFor(cluster.primary()));
     }
 
     /** One replica's way back. Each attempt starts its threads once, so that an error stops the job. */
