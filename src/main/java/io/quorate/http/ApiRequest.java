@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /** A request that matched an endpoint. Path parameters are already decoded; the query is parsed on first use. */
@@ -32,7 +33,7 @@ public final class ApiRequest implements Requester {
     private final Caller caller;
     private final String id;
     private volatile Optional<InstanceKey> subject = Optional.empty();
-    private volatile Optional<String> operation = Optional.empty();
+    private final Map<String, String> auditArguments = new ConcurrentHashMap<>();
     private volatile Optional<Query> query = Optional.empty();
 
     public ApiRequest(HttpRequest http, Map<String, String> path, Caller caller, String id) {
@@ -154,13 +155,13 @@ public final class ApiRequest implements Requester {
         subject = Optional.of(key);
     }
 
-    /** The description of the requested operation, for the audit log, once the handler has determined it. */
-    public Optional<String> operation() {
-        return operation;
+    public Map<String, String> auditArguments() {
+        return Map.copyOf(auditArguments);
     }
 
-    public void setOperation(String description) {
-        operation = Optional.of(description);
+    /** Stores a fact with the request's audit record, so that the timeline can describe the request. No secrets. */
+    public void audit(String name, Object value) {
+        auditArguments.put(name, value.toString());
     }
 
     public HttpRequest http() {

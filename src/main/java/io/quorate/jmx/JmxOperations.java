@@ -86,7 +86,7 @@ public final class JmxOperations {
                 user,
                 RemoteAccess.caller().permissions(),
                 "Downtime begun: " + reason,
-                Map.of("durationSeconds", Long.toString(minutes * 60L)),
+                Map.of("reason", reason, "durationSeconds", Long.toString(minutes * 60L)),
                 requester -> currentServices
                         .downtimes()
                         .begin(

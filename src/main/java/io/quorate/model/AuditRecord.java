@@ -18,8 +18,8 @@ import java.util.TreeMap;
  * @param key the affected server, if any
  * @param requestedBy the requester's user name, address or both; empty if unknown
  * @param message the outcome, in one sentence
- * @param arguments the request's arguments that the message does not contain, such as a downtime's reason; empty in
- *     records from before log format 4
+ * @param arguments the facts of a request, such as a downtime's reason and the {@link #OUTCOME}; empty in records from
+ *     before log format 4
  */
 public record AuditRecord(
         long id,
@@ -32,6 +32,15 @@ public record AuditRecord(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
         Map<String, String> arguments) {
 
+    /** {@link #DONE} or {@link #FAILED}. A record without this argument has some of its facts only in its message. */
+    public static final String OUTCOME = "outcome";
+
+    public static final String DONE = "done";
+    public static final String FAILED = "failed";
+
+    /** The name of the API token that the caller used. */
+    public static final String TOKEN = "token";
+
     public AuditRecord {
         arguments = arguments.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(arguments));
     }
@@ -40,6 +49,11 @@ public record AuditRecord(
     public AuditRecord(
             long id, Instant at, String type, Optional<InstanceKey> key, String requestedBy, String message) {
         this(id, at, type, key, requestedBy, message, Map.of());
+    }
+
+    /** The end of the message of a request that used an API token. */
+    public static String tokenNote(String tokenName) {
+        return " (API token " + tokenName + ")";
     }
 
     /** The message and the requester in one string. */

@@ -1,5 +1,6 @@
 package io.quorate.service;
 
+import io.quorate.model.AuditRecord;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.users.Permissions;
 import io.quorate.operations.plan.Operation;
@@ -11,6 +12,7 @@ import io.quorate.service.port.Ports;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -102,7 +104,7 @@ public record Services(Ports ports, Options options) {
         return runAudited(auditType, subject, user, permissions, successMessage, Map.of(), useCase);
     }
 
-    /** @param auditArguments the arguments that the timeline shows and the message does not contain */
+    /** @param auditArguments the arguments that the timeline shows */
     public <T> CompletionStage<T> runAudited(
             String auditType,
             Optional<InstanceKey> subject,
@@ -114,13 +116,12 @@ public record Services(Ports ports, Options options) {
         return CompletableFuture.completedFuture(
                         new DirectRequester(user, permissions, UUID.randomUUID().toString(), false))
                 .thenCompose(useCase)
-                .whenComplete((result, failure) -> ports.audit()
-                        .record(
-                                auditType,
-                                subject,
-                                user,
-                                failure == null ? successMessage : "failed: " + Failures.messageOf(failure),
-                                auditArguments));
+                .whenComplete((result, failure) -> {
+                    Map<String, String> arguments = new TreeMap<>(auditArguments);
+                    arguments.put(AuditRecord.OUTCOME, failure == null ? AuditRecord.DONE : AuditRecord.FAILED);
+                    String message = failure == null ? successMessage : "failed: " + Failures.messageOf(failure);
+                    ports.audit().record(auditType, subject, user, message, arguments);
+                });
     }
 
     private record DirectRequester(String user, Permissions permissions, String id, boolean isDryRun)

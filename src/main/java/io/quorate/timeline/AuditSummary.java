@@ -9,8 +9,6 @@ import java.time.format.DateTimeParseException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Describes an audited request in one sentence, such as "Began a downtime of 1 h: disk swap". */
 final class AuditSummary {
@@ -32,13 +30,6 @@ final class AuditSummary {
             Map.entry("swap", "swapped"),
             Map.entry("withdraw", "withdrew"));
 
-    /**
-     * An operation of API v2 is audited under its description, which names a server. The outcome may follow, after a
-     * colon or a semicolon.
-     */
-    private static final Pattern V2_OPERATION =
-            Pattern.compile("((?!no )[a-z]+ (?:[^:;']* )?\\S+:\\d+.*?)(?:[:;] .*)?", Pattern.DOTALL);
-
     /** A background repair that fails says what it cannot do. */
     private static final String CANNOT = "cannot ";
 
@@ -52,31 +43,18 @@ final class AuditSummary {
     }
 
     String text() {
-        return operation(request)
+        return request.argument("operation")
                         .map(this::describeOperation)
                         .or(() -> request.action().map(this::describeAction))
                         .orElseGet(this::describeOtherRecord)
                 + request.tokenNote();
     }
 
-    /** The description of the requested operation, such as "relocate db2:3306 below db3:3306". */
-    static Optional<String> operation(AuditedRequest request) {
-        if (!request.is(AuditAction.RUN_OPERATION)) {
-            return request.argument("operation");
-        }
-        Matcher matcher = V2_OPERATION.matcher(request.message());
-        return matcher.matches() ? Optional.of(matcher.group(1)) : Optional.empty();
-    }
-
     private String describeOperation(String operation) {
         if (request.isFailure()) {
             return failure(operation, textAfter(operation + ": ").orElse(request.message()));
         }
-        Optional<String> errors = textAfter("; not done: ")
-                .or(() -> textAfter(" errors: [").map(list -> list.replaceFirst("]$", "")))
-                .filter(text -> !text.isEmpty());
-        return inPastTense(operation)
-                + errors.map(text -> ", with errors: " + text).orElse("");
+        return inPastTense(operation) + argument(", with errors: ", "errors");
     }
 
     private Optional<String> textAfter(String marker) {

@@ -111,7 +111,7 @@ public final class Timeline {
                 .or(() -> request.record().key())
                 .ifPresent(servers::add);
         namedRecovery.ifPresent(recovery -> servers.add(recovery.failure().key()));
-        AuditSummary.operation(request).stream()
+        request.argument("operation").stream()
                 .flatMap(operation -> SERVER_NAME.matcher(operation).results())
                 .map(MatchResult::group)
                 .forEach(name -> InstanceKey.parse(name).ifPresent(servers::add));

@@ -14,13 +14,16 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.readmodel.SampleServers;
 import io.quorate.statemachine.AuditChange;
+import io.quorate.statemachine.ClusterChange;
 import io.quorate.statemachine.Formats;
 import io.quorate.statemachine.RecoveryChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -133,6 +136,43 @@ class TimelineOverHttpTest {
         assertSameEntry(
                 "GET disable-global-recoveries", "PUT v2/recoveries/settings {'isEnabled': false}", "", "Disabled");
         assertSameEntry("GET discover/db3/3306", "POST v2/instances {'instance': 'db3'}", "db3:3306", "Discovered");
+    }
+
+    @Test
+    void aNewRecordIsDescribedFromItsFactsWhateverItsMessageSays() {
+        node.log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>()));
+        replacePrimary("uid-1", RecoveryKind.PRIMARY, "db0", "db1", NOW.minusSeconds(60));
+        List.of(
+                        "GET begin-downtime/db2/3306/me/disk/1h",
+                        "GET begin-cluster-downtime/shop/me/disk/2h",
+                        "GET end-cluster-downtime/shop",
+                        "GET tag/db3/3306/role/backup",
+                        "GET register-candidate/db2/3306/prefer",
+                        "GET ack-recovery/uid/uid-1?comment=checked",
+                        "GET ack-recovery/uid/uid-1?comment=again",
+                        "GET discover/db3/3306",
+                        "GET set-cluster-alias/shop?alias=shop",
+                        "PUT v2/instances/db2/downtime {'reason': 'disk', 'durationSeconds': 3600}",
+                        "PUT v2/instances/db3/tags/role {'value': 'backup'}",
+                        "PUT v2/recoveries/settings {'isEnabled': false}")
+                .forEach(request -> {
+                    assertThat(send(request).status()).as(request).isLessThan(300);
+                    AuditRecord record = node.log.state().audits().records().stream()
+                            .max(Comparator.comparing(AuditRecord::id))
+                            .orElseThrow();
+                    node.log.propose(new AuditChange.RecordAudits(List.of(new AuditChange.Entry(
+                            record.at(), record.type(), record.key(), record.requestedBy(), "x", record.arguments()))));
+
+                    JsonNode items = items("clusters/shop/timeline?limit=2");
+                    assertThat(items.get(0)).as(request).isEqualTo(items.get(1));
+                });
+    }
+
+    @Test
+    void aLongReasonDoesNotHideTheLengthOfADowntime() {
+        send("PUT v2/instances/db2/downtime {'reason': '" + "x".repeat(600) + "', 'durationSeconds': 7200}");
+
+        assertThat(items("clusters/shop/timeline").at("/0/summary").asText()).contains("2 h", "xxx");
     }
 
     @Test

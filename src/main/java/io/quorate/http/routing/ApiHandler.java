@@ -23,6 +23,7 @@ import io.quorate.http.HttpThreads;
 import io.quorate.http.RequestBodies;
 import io.quorate.http.RequestIds;
 import io.quorate.log.ReplicatedLog;
+import io.quorate.model.AuditRecord;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.users.Identity;
 import io.quorate.model.users.Role;
@@ -194,12 +195,15 @@ public final class ApiHandler {
                 .or(() -> request.hasPathParameter("instance")
                         ? InstanceKey.parse(request.path("instance"))
                         : Optional.empty());
-        String tokenNote = request.caller()
-                .identity()
-                .flatMap(Identity::token)
-                .map(token -> " (API token " + token.name() + ")")
-                .orElse("");
-        audit.record(endpoint.auditType(), subject, auditUser, message + tokenNote, AuditArguments.of(request));
+        Optional<String> token =
+                request.caller().identity().flatMap(Identity::token).map(used -> used.name());
+        token.ifPresent(name -> request.audit(AuditRecord.TOKEN, name));
+        audit.record(
+                endpoint.auditType(),
+                subject,
+                auditUser,
+                message + token.map(AuditRecord::tokenNote).orElse(""),
+                AuditArguments.of(request, apiResponse.isOk()));
         return apiResponse;
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.http.routing;
 
 import io.quorate.http.ApiRequest;
+import io.quorate.model.AuditRecord;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -30,7 +31,7 @@ final class AuditArguments {
 
     private AuditArguments() {}
 
-    static Map<String, String> of(ApiRequest request) {
+    static Map<String, String> of(ApiRequest request, boolean isDone) {
         Map<String, String> arguments = new TreeMap<>();
         PATH_PARAMETERS.forEach((name, storedName) -> {
             if (request.hasPathParameter(name)) {
@@ -43,7 +44,8 @@ final class AuditArguments {
         for (String name : QUERY_PARAMETERS) {
             arguments.putIfAbsent(name, request.query(name));
         }
-        request.operation().ifPresent(description -> arguments.put("operation", description));
+        arguments.putAll(request.auditArguments());
+        arguments.put(AuditRecord.OUTCOME, isDone ? AuditRecord.DONE : AuditRecord.FAILED);
         arguments.values().removeIf(String::isEmpty);
         return arguments;
     }

@@ -7,6 +7,7 @@ import akka.http.scaladsl.model.IllegalUriException;
 import akka.japi.Pair;
 import io.quorate.api.v2.DocumentCodec;
 import io.quorate.api.v2.ProblemCode;
+import io.quorate.http.ApiRequest;
 import io.quorate.http.Caller;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.users.Permissions;
@@ -35,6 +36,7 @@ public final class Call implements Requester {
     /** Every GET endpoint accepts this parameter without declaring it. */
     private static final String CONSISTENCY = "consistency";
 
+    private final ApiRequest request;
     private final HttpRequest http;
     private final Map<String, String> path;
     private final List<Pair<String, String>> query;
@@ -42,16 +44,13 @@ public final class Call implements Requester {
     private final Caller caller;
     private final String id;
 
-    /**
-     * @param path the decoded path parameters
-     * @param id the request ID of a change; empty for a read
-     */
-    public Call(Endpoint endpoint, HttpRequest http, Map<String, String> path, byte[] body, Caller caller, String id) {
-        this.http = http;
-        this.path = path;
+    public Call(Endpoint endpoint, ApiRequest request, byte[] body) {
+        this.request = request;
+        this.http = request.http();
+        this.path = request.path();
         this.body = body;
-        this.caller = caller;
-        this.id = id;
+        this.caller = request.caller();
+        this.id = request.id();
         this.query = parseQuery(http);
         query.forEach(parameter -> validateParameter(endpoint, parameter.first(), parameter.second()));
         if (endpoint.isMutating()
@@ -60,6 +59,11 @@ public final class Call implements Requester {
             throw new Rejected(
                     ProblemCode.INVALID_PARAMETER, "this endpoint does not support If-Match; omit the header");
         }
+    }
+
+    /** See {@link ApiRequest#audit}. */
+    public void audit(String name, Object value) {
+        request.audit(name, value);
     }
 
     private static List<Pair<String, String>> parseQuery(HttpRequest http) {

@@ -15,6 +15,7 @@ import io.quorate.http.ApiResponse;
 import io.quorate.http.RequestBodies;
 import io.quorate.http.RequestIds;
 import io.quorate.http.routing.EndpointTable;
+import io.quorate.timeline.AuditedFields;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -75,8 +76,7 @@ public final class EndpointAdapter {
     private CompletionStage<ApiResponse> handleRequest(
             ApiRequest request, Endpoint endpoint, Endpoint.Handler handler) {
         return readBody(request, endpoint)
-                .thenCompose(body -> handler.handle(new Call(
-                                endpoint, request.http(), request.path(), body, request.caller(), request.id()))
+                .thenCompose(body -> handler.handle(new Call(endpoint, request, body))
                         .thenApply(reply -> endpoint.isMutating()
                                 ? withAuditMessage(mutationResponse(reply, request), reply, request, endpoint, body)
                                 : readResponse(reply, request)));
@@ -89,6 +89,9 @@ public final class EndpointAdapter {
     private static ApiResponse withAuditMessage(
             ApiResponse apiResponse, Reply reply, ApiRequest request, Endpoint endpoint, byte[] body) {
         reply.auditNote().flatMap(Reply.AuditNote::subject).ifPresent(request::setSubject);
+        if (reply.auditNote().isEmpty()) {
+            AuditedFields.of(body).forEach(request::audit);
+        }
         return apiResponse.withMessage(reply.auditNote()
                 .map(Reply.AuditNote::message)
                 .orElseGet(() -> {

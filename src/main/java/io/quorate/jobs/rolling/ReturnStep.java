@@ -1,11 +1,11 @@
 package io.quorate.jobs.rolling;
 
-import io.quorate.model.Acknowledgers;
 import io.quorate.jobs.StepContext;
 import io.quorate.jobs.plan.ClusterSnapshot;
 import io.quorate.jobs.plan.rolling.CatchUp;
 import io.quorate.jobs.plan.rolling.RollingOptions;
 import io.quorate.jobs.plan.rolling.RollingSteps;
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;

@@ -78,7 +78,10 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
             ApiRequest request, OperationKind kind, Command command, PathLookup.InstanceAndTarget keys) {
         return services.run(request, parse(request, kind, command, keys), request.planId())
                 .thenApply(report -> {
-                    request.setOperation(report.operation().describe());
+                    request.audit("operation", report.operation().describe());
+                    if (report instanceof RunResult outcome) {
+                        request.audit("errors", String.join("; ", outcome.errors()));
+                    }
                     return toResponse(report, command, keys);
                 });
     }

@@ -38,26 +38,26 @@ public record AcknowledgeRoutes(PathLookup lookup, Acknowledgements acknowledgem
         String name = lookup.findCluster(hint).map(ClusterView::name).orElse(hint);
         return acknowledgements
                 .acknowledgeCluster(request, hint, requiredNote(request))
-                .thenApply(count -> ApiResponse.ok(message(count, name), Json.string(name)));
+                .thenApply(count -> ApiResponse.ok(message(request, count, name), Json.string(name)));
     }
 
     private CompletionStage<ApiResponse> acknowledgeInstance(ApiRequest request) {
         return lookup.key(request)
                 .thenCompose(key -> acknowledgements
                         .acknowledgeInstance(request, key, requiredNote(request))
-                        .thenApply(count -> ApiResponse.ok(message(count, key.toString()), KeyJson.of(key))));
+                        .thenApply(count -> ApiResponse.ok(message(request, count, key.toString()), KeyJson.of(key))));
     }
 
     private CompletionStage<ApiResponse> acknowledgeAll(ApiRequest request) {
         return acknowledgements
                 .acknowledgeAll(request, requiredNote(request))
-                .thenApply(count -> ApiResponse.ok(message(count), Json.string(request.query("comment"))));
+                .thenApply(count -> ApiResponse.ok(message(request, count), Json.string(request.query("comment"))));
     }
 
     private CompletionStage<ApiResponse> acknowledgeById(ApiRequest request, String id) {
         return acknowledgements
                 .acknowledgeIfPresent(request, id, requiredNote(request))
-                .thenApply(count -> ApiResponse.ok(message(count), Json.string(id)));
+                .thenApply(count -> ApiResponse.ok(message(request, count), Json.string(id)));
     }
 
     private Acknowledgements.Note requiredNote(ApiRequest request) {
@@ -67,11 +67,12 @@ public record AcknowledgeRoutes(PathLookup lookup, Acknowledgements acknowledgem
         return new Acknowledgements.Note(lookup.fleet().owner(request), request.query("comment"));
     }
 
-    private static String message(long count) {
+    private static String message(ApiRequest request, long count) {
+        request.audit("count", count);
         return "Acknowledged " + Plurals.of(count, "recovery", "recoveries");
     }
 
-    private static String message(long count, String subject) {
-        return message(count) + (count == 0 ? ": " + subject + " has no unacknowledged recoveries" : "");
+    private static String message(ApiRequest request, long count, String subject) {
+        return message(request, count) + (count == 0 ? ": " + subject + " has no unacknowledged recoveries" : "");
     }
 }

@@ -54,20 +54,27 @@ public record TakeoverRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
         return lookup.optionalKey(request, "designated")
                 .thenCompose(target -> recoveries.takeOver(request, cluster, target, isAuto, isAuto, request.planId()))
                 .handle((outcome, failure) -> toResponse(
-                        outcome, failure, isAuto ? "graceful-master-takeover-auto" : "graceful-master-takeover"));
+                        request,
+                        outcome,
+                        failure,
+                        isAuto ? "graceful-master-takeover-auto" : "graceful-master-takeover"));
     }
 
     private CompletionStage<ApiResponse> forceTakeover(ApiRequest request, String command) {
         ClusterView cluster = lookup.cluster(request);
         return lookup.optionalKey(request, "designated")
                 .thenCompose(target -> recoveries.forceFailover(request, cluster, target, request.planId()))
-                .handle((outcome, failure) -> toResponse(outcome, failure, command));
+                .handle((outcome, failure) -> toResponse(request, outcome, failure, command));
     }
 
-    private ApiResponse toResponse(@Nullable TakeoverOutcome outcome, @Nullable Throwable failure, String command) {
+    private ApiResponse toResponse(
+            ApiRequest request, @Nullable TakeoverOutcome outcome, @Nullable Throwable failure, String command) {
         if (failure != null) {
             Failures.rethrowCommonFailure(failure);
             return ApiResponse.error(command + ": " + Failures.messageOf(failure));
+        }
+        if (outcome instanceof Ended ended) {
+            ended.result().successor().ifPresent(successor -> request.audit("target", successor));
         }
         return toResponse(Objects.requireNonNull(outcome), command);
     }

@@ -139,6 +139,7 @@ public record ClusterRoutes(
         // An alias can be set before its cluster is discovered, but only under the cluster's exact future name.
         String name = lookup.findCluster(clusterHint).map(ClusterView::name).orElse(clusterHint);
 
+        request.audit("alias", alias);
         String message = alias.isEmpty()
                 ? "Cluster " + name + " has no alias override now; the detected alias applies"
                 : "Cluster " + name + " now has alias '" + alias + "'";

@@ -33,8 +33,10 @@ public record DiscoveryRoutes(PathLookup lookup, TopologyRenderer topologyRender
         return lookup.key(request)
                 .thenCompose(key -> discovery.discover(request, key))
                 .thenApply(Optional::orElseThrow)
-                .thenApply(
-                        observation -> ApiResponse.ok("Instance discovered: " + observation.key(), body(observation)));
+                .thenApply(observation -> {
+                    request.audit("discovered", observation.key());
+                    return ApiResponse.ok("Instance discovered: " + observation.key(), body(observation));
+                });
     }
 
     /**

@@ -46,6 +46,7 @@ public record DowntimeRoutes(PathLookup lookup, Downtimes downtimes, InstanceMet
         return lookup.key(request)
                 .thenCompose(key -> downtimes.begin(request, key, period))
                 .thenApply(downtime -> {
+                    request.audit("until", WallTime.text(downtime.ends()));
                     String message = "Downtime begun: " + downtime.key() + " until " + WallTime.text(downtime.ends());
                     return ApiResponse.withoutEnvelope(Envelope.ok(
                                     message, downtimes.warnings(downtime.key()), KeyJson.of(downtime.key())))
@@ -69,6 +70,8 @@ public record DowntimeRoutes(PathLookup lookup, Downtimes downtimes, InstanceMet
     private CompletionStage<ApiResponse> setClusterDowntime(
             ApiRequest request, Optional<Downtimes.Period> downtime, String action) {
         ClusterView cluster = lookup.cluster(request);
+        request.audit("cluster", cluster.alias());
+        downtime.ifPresent(period -> request.audit("until", WallTime.text(period.ends())));
         String message = "Downtime of the whole cluster " + cluster.alias() + " " + action;
         return downtimes
                 .setForCluster(request, cluster, downtime)

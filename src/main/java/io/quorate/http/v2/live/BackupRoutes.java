@@ -71,7 +71,7 @@ public final class BackupRoutes {
     }
 
     private static Call validatedCall(Endpoint endpoint, ApiRequest request) {
-        return new Call(endpoint, request.http(), request.path(), new byte[0], request.caller(), request.id());
+        return new Call(endpoint, request, new byte[0]);
     }
 
     private CompletionStage<Void> awaitCatchUp() {

@@ -65,7 +65,13 @@ record OperationResource(FleetLookup fleet, Services services) {
         return fleet.resolveOperand(fleet.parseKey("instance", request.instance()), match)
                 .thenCombine(target, (key, targetKey) -> kind.createOperation(key, targetKey, options))
                 .thenCompose(operation -> services.run(call, operation, request.planId()))
-                .thenApply(OperationResource::reply);
+                .thenApply(report -> {
+                    call.audit("operation", report.operation().describe());
+                    if (report instanceof RunResult outcome) {
+                        call.audit("errors", String.join("; ", outcome.errors()));
+                    }
+                    return reply(report);
+                });
     }
 
     private static Reply reply(OperationReport report) {
