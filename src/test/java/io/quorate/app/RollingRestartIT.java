@@ -125,6 +125,25 @@ class RollingRestartIT {
         }
     }
 
+    @Test
+    @Tag("long")
+    void restartsALosslessPairThatMayContinueWithoutItsReplica() throws Exception {
+        try (SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0)
+                        .supervised()
+                        .replicas(1)
+                        .start();
+                ServiceManager manager = ServiceManager.start(servers.servers(), folder, stopped -> {})) {
+            servers.primary()
+                    .execute("GRANT SHUTDOWN ON *.* TO quorate@'%'", "GRANT INSERT ON mysql.plugin TO quorate@'%'");
+            Map<String, ?> settings = Map.of("Durability", "lossless", "DurabilityOnTooFewReplicas", "continue");
+
+            SandboxServer primary = runUnderLoad(servers, manager, settings, "rolling-restart", ALIAS);
+
+            assertThat(primary.queryColumn("SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_source_status'", "Value"))
+                    .contains("ON");
+        }
+    }
+
     /** The sample hook, with a local shell for SSH, and the sandbox for apt and systemd. */
     private Map<String, ?> shippedHook(ServiceManager manager) throws IOException {
         Path shell = Files.writeString(folder.resolve("local-shell"), "exec sh -c \"$2\"\n");
@@ -189,7 +208,8 @@ class RollingRestartIT {
                 .filter(primary -> !isLossless
                         || Acknowledgers.of(primary)
                                 .filter(record -> record.isGuaranteed()
-                                        && record.servers().size() == 2)
+                                        && record.servers().size()
+                                                == servers.replicas().size())
                                 .isPresent())
                 .isPresent();
     }

@@ -1,20 +1,18 @@
 package io.quorate.sim;
 
-import static io.quorate.sim.RollingRestartTest.addLosslessCluster;
 import static io.quorate.sim.RollingRestartTest.assertNothingIsLeft;
 import static io.quorate.sim.RollingRestartTest.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.time.Duration;
 import io.quorate.model.jobs.JobRequest;
-import io.quorate.sim.server.Write;
 import io.quorate.sim.SimJobs.LeaderLoss;
 import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Write;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -57,9 +55,11 @@ class RollingRestartFaultsIT {
                     if (sim.servers().size() > 2) {
                         int earlierWrites = sim.network().writes().size();
                         sim.addLoad(Duration.ofMillis(500));
-                        sim.await("a commit", () -> sim.network().writes().stream()
-                                .skip(earlierWrites)
-                                .anyMatch(Write::isAcknowledged));
+                        sim.await(
+                                "a commit",
+                                () -> sim.network().writes().stream()
+                                        .skip(earlierWrites)
+                                        .anyMatch(Write::isAcknowledged));
                     }
                 });
     }

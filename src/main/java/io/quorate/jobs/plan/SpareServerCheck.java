@@ -3,15 +3,15 @@ package io.quorate.jobs.plan;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.health.Condition;
+import io.quorate.model.health.Answer;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.model.health.ServerVerdict;
+import io.quorate.model.health.Use;
 import io.quorate.model.jobs.JobStep;
 import io.quorate.recovery.plan.failover.TakeoverCandidates;
 import io.quorate.text.Plurals;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -23,15 +23,6 @@ import java.util.stream.Stream;
  * @param unavailable other servers that do not count, whatever their last probe shows
  */
 public record SpareServerCheck(ClusterSnapshot cluster, InstanceKey server, Set<InstanceKey> unavailable) {
-
-    /** The conditions that an operator can end, after which a replica may be a spare. */
-    private static final List<Condition> OUT_OF_SERVICE = List.of(
-            Condition.NEVER_PROBED,
-            Condition.UNREACHABLE,
-            Condition.NOT_REPLICATING,
-            Condition.COPY_PENDING,
-            Condition.MAINTENANCE,
-            Condition.DOWNTIMED);
 
     /** What a cluster without a spare replica gives up while the server is down. A preview names it. */
     public enum Risk {
@@ -136,8 +127,8 @@ public record SpareServerCheck(ClusterSnapshot cluster, InstanceKey server, Set<
     }
 
     private boolean isInService(Member replica) {
-        ServerVerdict verdict = ServerVerdict.of(replica, cluster.topology(), cluster.now());
-        return !unavailable.contains(replica.key()) && OUT_OF_SERVICE.stream().noneMatch(verdict::has);
+        return !unavailable.contains(replica.key())
+                && ServerVerdict.of(replica, cluster.topology(), cluster.now()).answer(Use.READS) == Answer.YES;
     }
 
     private DurabilityPolicy durability() {

@@ -3,6 +3,8 @@ package io.quorate.jobs.plan;
 import io.quorate.jobs.plan.rolling.RollingSteps;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.health.ServerVerdict;
+import io.quorate.model.health.Use;
 import io.quorate.model.jobs.JobStep;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.OperationPolicy;
@@ -60,6 +62,20 @@ public final class TakeoverTargets {
                         .fold(plan -> List.<Refusal>of(), TakeoverResult.Obstacles::refusals))
                 .orElseGet(() -> pair.refusal().stream().toList());
         return refusals.stream().map(Refusal::message).toList();
+    }
+
+    /** Why the primary could not take over again after it has handed over its role. */
+    public List<String> obstaclesToReturn() {
+        InstanceKey primary = cluster.primary().key();
+        return ServerVerdict.of(cluster.primary(), cluster.topology(), cluster.now())
+                .withIgnoredHosts(OperationPolicy.of(cluster.policy().values()).isExcludedFromPromotion())
+                .obstacles(Use.TAKEOVER)
+                .stream()
+                .map(reason -> "the primary " + primary + " could not take over again: " + reason.text() + "; "
+                        + (reason.condition().remedy().isEmpty()
+                                ? "change that first"
+                                : reason.condition().remedy()))
+                .toList();
     }
 
     public Optional<InstanceKey> best(Predicate<Member> isAllowed) {

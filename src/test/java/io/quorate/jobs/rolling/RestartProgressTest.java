@@ -25,8 +25,8 @@ class RestartProgressTest {
 
     @Test
     void readsAndWritesTheResultsOfARelease() {
-        RestartProgress progress = new RestartProgress(
-                new StepProgress(WorkState.RUNNING, 1, Optional.empty(), Optional.empty(), "", new TreeMap<>(RELEASED)));
+        RestartProgress progress = new RestartProgress(new StepProgress(
+                WorkState.RUNNING, 1, Optional.empty(), Optional.empty(), "", new TreeMap<>(RELEASED)));
         Request request = new Request(1_700_000_000, "job-1-5", Instant.parse("2026-01-01T00:00:00Z"), true);
 
         assertThat(progress.request()).contains(request);

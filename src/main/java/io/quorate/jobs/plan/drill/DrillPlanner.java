@@ -4,14 +4,13 @@ import io.quorate.jobs.plan.ClusterPlan;
 import io.quorate.jobs.plan.ClusterSnapshot;
 import io.quorate.jobs.plan.JobPlanner;
 import io.quorate.jobs.plan.TakeoverJobPlanner;
+import io.quorate.jobs.plan.TakeoverTargets;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.PromotionRule;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobStep;
-import io.quorate.settings.RecoveryKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,10 +43,7 @@ public final class DrillPlanner implements JobPlanner {
         InstanceKey primary = cluster.primary().key();
         InstanceKey target = takeover.steps().get(0).server();
         List<String> obstacles = new ArrayList<>(takeover.obstacles());
-        if (isExcluded(cluster)) {
-            obstacles.add("the primary " + primary + " is excluded from promotion, so it could not take over again;"
-                    + " change its promotion rule or the setting neverPromote");
-        }
+        obstacles.addAll(new TakeoverTargets(cluster).obstaclesToReturn());
         Optional<Instance> targetInstance = cluster.topology().member(target).flatMap(Member::instance);
         cluster.primary()
                 .instance()
@@ -64,13 +60,6 @@ public final class DrillPlanner implements JobPlanner {
 
     private static JobStep takeoverStep(InstanceKey to, String description) {
         return JobStep.of(TAKEOVER, to, JobStep.Effect.PROMOTES_SERVER, Map.of(), description + " under the canary");
-    }
-
-    private static boolean isExcluded(ClusterSnapshot cluster) {
-        String primary = cluster.primary().key().toString();
-        return cluster.primary().promotionRule() == PromotionRule.MUST_NOT
-                || cluster.policy().values().patterns(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS).stream()
-                        .anyMatch(pattern -> pattern.mayBeFoundIn(primary));
     }
 
     /** The canary writes wherever {@code read_only} is off, which is safe only if that marks the primary. */

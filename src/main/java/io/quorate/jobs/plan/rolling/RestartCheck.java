@@ -14,7 +14,7 @@ import java.util.Optional;
 /** Decides whether a job may restart a server. The preview asks, and the job asks again before the restart. */
 public record RestartCheck(RollingOptions options, ClusterSnapshot cluster) {
 
-    /** The obstacles of the server itself, also if it is the primary. */
+    /** The obstacles that hold until the restart. Those of the primary forbid the restart of any server. */
     public List<String> ofServer(Member member) {
         InstanceKey key = member.key();
         List<String> obstacles = new ArrayList<>();
@@ -32,20 +32,17 @@ public record RestartCheck(RollingOptions options, ClusterSnapshot cluster) {
         return obstacles;
     }
 
-    /** The obstacles of a replica that is in service. */
-    List<String> ofReplica(Member replica) {
-        InstanceKey key = replica.key();
-        List<String> obstacles = ofServer(replica);
-        if (replica.hasOwnDowntimeAt(cluster.now())) {
+    /** The obstacles of a server that the job has not taken out of service yet. */
+    List<String> ofServerInService(Member member) {
+        InstanceKey key = member.key();
+        List<String> obstacles = ofServer(member);
+        if (member.hasOwnDowntimeAt(cluster.now())) {
             return List.of(key + " is in downtime"
                     + (options.version().isEmpty()
                             ? "; end the downtime"
                             : ", and would be older than its source; end the downtime, or upgrade it by hand"));
         }
-        if (replica.isLastCheckValid()
-                && replica.isReplica()
-                && !replica.isReplicating()
-                && !isOlderThanSource(replica)) {
+        if (member.isLastCheckValid() && member.isReplica() && !member.isReplicating() && !isOlderThanSource(member)) {
             obstacles.add(key + " does not replicate, and a restart would start its replication; run start-replica"
                     + (options.version().isEmpty() ? ", or begin a downtime so that a new job skips the server" : ""));
         }
@@ -53,11 +50,11 @@ public record RestartCheck(RollingOptions options, ClusterSnapshot cluster) {
     }
 
     /** True of the old primary of an upgrade after its takeover. */
-    private boolean isOlderThanSource(Member replica) {
-        Optional<Instance> source = cluster.topology().sourceOf(replica.key()).flatMap(Member::instance);
+    private boolean isOlderThanSource(Member member) {
+        Optional<Instance> source = cluster.topology().sourceOf(member.key()).flatMap(Member::instance);
         return options.version().isPresent()
                 && source.isPresent()
-                && replica.instance()
+                && member.instance()
                         .filter(server -> ReplicationCompatibility.isOlder(server, source.get()))
                         .isPresent();
     }

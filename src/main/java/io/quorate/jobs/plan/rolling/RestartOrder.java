@@ -45,7 +45,7 @@ final class RestartOrder {
         if (topology.members().stream().noneMatch(this::needsRestart)) {
             return ClusterPlan.NOTHING_TO_DO;
         }
-        obstacles.addAll(check.ofServer(primary));
+        obstacles.addAll(needsRestart(primary) ? check.ofServerInService(primary) : check.ofServer(primary));
         Optional<InstanceKey> target = needsRestart(primary) ? chooseTarget() : Optional.empty();
         topology.replicasOf(primary.key()).stream()
                 .sorted(Comparator.comparing(replica -> !target.equals(Optional.of(replica.key()))))
@@ -97,7 +97,7 @@ final class RestartOrder {
             notes.add(key + " is skipped, because it is in downtime");
             return;
         }
-        obstacles.addAll(check.ofReplica(replica));
+        obstacles.addAll(check.ofServerInService(replica));
         SpareServerCheck spare = new SpareServerCheck(cluster, key, Set.of());
         spare.obstacle(addRestart(key, spare.unavoidableRisks())).ifPresent(obstacles::add);
         if (!topology.replicasOf(key).isEmpty()) {
@@ -145,6 +145,7 @@ final class RestartOrder {
         }
         addRestart(primary.key(), risks);
         if (options.takesOverBack()) {
+            obstacles.addAll(new TakeoverTargets(cluster).obstaclesToReturn());
             steps.add(RollingSteps.warmUp(primary.key()));
             steps.add(JobStep.takeover(target, primary.key()));
         }

@@ -35,7 +35,7 @@ public final class RollingPlanner implements JobPlanner {
         List<String> obstacles = check.ofServer(cluster.primary());
         obstacles.addAll(cluster.topology()
                 .member(step.server())
-                .map(check::ofReplica)
+                .map(check::ofServerInService)
                 .orElse(List.of(step.server() + " has left the cluster; attach it again, or cancel the job")));
         return obstacles;
     }

@@ -135,6 +135,14 @@ class RollingPlannerTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"rule=must_not,true,true", "rule=must_not,false,false", "downtime,false,true"})
+    void whatWouldStopTheJobAfterItsTakeoverIsAnObstacle(String keywords, String back, boolean isRefused) {
+        ClusterPlan plan = plan("db1 primary " + keywords + "\n+ db2\n+ db3", Map.of("back", back));
+
+        assertThat(plan.obstacles()).hasSize(isRefused ? 1 : 0).allMatch(obstacle -> obstacle.contains("db1"));
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"db1:3306", "db4:3306", "db5:3306", "db6:3306", "unknown:3306"})
     void anUnsuitableTargetIsRefused(String target) {
         String servers = THREE_SERVERS + "  + db4\n+ db5 delay=1h lag=1h\n+ db6 rule=must_not";
