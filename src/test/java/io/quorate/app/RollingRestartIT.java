@@ -128,7 +128,7 @@ class RollingRestartIT {
     @Test
     @Tag("long")
     void restartsALosslessPairThatMayContinueWithoutItsReplica() throws Exception {
-        try (SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0)
+        try (SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_4)
                         .supervised()
                         .replicas(1)
                         .start();
@@ -177,6 +177,11 @@ class RollingRestartIT {
             try (LocalNode node = LocalNode.withSeeds(List.of(servers.primary().key()), settings)) {
                 awaitThat("the cluster is ready")
                         .until(() -> isReady(node, servers, settings.containsKey("Durability")));
+                if (settings.containsKey("Durability")) {
+                    // A warning that ends between the preview and the start changes the plan ID.
+                    awaitThat("a failover would work")
+                            .until(() -> !currentFindingCodes(node).contains("failover_not_ready"));
+                }
                 awaitThat("HAProxy reaches the primary")
                         .until(() -> TransactionWriter.canConnect(proxy.writerAddress()));
                 TransactionWriter writer = new TransactionWriter(CLIENTS, proxy::writerAddress);
@@ -193,6 +198,10 @@ class RollingRestartIT {
                 return requireAllRowsEverywhere(servers, writer);
             }
         }
+    }
+
+    private static List<String> currentFindingCodes(LocalNode node) {
+        return node.operator().read("v2/findings").findValuesAsText("code");
     }
 
     private static boolean isReady(LocalNode node, SandboxTopology servers, boolean isLossless) {
@@ -230,7 +239,7 @@ class RollingRestartIT {
         try {
             long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(10);
             while (!client.waitFor(100, TimeUnit.MILLISECONDS) && System.nanoTime() < deadline) {
-                findingCodes.addAll(node.operator().read("v2/findings").findValuesAsText("code"));
+                findingCodes.addAll(currentFindingCodes(node));
             }
             System.out.println(Files.readString(output));
             assertThat(client.isAlive()).isFalse();
