@@ -218,6 +218,30 @@ class PreemptionTest {
         });
     }
 
+    @Test
+    void theTargetDiesAtEveryStepAfterItBecameWritable() {
+        AtomicBoolean wasRunning = new AtomicBoolean(true);
+        for (int i = 1; wasRunning.get(); i++) {
+            int step = i;
+            Simulation.run(step, sim -> {
+                start(sim, Flavor.MYSQL, "lossless");
+                sim.faults()
+                        .beforeStatement(
+                                statement -> statement.kind() == Statement.Kind.MAKE_WRITABLE,
+                                () -> sim.faults().atStep(step, () -> {
+                                    wasRunning.set(sim.recoveries().get(0).isRunning());
+                                    sim.faults().kill("db2");
+                                }));
+                sim.await(sim.takeOver("db1", Optional.of("db2")));
+                sim.await("the kill", () -> !sim.server("db2").isWritable());
+
+                sim.await("a new primary", () -> sim.servers().stream().anyMatch(SimServer::isWritable));
+                sim.settle();
+                assertThat(sim.servers()).filteredOn(SimServer::isWritable).hasSize(1);
+            });
+        }
+    }
+
     /** Kills db1 one step later each time, until db1 has been replaced before that step. */
     private static void killAtEveryStep(Flavor flavor, String durability, Consumer<Simulation> beginTakeover) {
         Duration limit = limit(flavor, durability, Outage.KILL);

@@ -85,7 +85,7 @@ final class SiblingMoves {
         boolean movesAfterSwitch =
                 isByGtid && changesOnlySibling && (isNeededForSemiSync(sibling) || roleChange.isPresent());
         if (movesAfterSwitch) {
-            stepsAfterSwitch.addAll(withFirstStep(roleChange, stepsPerServer));
+            withFirstStep(roleChange, stepsPerServer).forEach(steps -> stepsAfterSwitch.add(withoutMovingBack(steps)));
         } else if (isByGtid && changesOnlySibling) {
             stepsBeforeSwitch.addAll(stepsPerServer);
         } else {
@@ -112,6 +112,17 @@ final class SiblingMoves {
         List<ServerSteps> result = new ArrayList<>(move);
         result.set(0, new ServerSteps(first.key(), first.failurePolicy(), steps, first.rollback()));
         return result;
+    }
+
+    /**
+     * After the switch, a failed move only restarts the replica. If the target has failed, a replica that went back below
+     * the old primary would be missing from the target's failover.
+     */
+    private static ServerSteps withoutMovingBack(ServerSteps move) {
+        List<Step> restart = move.rollback().stream()
+                .filter(Step.StartReplication.class::isInstance)
+                .toList();
+        return new ServerSteps(move.key(), move.failurePolicy(), move.steps(), restart);
     }
 
     private static boolean areBothThreadsStarted(ReplicationChannel channel) {
