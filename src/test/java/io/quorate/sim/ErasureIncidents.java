@@ -314,7 +314,7 @@ final class ErasureIncidents {
             return;
         }
         // A server accepts no statement in the middle of a clone.
-        switch (server.isReceivingClone() ? 1 : dice.between(1, 16)) {
+        switch (server.isReceivingClone() ? 1 : dice.between(1, 20)) {
             case 1, 2, 3 -> tampering.reuseAddress(server.name());
             case 4, 5, 6, 7 -> faults.writeErrantTransaction(server.name());
             case 8 -> makeWritable(server);
@@ -324,12 +324,12 @@ final class ErasureIncidents {
                     server.setSqlDelay(Duration.ofHours(1));
                     server.connectAtOnceTo(cluster.primary());
                 });
-            case 13 -> addSecondChannel(server);
-            case 14 ->
+            case 13, 16 -> addSecondChannel(server);
+            case 14, 17, 18 ->
                 cluster.replicas().stream()
                         .findFirst()
                         .ifPresent(donor -> tampering.reuseAddressForOtherData(donor.name()));
-            case 15 -> tampering.reuseAddressForOtherData(cluster.primary().name());
+            case 15, 19 -> tampering.reuseAddressForOtherData(cluster.primary().name());
             default -> cluster.replicas().forEach(replica -> faults.stopReplica(replica.name()));
         }
     }
