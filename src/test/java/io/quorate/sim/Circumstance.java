@@ -58,6 +58,10 @@ enum Circumstance {
             return;
         }
         SimServer replica = dice.pick(replicas);
+        SimServer acknowledger = replicas.stream()
+                .filter(server -> server.instance().semiSync().replicaActive())
+                .findFirst()
+                .orElse(replica);
         SimServer anyServer = dice.oneIn(2) ? replica : stage.cluster().primary();
         switch (this) {
             case PROMOTION_RULES -> {
@@ -76,7 +80,7 @@ enum Circumstance {
             case APPLIED_POLICY ->
                 stage.cluster().apply(PolicyChoices.draw(dice, stage.cluster().name()));
             case FROZEN_REPLICA -> {
-                faults.beginOutage(replica.name(), Outage.HANG);
+                faults.beginOutage(acknowledger.name(), Outage.HANG);
                 stage.sim().sleep(RecoveryCheck.LONG_OUTAGE);
             }
             case FAILED_REPLICA -> faults.beginOutage(replica.name(), dice.pick(List.of(Outage.KILL, Outage.HANG)));
