@@ -39,7 +39,7 @@ final class HarmCheck {
         while (!cluster.canCommit()
                 && !isForbiddenByDurability()
                 && !isLeftAloneAndReported()
-                && !hasForcedFailoverFailed()
+                && !hasRequestFailed()
                 && !checked.isTamperedWith()) {
             long waitedNanos = sim.clock().nanoTime() - Math.max(startNanos, faults.lastFaultChangeNanos(checked));
             if (waitedNanos > sim.invariants().settleTimeoutNanos()) {
@@ -69,16 +69,25 @@ final class HarmCheck {
                         || !checked.canAcknowledge(cluster.primary(), usableServers));
     }
 
-    /** The operator has given the primary up, so Quorate leaves it read-only. */
-    private boolean hasForcedFailoverFailed() {
-        return cluster.primary().isReadOnly()
-                && checked.recoveries().stream()
-                        .filter(recovery -> recovery.kind().replacesPrimary())
-                        .reduce((earlier, later) -> later)
-                        .filter(recovery -> Invariants.isForced(recovery)
-                                && !recovery.isRunning()
-                                && recovery.successor().isEmpty())
-                        .isPresent();
+    /**
+     * Whether an operator's request has failed, and has told the operator what is left to do. A forced failover leaves
+     * the primary read-only. A takeover does not retry to start replication on the old primary, whose acknowledgements
+     * the new primary may need.
+     */
+    private boolean hasRequestFailed() {
+        SimServer primary = cluster.primary();
+        return checked.recoveries().stream()
+                .filter(recovery -> recovery.kind().replacesPrimary())
+                .reduce((earlier, later) -> later)
+                .filter(recovery -> recovery.result()
+                        .filter(result -> !result.isSuccessful())
+                        .isPresent())
+                .filter(recovery -> recovery.successor().isEmpty()
+                        ? Invariants.isForced(recovery) && primary.isReadOnly()
+                        : recovery.isPlanned()
+                                && primary.isUnableToCommit()
+                                && !sim.network().server(recovery.failure().key()).isReplicating())
+                .isPresent();
     }
 
     /**

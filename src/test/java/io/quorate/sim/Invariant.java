@@ -81,8 +81,11 @@ public enum Invariant {
     READINESS,
 
     /**
-     * Clients can commit after an incident if they can in an {@link ObservedRun} of the same faults. The exception is a
-     * lossless cluster with {@code onTooFewReplicas=block} that has too few usable replicas left.
+     * Clients can commit after an incident if they can in an {@link ObservedRun} of the same faults. The declared durability
+     * forbids commits if a lossless cluster with {@code onTooFewReplicas=block} has too few usable replicas left, or if
+     * Quorate cannot reach a lossless primary. There are four exceptions. With a critical finding, commits may wait while
+     * a server is in maintenance, and after a lossless cluster has become unmanaged. A forced failover that fails leaves
+     * the primary read-only. A takeover that fails to start replication on the old primary leaves that server stopped.
      */
     DO_NO_HARM,
 
