@@ -86,7 +86,9 @@ final class HarmCheck {
                         ? Invariants.isForced(recovery) && primary.isReadOnly()
                         : recovery.isPlanned()
                                 && primary.isUnableToCommit()
-                                && !sim.network().server(recovery.failure().key()).isReplicating())
+                                && !sim.network()
+                                        .server(recovery.failure().key())
+                                        .isReplicating())
                 .isPresent();
     }
 

@@ -22,7 +22,7 @@ final class Mutants {
             new Mutant(
                     "A recovery does not check the leader's lease",
                     Invariant.LEASE,
-                    46,
+                    10,
                     new Patch("recovery/run/RecoveryContext", "lease.and(cancellation)", "cancellation")),
             new Mutant(
                     "A failover changes servers before its intent is in the Raft log",
@@ -32,7 +32,7 @@ final class Mutants {
             new Mutant(
                     "An old primary that returns is not fenced",
                     Invariant.FENCE,
-                    89,
+                    15,
                     new Patch(
                             "reconcile/plan/FenceRules",
                             "Optional.of(new ServerRepair.EnforceFence(status, server, wasMadeWritableWithoutRestart))",
@@ -58,7 +58,7 @@ final class Mutants {
             new Mutant(
                     "A takeover does not set the primary read-only",
                     Invariant.SINGLE_WRITER,
-                    10,
+                    3,
                     new Patch(
                             "recovery/plan/takeover/TakeoverSteps",
                             "new Step.SetReadOnly(primary.key(), true, true, timeout),",
@@ -108,8 +108,42 @@ final class Mutants {
             new Mutant(
                     "A new primary takes writes before it waits for replicas",
                     Invariant.LOSSLESS,
-                    2,
+                    6,
                     new Patch("recovery/plan/SemiSyncRoles", "Side.SOURCE, count() > 0", "Side.SOURCE, false")),
+            new Mutant(
+                    "A former primary that restarts writable stays writable",
+                    Invariant.FENCE,
+                    14,
+                    new Patch(
+                            "reconcile/plan/FenceRules",
+                            "FormerPrimaries.hasRestartedWritable(facts.state(), observation)",
+                            "false")),
+            new Mutant(
+                    "Semi-sync is not maintained during a downtime",
+                    Invariant.DO_NO_HARM,
+                    50,
+                    new Patch(
+                            "reconcile/plan/DurabilityRules",
+                            "|| policy.scope().isObserveOnly()",
+                            "|| topology.downtimeAt(facts.now()).isPresent()")),
+            new Mutant(
+                    "A failover does not pre-empt a takeover",
+                    Invariant.RECOVER,
+                    44,
+                    new Patch("recovery/run/control/RecoveryLifecycle", "context.preempt(reason);", "")),
+            new Mutant(
+                    "Readiness forecasts a refusal for a stopped SQL thread that the failover starts",
+                    Invariant.READINESS,
+                    1,
+                    new Patch(
+                            "recovery/plan/failover/FreezeSteps",
+                            "ReplicationChannel channel = keepsRelayLogsByStarting(candidate)",
+                            "ReplicationChannel channel = false")),
+            new Mutant(
+                    "An operation takes no lock",
+                    Invariant.CLAIM,
+                    2,
+                    new Patch("operations/run/OperationRun", "return isWithinMaintenance(scope)", "return true")),
             new Mutant(
                     "A server rejoins despite errant transactions",
                     Invariant.TABLES_AGREE,
@@ -142,29 +176,29 @@ final class Mutants {
             withoutGateCheck(
                     "The gate lets a policy erase after an unsuccessful recovery",
                     Invariant.ERASURE_PERMITTED,
-                    6,
+                    342,
                     "automatic::checkRecoverySucceeded"),
             new Mutant(
                     "The gate erases a server that replicates",
                     Invariant.ERASED_SERVER_UNUSED,
-                    214,
+                    52,
                     new Patch("operations/plan/erase/UsageRules", "isLastCheck && !erasure.isPurge();", "false;")),
             withoutGateCheck(
-                    "The gate erases a writable server", Invariant.ERASED_SERVER_UNUSED, 14, "usage::checkConditions"),
+                    "The gate erases a writable server", Invariant.ERASED_SERVER_UNUSED, 8, "usage::checkConditions"),
             withoutGateCheck(
                     "The gate erases a server that has replicas",
                     Invariant.ERASED_SERVER_UNUSED,
-                    10,
+                    2,
                     "usage::checkNoReplicas"),
             withoutGateCheck(
                     "The gate erases the donor of a running copy",
                     Invariant.ERASED_SERVER_UNUSED,
-                    74,
+                    29,
                     "usage::checkNotDonor"),
             new Mutant(
                     "The gate erases a server with several sources",
                     Invariant.ERASED_SERVER_UNUSED,
-                    135,
+                    201,
                     new Patch(
                             "operations/plan/erase/UsageRules",
                             "default -> erasure.copy().isPresent();",
@@ -172,25 +206,25 @@ final class Mutants {
             withoutGateCheck(
                     "The gate erases rows without --erase",
                     Invariant.ERASURE_PERMITTED,
-                    2,
+                    67,
                     "permit::checkEmptyUnlessConfirmed"),
-            withoutGateCheck("The gate ignores relay logs", Invariant.UNIQUE_ROWS_SAVED, 30, "loss::checkRelayLogs"),
+            withoutGateCheck("The gate ignores relay logs", Invariant.UNIQUE_ROWS_SAVED, 89, "loss::checkRelayLogs"),
             withoutGateCheck(
                     "The gate ignores transactions that the export does not cover",
                     Invariant.UNIQUE_ROWS_SAVED,
                     135,
                     "loss::checkExported"),
             withoutGateCheck(
-                    "The gate does not check the donor again", Invariant.COPY_CAN_FINISH, 819, "loss::checkDonor"),
+                    "The gate does not check the donor again", Invariant.COPY_CAN_FINISH, 271, "loss::checkDonor"),
             new Mutant(
                     "The gate does not run again before the destructive statement",
                     Invariant.ERASED_SERVER_UNUSED,
-                    14,
+                    226,
                     new Patch(GATE, "return check(current, /* isLastCheck= */ true);", "return Optional.empty();")),
             new Mutant(
                     "A server that lacks rows is a donor, and its copy gets no tag",
                     Invariant.COPY_COMPLETE,
-                    4,
+                    46,
                     new Patch(
                             "model/health/ServerVerdict",
                             "if (answer != Answer.YES) {",

@@ -147,7 +147,8 @@ public final class SimCloning implements Cloning {
     }
 
     @Override
-    public void limitBandwidth(int mebibytesPerSecond) {
-        throw connection.unmodelledCall("limitBandwidth");
+    public void limitBandwidth(int mebibytesPerSecond) throws ServerException {
+        // The limit does not change how long a simulated clone takes.
+        connection.read(server -> server);
     }
 }
