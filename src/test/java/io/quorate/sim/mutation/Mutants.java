@@ -27,7 +27,7 @@ final class Mutants {
             new Mutant(
                     "A failover changes servers before its intent is in the Raft log",
                     Invariant.INTENT,
-                    15,
+                    13,
                     new Patch(FAILOVER, "Aborted.throwIfInterrupted(tasks.await(intentWriter.committed()));", "")),
             new Mutant(
                     "An old primary that returns is not fenced",
@@ -40,12 +40,12 @@ final class Mutants {
             new Mutant(
                     "A failover does not check that the candidate has all transactions",
                     Invariant.COMPLETE_SUCCESSOR,
-                    4,
+                    61,
                     new Patch(FAILOVER, "if (shortfall.isPresent()) {", "if (false) {")),
             new Mutant(
                     "A failover ignores that the primary came back",
                     Invariant.HEALTHY_PRIMARY_KEPT,
-                    352,
+                    33,
                     new Patch(FAILED_PRIMARY, "return Optional.of(evidence);", "return Optional.empty();")),
             new Mutant(
                     "An aborted failover does not restart replication on the replicas",
@@ -66,12 +66,12 @@ final class Mutants {
             new Mutant(
                     "A takeover does not wait for the target to catch up",
                     Invariant.COMPLETE_SUCCESSOR,
-                    42,
+                    38,
                     new Patch(TAKEOVER, "catchUp(executed, outage);", "new Cutover(executed, Optional.empty());")),
             new Mutant(
                     "The candidate for promotion copies no missing transactions from the other replicas",
                     Invariant.COMPLETE_SUCCESSOR,
-                    18,
+                    71,
                     new Patch(
                             "recovery/plan/failover/CatchUp",
                             "obtainableAmount(donor, reachedProgress) > 0",
@@ -84,7 +84,7 @@ final class Mutants {
             new Mutant(
                     "An interrupted recovery is not resumed",
                     Invariant.CONVERGENCE,
-                    46,
+                    69,
                     new Patch("recovery/run/control/InterruptedRecoveries", "resume.accept(recovery);", "")),
             new Mutant(
                     "A stalled primary is treated like a dead one",
@@ -161,7 +161,7 @@ final class Mutants {
             withoutGateCheck(
                     "The gate erases another server at the same address",
                     Invariant.ERASURE_PERMITTED,
-                    39,
+                    419,
                     "permit::checkSameServer"),
             withoutGateCheck(
                     "The gate erases a server that has committed since the request",
@@ -235,7 +235,7 @@ final class Mutants {
             new Mutant(
                     "A server whose commits are blocked is a donor",
                     Invariant.COPY_CAN_FINISH,
-                    121,
+                    391,
                     new Patch(DONOR_RULES, ".or(() -> obstacleToFinishing(donor))", "")));
 
     private static Mutant withoutGateCheck(String bug, Invariant invariant, long seed, String check) {
