@@ -26,6 +26,11 @@ record Episode(Set<Circumstance> circumstances, Incident incident, long seed) {
         }
     }
 
+    /** Whether a failure of a semi-sync primary comes at the worst moment for its acknowledgements. */
+    boolean strainsSemiSync() {
+        return seed % 8 == 0;
+    }
+
     static Episode draw(Dice dice, Mix mix) {
         Incident incident = dice.pickWeighted(List.of(Incident.values()), mix::weightOf);
         Set<Circumstance> circumstances = EnumSet.noneOf(Circumstance.class);

@@ -28,6 +28,19 @@ final class FailureIncidents {
     }
 
     void failPrimary() {
+        List<SimServer> acknowledgers = stage.cluster().replicas().stream()
+                .filter(replica ->
+                        replica.isRunning() && replica.instance().semiSync().replicaActive())
+                .toList();
+        if (stage.episode().strainsSemiSync() && primary.isSemiSyncActive() && !acknowledgers.isEmpty()) {
+            Duration timeout = primary.instance().semiSync().sourceTimeout();
+            if (timeout.toMinutes() == 0) {
+                failPrimaryAfterFallback(timeout);
+            } else {
+                failPrimaryWithAcknowledger(dice.pick(acknowledgers));
+            }
+            return;
+        }
         stage.makeReplicasLag();
         Optional<ReadinessCheck> forecast = ReadinessCheck.forecast(sim, stage.cluster());
         extraFaults.schedule(TYPICAL_FAILOVER_STEPS);
@@ -58,6 +71,32 @@ final class FailureIncidents {
                 restartWritable(stage, primary);
             }
         }
+    }
+
+    /** Semi-sync times out, and the primary fails with commits that no replica has received. */
+    private void failPrimaryAfterFallback(Duration timeout) {
+        Optional<ReadinessCheck> forecast = ReadinessCheck.forecast(sim, stage.cluster());
+        stage.cluster().replicas().forEach(replica -> faults.delayReceiver(replica.name(), timeout.plusSeconds(2)));
+        sim.sleep(timeout.plus(dice.millis(500, 1_500)));
+        faults.kill(primary.name());
+        stage.awaitRecoveries();
+        forecast.ifPresent(ReadinessCheck::check);
+    }
+
+    /** The last commits reach only one relay log. That replica fails too, and may return without them. */
+    private void failPrimaryWithAcknowledger(SimServer acknowledger) {
+        faults.slowApplier(acknowledger.name(), dice.millis(200, 900));
+        stage.cluster().replicas().stream()
+                .filter(replica -> replica != acknowledger)
+                .forEach(replica -> faults.delayReceiver(replica.name(), dice.millis(1_000, 2_000)));
+        sim.sleep(dice.millis(300, 900));
+        faults.kill(primary.name());
+        faults.kill(acknowledger.name());
+        if (!dice.oneIn(3)) {
+            sim.sleep(dice.millis(5, 200));
+            faults.restart(acknowledger.name(), /* isWritable= */ false, /* lostTransactions= */ 1);
+        }
+        stage.awaitRecoveries();
     }
 
     /**

@@ -56,7 +56,9 @@ final class Stage {
                     .plusSeconds(2));
         }
         sim.sleep(dice.millis(0, 2_000));
-        if (cluster.primary().isUp() && !cluster.replicas().isEmpty()) {
+        if (cluster.primary().isUp()
+                && (episode.incident() == Incident.PRIMARY_FAILURE
+                        || !cluster.replicas().isEmpty())) {
             cluster.expectLossless();
             sim.traceSetup(cluster.name() + ": " + episode.incident() + " begins");
             sim.recordCoverage(episode.incident());
@@ -131,6 +133,10 @@ final class Stage {
             }
         }
         sim.sleep(dice.millis(200, 600));
+    }
+
+    Episode episode() {
+        return episode;
     }
 
     Simulation sim() {

@@ -50,7 +50,7 @@ final class Mutants {
             new Mutant(
                     "An aborted failover does not restart replication on the replicas",
                     Invariant.CONVERGENCE,
-                    388,
+                    218,
                     new Patch(
                             "recovery/run/failover/FailoverUndo",
                             "if (aborted.undo().restartsReplicas()) {",
@@ -79,7 +79,7 @@ final class Mutants {
             new Mutant(
                     "Readiness ignores that semi-sync can fall back to asynchronous replication",
                     Invariant.READINESS,
-                    85,
+                    377,
                     new Patch("recovery/plan/readiness/LossForecast", "mayFallBack ? MaxLoss", "false ? MaxLoss")),
             new Mutant(
                     "An interrupted recovery is not resumed",
@@ -89,12 +89,12 @@ final class Mutants {
             new Mutant(
                     "A stalled primary is treated like a dead one",
                     Invariant.HEALTHY_PRIMARY_KEPT,
-                    52,
+                    218,
                     new Patch("analysis/StallPolicy", "failure.kind() == ProbeFailure.Kind.TIMEOUT", "false")),
             new Mutant(
                     "A lossless failover promotes although too many acknowledging replicas are in doubt",
                     Invariant.LOSSLESS,
-                    12,
+                    465,
                     new Patch(
                             QUORUM,
                             "doubts.size() + unknownClients < count",
@@ -102,7 +102,7 @@ final class Mutants {
             new Mutant(
                     "A lossless failover ignores that an acknowledging replica has restarted",
                     Invariant.LOSSLESS,
-                    22,
+                    45,
                     new Patch(QUORUM, "Restarts.mayHaveStartedAfter(replica.observation(), probedAt)", "false"),
                     new Patch(QUORUM, "RestartedReplicas.of(failure).replicaKeys().contains(key)", "false")),
             new Mutant(
@@ -134,7 +134,7 @@ final class Mutants {
             new Mutant(
                     "Readiness forecasts a refusal for a stopped SQL thread that the failover starts",
                     Invariant.READINESS,
-                    1,
+                    22686,
                     new Patch(
                             "recovery/plan/failover/FreezeSteps",
                             "ReplicationChannel channel = keepsRelayLogsByStarting(candidate)",
@@ -212,7 +212,7 @@ final class Mutants {
             withoutGateCheck(
                     "The gate ignores transactions that the export does not cover",
                     Invariant.UNIQUE_ROWS_SAVED,
-                    135,
+                    545,
                     "loss::checkExported"),
             withoutGateCheck(
                     "The gate does not check the donor again", Invariant.COPY_CAN_FINISH, 271, "loss::checkDonor"),
