@@ -61,7 +61,7 @@
          interface disturbs), or count elections. -->
     <test.serial>**/cluster/*IT.java, **/dashboard/web/*IT.java</test.serial>
     <!-- Integration tests that do none of that, but need much CPU, mostly for nodes that are processes. They also run
-         one at a time, and .ci/run runs them beside the serial tests. This list takes precedence. -->
+         one at a time, but .ci/run can run them beside the serial tests. This list takes precedence. -->
     <test.heavy>
       **/soak/*IT.java, **/raft/**/*IT.java, **/demo/*IT.java, **/InterruptedDemoIT.java, **/ClientRaftClusterIT.java,
       **/AuthenticationIT.java, **/DashboardsIT.java, **/DebianPackageIT.java, **/GettingStartedIT.java,

@@ -171,7 +171,7 @@ final class Mutants {
             withoutGateCheck(
                     "The gate lets a policy erase any server at the failed primary's address",
                     Invariant.ERASURE_PERMITTED,
-                    104,
+                    4545,
                     "automatic::checkIsFailedServer"),
             withoutGateCheck(
                     "The gate lets a policy erase after an unsuccessful recovery",
