@@ -31,6 +31,11 @@ record Episode(Set<Circumstance> circumstances, Incident incident, long seed) {
         return seed % 8 == 0;
     }
 
+    /** Whether the permission to rebuild a replica is out of date when a new leader resumes the copy. */
+    boolean outdatesPermission() {
+        return seed % 64 == 1;
+    }
+
     static Episode draw(Dice dice, Mix mix) {
         Incident incident = dice.pickWeighted(List.of(Incident.values()), mix::weightOf);
         Set<Circumstance> circumstances = EnumSet.noneOf(Circumstance.class);

@@ -76,6 +76,10 @@ final class ErasureIncidents {
 
     void rebuildReplica() {
         SimServer replica = dice.pick(cluster.replicas());
+        if (stage.episode().outdatesPermission()) {
+            rebuildWithOutdatedPermission(replica);
+            return;
+        }
         maybeSpoilDonor();
         if (replica.isUp() && !dice.oneIn(8)) {
             faults.stopReplica(replica.name());
@@ -89,6 +93,23 @@ final class ErasureIncidents {
         sim.sleep(dice.millis(0, 500));
         maybePutToUse(replica);
         rebuild(replica);
+    }
+
+    /** The leader crashes just before the erasure. The replica then commits, or its source is replaced. */
+    private void rebuildWithOutdatedPermission(SimServer replica) {
+        String source = cluster.primary().name();
+        faults.stopReplica(replica.name());
+        sim.sleep(dice.millis(100, 500));
+        steps.atStep(replica.name(), 2, () -> {
+            faults.crashLeader(dice.millis(100, 5_000));
+            if (dice.oneIn(2)) {
+                tampering.reuseAddressForOtherData(source);
+            } else {
+                faults.writeErrantTransaction(replica.name());
+            }
+        });
+        operator.rebuild(replica.name(), source, Consent.ERASE);
+        steps.cancel(replica.name());
     }
 
     void resetErrantGtids() {

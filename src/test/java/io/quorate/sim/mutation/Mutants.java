@@ -156,7 +156,7 @@ final class Mutants {
             withoutGateCheck(
                     "The gate erases a server for another server at its source's address",
                     Invariant.COPY_CAN_FINISH,
-                    564,
+                    252870,
                     "permit::checkSameSource"),
             withoutGateCheck(
                     "The gate erases another server at the same address",
@@ -165,8 +165,8 @@ final class Mutants {
                     "permit::checkSameServer"),
             withoutGateCheck(
                     "The gate erases a server that has committed since the request",
-                    Invariant.ERASURE_PERMITTED,
-                    415,
+                    Invariant.UNIQUE_ROWS_SAVED,
+                    2728,
                     "permit::checkSameGtids"),
             withoutGateCheck(
                     "The gate lets a policy erase any server at the failed primary's address",
