@@ -16,7 +16,7 @@ final class DurabilitySchedule {
     private static final Duration PAUSE_BETWEEN_ACTIONS = Duration.ofMillis(500);
     private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(32);
 
-    /** Long, because a replica that only Quorate cannot reach is disconnected in vain. */
+    /** Long, because a replica that only Quorate cannot reach just connects again. */
     private static final Duration DISCONNECT_INTERVAL = Duration.ofMinutes(2);
 
     private record Failure(Instant retryAt, Duration delay) {}

@@ -135,10 +135,10 @@ class SecretMaskingTest {
     void onlyKnownClassesCreateSecretsFromTheConfiguration() throws IOException {
         Pattern creation = Pattern.compile("Secret(\\.|::)of\\b");
         List<String> creators = new ArrayList<>();
-        try (Stream<Path> files = Stream.concat(
-                Files.walk(Path.of("src/main/java/io/quorate/config")),
-                Files.walk(Path.of("src/main/java/io/quorate/app/settings")))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
+        try (Stream<Path> readers = Files.walk(Path.of("src/main/java/io/quorate/config"));
+                Stream<Path> mappers = Files.walk(Path.of("src/main/java/io/quorate/app/settings"))) {
+            for (Path file :
+                    Stream.concat(readers, mappers).filter(Files::isRegularFile).toList()) {
                 if (creation.matcher(Files.readString(file)).find()) {
                     creators.add(file.getFileName().toString().replace(".java", ""));
                 }

@@ -85,15 +85,15 @@ final class Resumption {
             server.get().channel().ifPresent(channel -> undoCatchUp(chosenSuccessor.get(), channel));
             return Optional.empty();
         }
-        List<Instance> witnesses =
+        List<Instance> otherServers =
                 isReadOnlyAfterRestart(server.get()) ? probeOthers(chosenSuccessor.get()) : List.of();
-        Optional<String> restartLoss = witnesses.stream()
+        Optional<String> restartLoss = otherServers.stream()
                 .flatMap(replica ->
                         WritabilityAdjustment.describeLoss(
                                 server.get(), replica, replica.channels().size() > 1)
                                 .stream())
                 .findFirst();
-        if (restartLoss.isPresent() && !hasReplicas(chosenSuccessor.get(), witnesses)) {
+        if (restartLoss.isPresent() && !hasReplicas(chosenSuccessor.get(), otherServers)) {
             state.hasAbandonedPromotion = true;
             state.recordError(chosenSuccessor.get() + " lost transactions in a restart during its promotion");
             steps.fencePossiblyWritableCandidate(chosenSuccessor.get(), "it lost transactions in a restart");
