@@ -166,6 +166,16 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
         }
         InstanceKey key = pair.rejoiningServer().key();
         String errant = missing.toLine();
+        Instance successor = pair.successor();
+        // MySQL sends a commit to the replicas before it adds the commit to gtid_executed.
+        if (successor.semiSync().waitingCommits() > 0
+                && UnreplicatedTransactions.writtenBy(missing, successor.serverUuid(), successor.serverId())
+                        .contains(missing)) {
+            return Optional.of(new Refusal(
+                    RefusalCode.TOPOLOGY_CHANGED,
+                    key + " has commits that still wait for semi-sync replicas on " + successor.key() + ": " + errant,
+                    "try again once these commits have completed"));
+        }
         if (pair.positioning() == Positioning.MARIADB_GTID) {
             return Optional.of(new Refusal(
                     RefusalCode.ERRANT_TRANSACTIONS,

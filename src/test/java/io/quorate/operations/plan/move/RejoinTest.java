@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.Topologies;
 import io.quorate.operations.plan.PlanningResult;
+import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Step;
 import java.util.List;
@@ -68,6 +69,20 @@ class RejoinTest {
         assertThat(refusal.remedy())
                 .contains("quorate-client export-transactions db1:3306")
                 .contains("--clone");
+    }
+
+    @Test
+    void commitsThatStillWaitOnTheSuccessorAreNotErrant() {
+        String uuid = "11111111-2222-3333-4444-555555555555";
+        String topology = """
+                db2 primary uuid=%1$s gtid=%1$s:1-5 waiting=2
+                db1 gtid=%1$s:1-7 read-only
+                """.formatted(uuid);
+
+        assertThat(refusal(rejoin, topology)).startsWith(RefusalCode.TOPOLOGY_CHANGED.apiName());
+        assertThat(refusal(rejoin, topology.replace(" waiting=2", ""))).startsWith("own-transactions");
+        assertThat(refusal(rejoin, topology.replace(":1-7", ":1-7," + uuid.replace('1', '9') + ":1")))
+                .startsWith("own-transactions");
     }
 
     @Test
