@@ -2,7 +2,6 @@ package io.quorate.sim;
 
 import io.quorate.model.LostTransactions;
 import io.quorate.mysql.ReplicationThreads;
-import io.quorate.operations.run.OperationReport;
 import io.quorate.sim.ErasureOperator.Consent;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.SimServer;
@@ -120,10 +119,10 @@ final class ErasureIncidents {
             tampering.attachUnmonitoredReplica(replica);
         }
         disturb(replica, () -> {
-            // A failed reset may have emptied the GTID history, so the command does not start replication again.
-            if (operator.resetErrantGtids(replica.name())
-                    .filter(report -> report instanceof OperationReport.RunResult result && result.isDone())
-                    .isEmpty()) {
+            long startNanos = sim.clock().nanoTime();
+            operator.resetErrantGtids(replica.name());
+            // An interrupted reset may have emptied the GTID history, so nothing starts replication again.
+            if (!replica.isReplicating() && faults.nodeFaultCount(startNanos) > 0) {
                 faults.recordLeftStopped(replica);
             }
         });
@@ -284,7 +283,9 @@ final class ErasureIncidents {
     }
 
     private void makeWritable(SimServer server) {
-        tampering.change(server + " is made writable", () -> server.setReadOnly(false));
+        if (server.isUp()) {
+            tampering.change(server + " is made writable", () -> server.setReadOnly(false));
+        }
     }
 
     private void addSecondChannel(SimServer server) {

@@ -14,6 +14,8 @@ import io.quorate.sim.ErasureOperator.Consent;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimCloning;
 import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
 import io.quorate.statemachine.MetadataChange;
 import java.nio.file.Path;
@@ -90,6 +92,45 @@ class ErasureTest {
     private static void assertNeverErased(Simulation sim, SimServer server) {
         sim.sleep(LONGER_THAN_ANY_RETRY);
         assertThat(SimCloning.erasures(server)).isZero();
+    }
+
+    @Test
+    void aReplicaGoesOnReplicatingIfTheLastCheckRefusesToResetItsGtids() {
+        run(Flavor.MYSQL, (sim, operator) -> {
+            start(sim, "db2", "db3");
+            sim.faults().writeErrantTransaction("db2");
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.kind() == Statement.Kind.STOP_REPLICATION,
+                            sim.server("db2")::commitErrantTransaction);
+
+            assertThat(operator.resetErrantGtids("db2"))
+                    .get()
+                    .isInstanceOfSatisfying(
+                            OperationReport.FinishedRun.class,
+                            run -> assertThat(run.isDone()).isFalse());
+
+            sim.await("replication", sim.server("db2")::isReplicating);
+        });
+    }
+
+    @Test
+    void aReplicaStaysStoppedIfItsGtidHistoryMayBeEmpty() {
+        run(Flavor.MYSQL, (sim, operator) -> {
+            start(sim, "db2", "db3");
+            sim.faults().writeErrantTransaction("db2");
+            for (int attempt = 0; attempt < 5; attempt++) {
+                sim.faults().onStatement(statement -> statement.text().contains("gtid_purged"), StatementOutcome.FAIL);
+            }
+            List<Statement.Kind> statements = new ArrayList<>();
+            sim.watchStatements(statement -> statements.add(statement.kind()));
+
+            assertThat(operator.resetErrantGtids("db2")).isPresent();
+
+            assertThat(statements)
+                    .contains(Statement.Kind.CHANGE_HISTORY)
+                    .doesNotContain(Statement.Kind.START_REPLICATION);
+        });
     }
 
     @ParameterizedTest

@@ -52,8 +52,10 @@ final class HistoryReset {
      * Removes these GTIDs from {@code gtid_executed} and keeps all others.
      *
      * @param gate admits the deletion of the binary logs, and returns the server as it has just been seen
+     * @param beforeReset runs before each statement that empties {@code gtid_executed}
      */
-    Optional<String> remove(GtidSet errant, Supplier<Checked<Instance>> gate) throws ServerException {
+    Optional<String> remove(GtidSet errant, Supplier<Checked<Instance>> gate, Runnable beforeReset)
+            throws ServerException {
         Optional<GtidSet> executed = status.read().executed();
         if (executed.isEmpty()) {
             return Optional.of("its gtid_executed is unknown");
@@ -65,12 +67,13 @@ final class HistoryReset {
         Optional<String> storeFailure = stateStore.storeGtidsToRestore(key, retainedGtids);
         return storeFailure
                 .map(reason -> "failed to store the GTID set to restore: " + reason)
-                .or(() -> reset(executed.get(), retainedGtids, gate))
+                .or(() -> reset(executed.get(), retainedGtids, gate, beforeReset))
                 .or(() -> restoreOrDescribeFailure(retainedGtids));
     }
 
     /** Each attempt passes the gate. An attempt whose reply was lost has succeeded if no GTID is left. */
-    private Optional<String> reset(GtidSet executed, GtidSet retainedGtids, Supplier<Checked<Instance>> gate) {
+    private Optional<String> reset(
+            GtidSet executed, GtidSet retainedGtids, Supplier<Checked<Instance>> gate, Runnable beforeReset) {
         String failure = "";
         for (int i = 0; i < ATTEMPTS; i++) {
             try {
@@ -89,10 +92,11 @@ final class HistoryReset {
                     failure = refusal.get().message();
                     if (i == 0) {
                         stateStore.markGtidsRestored(key);
-                        return Optional.of(failure + "; its replication stays stopped");
+                        return Optional.of(failure);
                     }
                     break;
                 }
+                beforeReset.run();
                 transactionHistory.reset();
                 return Optional.empty();
             } catch (ServerException e) {

@@ -32,6 +32,7 @@ final class ServerStepsRun {
     private final List<StepReport> reports = new ArrayList<>();
     private final List<StepReport> rollbackReports = new ArrayList<>();
     private volatile boolean isAbandoned;
+    private volatile boolean isRollbackForbidden;
 
     /** The collaborators and state shared by the runs on all servers of one plan. */
     record Context(
@@ -95,6 +96,7 @@ final class ServerStepsRun {
     /** There is nothing to roll back unless a step that changes the server was attempted. */
     private synchronized boolean mayRollBack() {
         return !isAbandoned
+                && !isRollbackForbidden
                 && reports.stream().anyMatch(report -> report.step().changesServer())
                 && !reports.get(reports.size() - 1).outcome().isRejectedByGuard();
     }
@@ -151,7 +153,11 @@ final class ServerStepsRun {
         try (StepWatchdogs watchdogs = new StepWatchdogs(context, step.timeout())) {
             watchdogs.watch(step.key(), connection);
             StepCalls calls = new StepCalls(
-                    connection, context.connections().withListener(watchdogs::watch), context, this::rejectionReason);
+                    connection,
+                    context.connections().withListener(watchdogs::watch),
+                    context,
+                    this::rejectionReason,
+                    () -> isRollbackForbidden = true);
             return step.accept(calls)
                     .run()
                     .<StepOutcome>map(reason -> calls.wasRejectedByGuard()

@@ -48,19 +48,24 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     private final Supplier<Optional<String>> guard;
     private final Supplier<Optional<String>> reasonToStopWaiting;
     private final Supplier<Optional<String>> reasonNotToSetReadOnly;
+    private final Runnable forbidRollback;
     private boolean wasRejectedByGuard;
 
     /**
      * @param connection the connection to the server of the step
      * @param guard returns why this node may no longer change the server; a step that has to wait before making its
      *     change calls the guard again after the wait
+     * @param forbidRollback called before the server loses its GTID history. If a rollback then started replication,
+     *     the server would apply all transactions a second time.
      */
     StepCalls(
             ServerGateway connection,
             ServerConnections connections,
             ServerStepsRun.Context context,
-            Supplier<Optional<String>> guard) {
+            Supplier<Optional<String>> guard,
+            Runnable forbidRollback) {
         this.guard = guard;
+        this.forbidRollback = forbidRollback;
         this.reasonToStopWaiting = context.guard()::reasonToStopWaiting;
         this.reasonNotToSetReadOnly = context.guard()::reasonNotToSetReadOnly;
         this.connections = connections;
@@ -451,7 +456,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
 
     @Override
     public Call removeErrantGtids(BinlogStep.RemoveErrantGtids step) {
-        return () -> historyReset().remove(step.errant(), this::admitErasure);
+        return () -> historyReset().remove(step.errant(), this::admitErasure, forbidRollback);
     }
 
     private HistoryReset historyReset() {

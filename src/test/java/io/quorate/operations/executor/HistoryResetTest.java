@@ -60,7 +60,8 @@ class HistoryResetTest {
 
     @Test
     void deletesNothingThatTheGateRefuses() throws ServerException {
-        assertThat(newHistoryReset().remove(ERRANT_GTIDS, () -> Checked.refused(RefusalCode.WRONG_STATE, "in use")))
+        assertThat(newHistoryReset()
+                        .remove(ERRANT_GTIDS, () -> Checked.refused(RefusalCode.WRONG_STATE, "in use"), () -> {}))
                 .isPresent();
         assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP.union(ERRANT_GTIDS));
     }
@@ -68,17 +69,22 @@ class HistoryResetTest {
     @Test
     void keepsATransactionThatArrivesWhileTheGtidsAreBeingStored() throws ServerException {
         GtidSet later = server.executed.union(GtidSet.parse(SOURCE_UUID + ":11"));
-        Optional<String> failure = newHistoryReset().remove(ERRANT_GTIDS, () -> {
-            server.executed = later;
-            return admit();
-        });
+        Optional<String> failure = newHistoryReset()
+                .remove(
+                        ERRANT_GTIDS,
+                        () -> {
+                            server.executed = later;
+                            return admit();
+                        },
+                        () -> {});
         assertThat(failure).isPresent();
         assertThat(server.executed).isEqualTo(later);
     }
 
     @Test
     void storesTheGtidsToKeepBeforeTheReset() throws ServerException {
-        assertThat(newHistoryReset().remove(ERRANT_GTIDS, this::admit)).isEmpty();
+        assertThat(newHistoryReset().remove(ERRANT_GTIDS, this::admit, () -> {}))
+                .isEmpty();
         assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP);
         assertThat(storeCalls)
                 .containsExactly(
@@ -90,7 +96,7 @@ class HistoryResetTest {
     @Test
     void doesNotResetIfTheGtidsToKeepCannotBeStored() throws ServerException {
         storeFailure = Optional.of("no majority");
-        assertThat(newHistoryReset().remove(ERRANT_GTIDS, this::admit))
+        assertThat(newHistoryReset().remove(ERRANT_GTIDS, this::admit, () -> {}))
                 .get()
                 .asString()
                 .contains("no majority");
@@ -100,7 +106,7 @@ class HistoryResetTest {
     @Test
     void theErrorMessageListsTheGtidsToRestore() throws ServerException {
         server.setPurgedFailuresLeft = 99;
-        assertThat(newHistoryReset().remove(ERRANT_GTIDS, this::admit))
+        assertThat(newHistoryReset().remove(ERRANT_GTIDS, this::admit, () -> {}))
                 .get()
                 .asString()
                 .contains("SET GLOBAL gtid_purged = '" + GTIDS_TO_KEEP.toLine() + "'");
@@ -115,7 +121,8 @@ class HistoryResetTest {
     @Test
     void retriesWhenSettingGtidPurgedFails() throws ServerException {
         server.setPurgedFailuresLeft = 4;
-        assertThat(newHistoryReset().remove(ERRANT_GTIDS, this::admit)).isEmpty();
+        assertThat(newHistoryReset().remove(ERRANT_GTIDS, this::admit, () -> {}))
+                .isEmpty();
         assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP);
     }
 
@@ -127,7 +134,7 @@ class HistoryResetTest {
 
     @Test
     void doesNothingIfTheGtidsAreAlreadyRemoved() throws ServerException {
-        assertThat(newHistoryReset().remove(GtidSet.parse(REPLICA_UUID + ":99"), this::admit))
+        assertThat(newHistoryReset().remove(GtidSet.parse(REPLICA_UUID + ":99"), this::admit, () -> {}))
                 .isEmpty();
         assertThat(storeCalls).isEmpty();
     }

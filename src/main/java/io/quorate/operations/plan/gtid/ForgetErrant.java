@@ -113,7 +113,8 @@ public record ForgetErrant(InstanceKey key) implements Operation {
         runningThreads.ifPresent(threads -> steps.add(replica.stopStep()));
         steps.add(new BinlogStep.RemoveErrantGtids(key, errantTransactions.errant()));
         steps.addAll(replica.restartSteps());
-        PlanningResult.Ready ready = SingleServerPlans.ready("Reset the errant GTIDs of " + key, key, steps, List.of());
+        PlanningResult.Ready ready =
+                SingleServerPlans.ready("Reset the errant GTIDs of " + key, key, steps, replica.restartSteps());
         return new PlanningResult.Ready(
                 ready.plan(),
                 ready.prediction()
