@@ -39,7 +39,7 @@ final class HarmCheck {
         while (!cluster.canCommit()
                 && !isForbiddenByDurability()
                 && !isLeftAloneAndReported()
-                && !hasRequestFailed()
+                && !hasForcedFailoverFailed()
                 && !checked.isTamperedWith()) {
             long waitedNanos = sim.clock().nanoTime() - Math.max(startNanos, faults.lastFaultChangeNanos(checked));
             if (waitedNanos > sim.invariants().settleTimeoutNanos()) {
@@ -69,27 +69,16 @@ final class HarmCheck {
                         || !checked.canAcknowledge(cluster.primary(), usableServers));
     }
 
-    /**
-     * Whether an operator's request has failed, and has told the operator what is left to do. A forced failover leaves
-     * the primary read-only. A takeover does not retry to start replication on the old primary, whose acknowledgements
-     * the new primary may need.
-     */
-    private boolean hasRequestFailed() {
-        SimServer primary = cluster.primary();
-        return checked.recoveries().stream()
-                .filter(recovery -> recovery.kind().replacesPrimary())
-                .reduce((earlier, later) -> later)
-                .filter(recovery -> recovery.result()
-                        .filter(result -> !result.isSuccessful())
-                        .isPresent())
-                .filter(recovery -> recovery.successor().isEmpty()
-                        ? Invariants.isForced(recovery) && primary.isReadOnly()
-                        : recovery.isPlanned()
-                                && primary.isUnableToCommit()
-                                && !sim.network()
-                                        .server(recovery.failure().key())
-                                        .isReplicating())
-                .isPresent();
+    /** A forced failover that fails leaves the primary read-only, and tells the operator so. */
+    private boolean hasForcedFailoverFailed() {
+        return cluster.primary().isReadOnly()
+                && checked.recoveries().stream()
+                        .filter(recovery -> recovery.kind().replacesPrimary())
+                        .reduce((earlier, later) -> later)
+                        .filter(recovery ->
+                                !recovery.isRunning() && recovery.successor().isEmpty())
+                        .filter(Invariants::isForced)
+                        .isPresent();
     }
 
     /**

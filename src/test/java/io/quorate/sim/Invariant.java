@@ -83,9 +83,9 @@ public enum Invariant {
     /**
      * Clients can commit after an incident if they can in an {@link ObservedRun} of the same faults. The declared durability
      * forbids commits if a lossless cluster with {@code onTooFewReplicas=block} has too few usable replicas left, or if
-     * Quorate cannot reach a lossless primary. There are four exceptions. With a critical finding, commits may wait while
+     * Quorate cannot reach a lossless primary. There are three exceptions. With a critical finding, commits may wait while
      * a server is in maintenance, and after a lossless cluster has become unmanaged. A forced failover that fails leaves
-     * the primary read-only. A takeover that fails to start replication on the old primary leaves that server stopped.
+     * the primary read-only.
      */
     DO_NO_HARM,
 

@@ -3,6 +3,7 @@ package io.quorate.sim;
 import io.quorate.jobs.plan.SpareServerCheck.Risk;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.settings.DurabilityKeys;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Faults.OutagePeriod;
 import io.quorate.sim.server.SimServer;
@@ -137,9 +138,11 @@ final class RecoveryCheck {
                 .isPresent();
     }
 
-    /** With {@code block}, the declared durability may forbid commits on the successor. */
+    /** With {@code block}, or with a semi-sync priority, the configuration may forbid commits on the successor. */
     private boolean wouldHaveEnoughAcknowledgers(List<SimServer> steadyReplicas) {
-        return !checked.blocksWrites()
+        boolean isSemiSyncEnforced = cluster.plan().mayAdjustSemiSync()
+                && checked.setting(DurabilityKeys.DURABILITY).equals("unmanaged");
+        return !(checked.blocksWrites() || isSemiSyncEnforced)
                 || steadyReplicas.stream().allMatch(successor -> checked.canAcknowledge(successor, steadyReplicas));
     }
 

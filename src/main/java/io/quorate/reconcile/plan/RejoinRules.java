@@ -16,9 +16,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Rejoins old primaries and lost replicas when they return, if the cluster's policy says so. A server gets only one
- * automatic rejoin per recovery, and the outcome is stored in its status. A server that an operator has made writable,
- * repointed or downtimed is left alone.
+ * Rejoins old primaries and lost replicas when they return, if the cluster's policy says so. An old primary that a
+ * takeover failed to attach rejoins under every policy. A server gets only one automatic rejoin per recovery, and the
+ * outcome is stored in its status. A server that an operator has made writable, repointed or downtimed is left alone.
  */
 final class RejoinRules {
 
@@ -61,8 +61,10 @@ final class RejoinRules {
             ServerFacts facts, ServerStatus status, RecoveryRecord recovery, Observation observation) {
         Instant recoveryEndedAt = recovery.ended().orElseThrow();
         RejoinMode rejoinMode = facts.policy(status).lostServers().rejoinMode();
+        boolean isUnfinishedTakeover = recovery.isPlanned()
+                && recovery.result().orElseThrow().lostReplicas().contains(status.key());
         if (facts.areRecoveriesDisabled()
-                || rejoinMode == RejoinMode.NEVER
+                || (rejoinMode == RejoinMode.NEVER && !isUnfinishedTakeover)
                 || observation.lastChecked().filter(recoveryEndedAt::isBefore).isEmpty()) {
             return Optional.empty();
         }

@@ -337,10 +337,13 @@ final class PlannedTakeover implements Procedure {
         CompletionStage<BinlogCoordinates> coordinates = context.readBinlogEnd(plan.target());
         applyLateTransactions(cutover);
         runAndReport(plan.detachTarget());
-        tasks.inParallel(
-                        List.of(plan.attachOldPrimary(cutover.targetBinlogEnd()), plan.movesAfterSwitch()),
-                        context::run)
-                .forEach(this::addToProgress);
+        for (PlanReport report : tasks.inParallel(
+                List.of(plan.attachOldPrimary(cutover.targetBinlogEnd()), plan.movesAfterSwitch()), context::run)) {
+            addToProgress(report);
+            if (plan.request().startsOldPrimary()) {
+                progress.addIfNotAttached(plan.primary(), report);
+            }
+        }
         runAndReport(plan.events().enablePlan());
         tasks.await(proxyFailures).forEach(progress::addError);
         return new ProcedureResult(

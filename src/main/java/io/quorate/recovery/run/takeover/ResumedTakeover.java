@@ -224,6 +224,7 @@ public final class ResumedTakeover implements Procedure {
                             + target + " is unknown; attach it manually");
         }
         PlanReport report = runAndReport(takeover.rollForward()).then(restartPausedReplicas(takeover));
+        progress.addIfNotAttached(takeover.primary(), report);
         context.tasks().await(proxyFailures).forEach(progress::addError);
         String alias = HookContexts.aliasOf(context.request().topology().member(target));
         return new ProcedureResult(

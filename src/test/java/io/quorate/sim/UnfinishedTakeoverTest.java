@@ -1,0 +1,55 @@
+package io.quorate.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.RecoveryRecord;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.sim.Faults.Outage;
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.Write;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A takeover whose old primary is away when it should begin to replicate. */
+class UnfinishedTakeoverTest {
+
+    @ParameterizedTest
+    @CsvSource({
+        "MYSQL, START_REPLICATION, false",
+        "MYSQL, CHANGE_SOURCE, false",
+        "MYSQL, CHANGE_SOURCE, true",
+        "MARIADB, START_REPLICATION, false"
+    })
+    void theOldPrimaryIsAttachedWhenItReturns(Flavor flavor, Statement.Kind step, boolean leaderCrashes) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            sim.addCluster("db1", "db2");
+            sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
+            sim.server("db2").enableSemiSyncReplica();
+            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "never");
+            sim.start();
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.server().name().equals("db1") && statement.kind() == step, () -> {
+                                sim.faults().beginOutage("db1", Outage.ISOLATE);
+                                if (leaderCrashes) {
+                                    sim.faults().crashLeader(Duration.ofSeconds(5));
+                                }
+                            });
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            RecoveryRecord takeover = sim.awaitRecovery();
+            assertThat(takeover.successor()).contains(sim.key("db2"));
+
+            sim.faults().endOutage("db1");
+
+            sim.await("replication on db1", sim.server("db1")::isReplicating);
+            Write write = sim.network().addClient("tester").write(sim.server("db2"));
+            sim.await("a commit", write::isAcknowledged);
+            assertThat(takeover.result().orElseThrow().lostReplicas()).containsExactly(sim.key("db1"));
+            sim.settle();
+        });
+    }
+}
