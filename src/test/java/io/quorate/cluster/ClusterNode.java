@@ -4,11 +4,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
@@ -30,6 +33,7 @@ public final class ClusterNode {
     private final Optional<NodeConfigFile> configFile;
     private final List<String> command;
     private final String raftAddress;
+    private final Queue<PlainHttp> idleConnections = new ConcurrentLinkedQueue<>();
     private InetSocketAddress httpAddress;
     private String authorizationHeader = "";
     private Optional<Process> process = Optional.empty();
@@ -78,6 +82,7 @@ public final class ClusterNode {
     }
 
     void setHttpHost(String host) {
+        closeIdleConnections();
         httpAddress = new InetSocketAddress(host, httpAddress.getPort());
     }
 
@@ -157,6 +162,7 @@ public final class ClusterNode {
 
     /** Returns the exit status. */
     public int awaitExit() {
+        closeIdleConnections();
         try {
             if (!process().waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 process().destroyForcibly();
@@ -178,6 +184,7 @@ public final class ClusterNode {
     }
 
     void useTls(SSLContext tls) {
+        closeIdleConnections();
         socketFactory = tls.getSocketFactory();
     }
 
@@ -208,13 +215,33 @@ public final class ClusterNode {
     }
 
     public boolean isLeader() {
-        return isRunning()
-                && get("/api/leader-check").filter(PlainHttp.Response::isOk).isPresent();
+        return passesCheck("/api/leader-check");
     }
 
     public boolean isHealthy() {
-        return isRunning()
-                && get("/api/raft-health").filter(PlainHttp.Response::isOk).isPresent();
+        return passesCheck("/api/raft-health");
+    }
+
+    /** Tests poll these checks, and a new connection costs a node several times as much as a request. */
+    private boolean passesCheck(String path) {
+        if (!isRunning()) {
+            return false;
+        }
+        PlainHttp idle = idleConnections.poll();
+        PlainHttp connection = idle == null ? connect() : idle;
+        try {
+            boolean isOk = connection.send("GET", path, authorizationHeader, "").isOk();
+            idleConnections.add(connection);
+            return isOk;
+        } catch (IOException e) {
+            return idle != null && !(e instanceof SocketTimeoutException) && passesCheck(path);
+        }
+    }
+
+    private void closeIdleConnections() {
+        for (PlainHttp idle = idleConnections.poll(); idle != null; idle = idleConnections.poll()) {
+            idle.close();
+        }
     }
 
     void killIfRunning() {

@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 /** Asks every node for {@code leader-check} at a fixed interval until closed. */
 final class LeaderCheckPoller implements AutoCloseable {
 
-    private static final Duration PERIOD = Duration.ofMillis(10);
+    private static final Duration PERIOD = Duration.ofMillis(20);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
     private final Duration period;

@@ -26,7 +26,8 @@ public final class QuorateCluster implements AutoCloseable {
     /** Generous, because JVMs that start together on a busy machine are slow. */
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(2);
 
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+    private static final long MIN_POLL_NANOS = Duration.ofMillis(10).toNanos();
+    private static final long MAX_POLL_NANOS = Duration.ofMillis(200).toNanos();
 
     private final Path folder;
     private final List<ClusterNode> nodes;
@@ -213,13 +214,15 @@ public final class QuorateCluster implements AutoCloseable {
     }
 
     public void await(String description, Duration timeout, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        long start = System.nanoTime();
+        long deadline = start + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError("timed out after " + timeout.toSeconds() + " s waiting until " + description
                         + "\n" + logTails());
             }
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            // Polls take CPU time from the nodes, so a long wait polls less often, and ends at most 5% late.
+            LockSupport.parkNanos(Math.max(MIN_POLL_NANOS, Math.min(MAX_POLL_NANOS, (System.nanoTime() - start) / 20)));
         }
     }
 

@@ -41,6 +41,12 @@ final class RecordingClients implements AutoCloseable {
 
     private static final int MAX_PAUSE_MICROS = 12_000;
 
+    /** The pause while the test waits for something else, such as a node's start, which full load would slow down. */
+    private static final int MAX_BACKGROUND_PAUSE_MICROS = 120_000;
+
+    /** Tests inject their faults just after a wait for progress, so the full load lasts that much longer. */
+    private static final long FULL_LOAD_NANOS = Duration.ofMillis(500).toNanos();
+
     private final QuorateCluster cluster;
     private final String name;
     private final SharedKeys sharedKeys;
@@ -50,6 +56,7 @@ final class RecordingClients implements AutoCloseable {
     private final AtomicLong acknowledgedWriteCount = new AtomicLong();
     private final List<Thread> threads = new ArrayList<>();
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+    private volatile long fullLoadUntilNanos = System.nanoTime() + FULL_LOAD_NANOS;
     private volatile boolean isStopped;
 
     /** @param name the test's name, which also seeds the random choices */
@@ -84,7 +91,9 @@ final class RecordingClients implements AutoCloseable {
                     generation++;
                 }
                 recordResult(operation);
-                LockSupport.parkNanos(random.nextInt(MAX_PAUSE_MICROS) * 1000L);
+                boolean isFullLoad = System.nanoTime() - fullLoadUntilNanos < 0;
+                LockSupport.parkNanos(
+                        random.nextInt(isFullLoad ? MAX_PAUSE_MICROS : MAX_BACKGROUND_PAUSE_MICROS) * 1000L);
             }
         } catch (RuntimeException | AssertionError e) {
             failures.add(e);
@@ -122,9 +131,10 @@ final class RecordingClients implements AutoCloseable {
     /** Waits until the given number of further writes are acknowledged. */
     void awaitAcknowledged(int count) {
         long target = acknowledgedWriteCount.get() + count;
-        cluster.await(
-                count + " more writes are acknowledged",
-                () -> acknowledgedWriteCount.get() >= target || !failures.isEmpty());
+        cluster.await(count + " more writes are acknowledged", () -> {
+            fullLoadUntilNanos = System.nanoTime() + FULL_LOAD_NANOS;
+            return acknowledgedWriteCount.get() >= target || !failures.isEmpty();
+        });
     }
 
     long acknowledgedWriteCount() {
