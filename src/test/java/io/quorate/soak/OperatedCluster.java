@@ -94,6 +94,12 @@ final class OperatedCluster implements AutoCloseable {
         return Objects.requireNonNull(serviceManager).restarts().size();
     }
 
+    /** The hook's request is a file that is named after the server's port. */
+    boolean isRestarting() {
+        return environment.servers().stream()
+                .anyMatch(server -> Files.exists(folder.resolve("services").resolve(String.valueOf(server.port()))));
+    }
+
     /** Runs a command that must succeed. */
     void run(String... arguments) {
         Reply reply = start(arguments).join();

@@ -120,6 +120,7 @@ final class OperationsRound {
                 sleep(Duration.ofMillis(random.nextInt(2_000)));
                 environment.kill(oldPrimary);
                 job.join();
+                await("the restart of the replica ends", () -> !cluster.isRestarting());
             }
         }
     }
