@@ -2,6 +2,7 @@ package io.quorate.analysis;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ReservedTags;
 import java.time.Instant;
 
 /**
@@ -14,7 +15,7 @@ public record ForcedReconnect(
         InstanceKey replica, InstanceKey source, Instant startedAt, Instant endedAt, Result result) {
 
     /** Marks a replica whose I/O thread may have been left stopped by a forced reconnect. */
-    public static final String TAG = "forced-reconnect";
+    public static final String TAG = ReservedTags.FORCED_RECONNECT;
 
     public enum Result {
         PENDING,

@@ -13,6 +13,12 @@ import java.util.stream.Collectors;
  */
 public final class ReservedTags {
 
+    /** Marks a primary that a node without a quorum has set read-only. */
+    public static final String ISOLATION_FENCE = "isolation-fence";
+
+    /** Marks a replica whose I/O thread Quorate stops and starts. */
+    public static final String FORCED_RECONNECT = "forced-reconnect";
+
     /** What a restore does with the backup's tag if the server lacks that tag. */
     public enum OnRestore {
         /** The tag is a doubt about the server's data or a record, and orders no work. */
@@ -46,8 +52,8 @@ public final class ReservedTags {
             new Row(PendingRestart.TAG, OnRestore.DROP, OnRequest.REMOVE_AFTER_JOB),
             new Row(RepairProgress.TAG, OnRestore.DROP, OnRequest.NOTHING),
             new Row(OriginalNetTimeout.TAG, OnRestore.DROP, OnRequest.NOTHING),
-            new Row("forced-reconnect", OnRestore.DROP, OnRequest.NOTHING),
-            new Row("isolation-fence", OnRestore.DROP, OnRequest.NOTHING),
+            new Row(FORCED_RECONNECT, OnRestore.DROP, OnRequest.NOTHING),
+            new Row(ISOLATION_FENCE, OnRestore.DROP, OnRequest.NOTHING),
             new Row("gtid-kept", OnRestore.DROP, OnRequest.NOTHING));
 
     private static final Map<String, Row> BY_NAME =

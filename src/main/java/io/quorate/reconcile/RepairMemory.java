@@ -3,6 +3,7 @@ package io.quorate.reconcile;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
+import io.quorate.model.ProbeFailure;
 import io.quorate.reconcile.plan.FenceRules;
 import io.quorate.reconcile.plan.RepairRules;
 import io.quorate.statemachine.ReplicatedState;
@@ -54,7 +55,12 @@ final class RepairMemory {
             ServerStatuses statuses,
             Optional<Observation> observation,
             Instant now) {
-        if (statuses.of(key).filter(FenceRules::appliesTo).isEmpty()) {
+        // The start times of two quick restarts cannot be told apart, but a refused connection shows the restart.
+        boolean isDown = observation
+                .flatMap(Observation::failure)
+                .filter(failure -> failure.kind() == ProbeFailure.Kind.REFUSED)
+                .isPresent();
+        if (isDown || statuses.of(key).filter(FenceRules::appliesTo).isEmpty()) {
             startTimeWhenLastReadOnly = Optional.empty();
         } else {
             observation

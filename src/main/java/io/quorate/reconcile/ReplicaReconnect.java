@@ -139,7 +139,14 @@ final class ReplicaReconnect {
             // Keep the tag. RepointAttempts reads it to learn that Quorate, not an operator, stopped the replica.
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
+        boolean isFinishedByOther = isUnfinished
+                && interruptedIntent.isEmpty()
+                && !log.leadership().isLeader()
+                && channelBefore
+                        .filter(current -> current.ioThread().isRunning())
+                        .isPresent();
         if (channelBefore.isEmpty()
+                || isFinishedByOther
                 || permission.get() == Permission.DENIED
                 || wouldPurgeRelayLogs(channelBefore.get())) {
             isUnfinished = false;

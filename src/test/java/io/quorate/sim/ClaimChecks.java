@@ -23,6 +23,9 @@ final class ClaimChecks implements SimRaft.Listener {
     /** A step checks its claim once. The longest ordinary step then starts a replica, and waits for its I/O thread. */
     private static final long MAX_STEP_NANOS = Duration.ofMillis(300).toNanos();
 
+    /** A forced reconnect is one step, which also waits for the I/O thread's attempt to connect. */
+    private static final long MAX_RECONNECT_NANOS = Duration.ofSeconds(2).toNanos();
+
     private static final long MAX_ROLLBACK_NANOS = Duration.ofSeconds(15).toNanos();
 
     private static final ThreadLocal<String> INHERITED_SENDER = ThreadLocal.withInitial(() -> "");
@@ -83,7 +86,7 @@ final class ClaimChecks implements SimRaft.Listener {
         if (isException(sender, statement)) {
             return;
         }
-        long start = stepStart(statement);
+        long start = stepStart(statement) - (sender.startsWith("reconcile.ReplicaReconnect") ? MAX_RECONNECT_NANOS : 0);
         boolean wasAdmitted = false;
         for (int i = commits.size() - 1; i >= 0 && !wasAdmitted; i--) {
             Commit commit = commits.get(i);

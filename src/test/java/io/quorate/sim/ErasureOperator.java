@@ -12,6 +12,7 @@ import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.server.SimServer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -85,7 +86,12 @@ final class ErasureOperator {
 
     /** Empty if no report arrives. */
     private Optional<OperationReport> run(Operation operation, String host, ErasureCoverage command, Consent consent) {
+        List<SimServer> serversBefore = sim.servers();
         SimNode leader = sim.awaitLeader();
+        if (!sim.servers().containsAll(serversBefore)) {
+            // The operator would name an unrelated server, which Quorate cannot recognize.
+            return Optional.empty();
+        }
         SimServer server = sim.server(host);
         sim.traceSetup("request: " + operation.describe());
         Set<Long> discarded = discardedWrites(server, consent);

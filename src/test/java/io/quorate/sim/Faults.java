@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Injects faults, and records them for the invariant checks. No method blocks. */
@@ -90,8 +91,8 @@ public final class Faults {
         }
     }
 
-    /** An operator has stopped threads of a replica. */
-    record Stop(long nanos, ReplicationThreads threads) {}
+    /** A fault of a replica other than an outage, which an {@link ObservedRun} repeats. */
+    record ReplicaFault(long nanos, SimServer replica, Consumer<Simulation> replay) {}
 
     private record StatementTrigger(Predicate<Statement> condition, StatementOutcome outcome, Runnable fault) {}
 
@@ -103,7 +104,8 @@ public final class Faults {
     private final List<StatementTrigger> statementTriggers = new ArrayList<>();
     private final List<SimServer> slowAppliers = new ArrayList<>();
     private final Set<SimServer> stoppedReplicas = new HashSet<>();
-    private final Map<SimServer, Stop> stops = new HashMap<>();
+    private final List<ReplicaFault> replicaFaults = new ArrayList<>();
+    private final Map<SimServer, Long> isolationFenceNanos = new HashMap<>();
     private final Set<SimServer> errantServers = new HashSet<>();
     private final Map<SimServer, Long> lastLagNanos = new HashMap<>();
     private final Map<SimServer, Long> lastServerFaultChangeNanos = new HashMap<>();
@@ -237,6 +239,7 @@ public final class Faults {
     public void delayReceiver(String host, Duration duration) {
         SimServer replica = simulation.server(host);
         replica.source().map(simulation.network()::server).ifPresent(source -> {
+            remember(replica, sim -> sim.faults().delayReceiver(host, duration));
             lastLagNanos.put(replica, loop.now() + duration.toNanos());
             traceFault(replica, host + " receives nothing from " + source.name() + " for " + duration);
             simulation.network().cut(host, source.name());
@@ -265,7 +268,11 @@ public final class Faults {
         SimServer replica = simulation.server(host);
         traceFault(replica, "stop replication on " + host + (threads == ReplicationThreads.BOTH ? "" : ": " + threads));
         stoppedReplicas.add(replica);
-        stops.put(replica, new Stop(loop.now(), threads));
+        remember(replica, sim -> {
+            if (sim.server(host).isRunning()) {
+                sim.faults().stopReplica(host, threads);
+            }
+        });
         replica.stopReplication(threads);
     }
 
@@ -274,9 +281,21 @@ public final class Faults {
         SimServer replica = simulation.server(host);
         traceFault(replica, host + " now gives up after two connection attempts");
         stoppedReplicas.add(replica);
+        remember(replica, sim -> sim.faults().shortenConnectionAttempts(host));
         replica.setRetryLimit(2);
         replica.setConnectRetry(Duration.ofSeconds(1));
         replica.setNetTimeout(Duration.ofSeconds(4));
+    }
+
+    void setLoginRefused(String host, boolean isRefused) {
+        SimServer replica = simulation.server(host);
+        traceFault(replica, "the source " + (isRefused ? "refuses" : "accepts") + " the logins of " + host);
+        remember(replica, sim -> sim.faults().setLoginRefused(host, isRefused));
+        replica.setLoginRefused(isRefused);
+    }
+
+    private void remember(SimServer replica, Consumer<Simulation> replay) {
+        replicaFaults.add(new ReplicaFault(loop.now(), replica, replay));
     }
 
     /** Commits an errant transaction on a replica, as an administrator might. */
@@ -498,6 +517,15 @@ public final class Faults {
         stoppedReplicas.add(server);
     }
 
+    void recordIsolationFence(SimServer server) {
+        isolationFenceNanos.put(server, loop.now());
+    }
+
+    /** Whether a node without a quorum has set the server read-only at the given time or later. */
+    boolean wasFencedInIsolation(SimServer server, long since) {
+        return isolationFenceNanos.getOrDefault(server, Long.MIN_VALUE) >= since;
+    }
+
     /** Whether the server's source has restarted without its last transactions, which the server may still have. */
     boolean hasSourceLostData(SimServer server) {
         return server.source()
@@ -520,9 +548,8 @@ public final class Faults {
         return simulation.state().recoveries().serverStatuses().isFenced(server.key());
     }
 
-    /** The latest stop of the server's threads by an operator. */
-    Optional<Stop> stop(SimServer server) {
-        return Optional.ofNullable(stops.get(server));
+    List<ReplicaFault> replicaFaults() {
+        return replicaFaults;
     }
 
     boolean hasErrantTransactions(SimServer server) {

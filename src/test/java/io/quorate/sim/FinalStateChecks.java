@@ -2,13 +2,17 @@ package io.quorate.sim;
 
 import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.DiagnosisCode;
+import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
+import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.readmodel.ClusterView;
+import io.quorate.reconcile.plan.IsolationFence;
 import io.quorate.recovery.plan.readiness.Readiness;
 import io.quorate.settings.RecoveryKeys;
+import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
@@ -123,7 +127,7 @@ final class FinalStateChecks {
             }
         }
         return simulation.state().metadata().maintenances().values().stream()
-                .filter(lock -> cluster.contains(lock.key()))
+                .filter(lock -> cluster.contains(lock.key()) && !isCopyBlocked(lock.key()))
                 .filter(lock -> lock.ends()
                         .filter(simulation.clock().instant()::isBefore)
                         .isPresent())
@@ -168,6 +172,10 @@ final class FinalStateChecks {
         return viewsOf(leader).stream()
                 .map(leader::readiness)
                 .filter(readiness -> readiness.state() == Readiness.State.READY)
+                // On MariaDB, only an attempt shows that an errant transaction keeps a candidate from catching up.
+                .filter(readiness -> cluster.servers().stream()
+                        .noneMatch(server -> server.flavor() == Flavor.MARIADB
+                                && simulation.faults().hasErrantTransactions(server)))
                 .findFirst()
                 .map(readiness -> "no server is writable, but the readiness check reports: " + readiness.description());
     }
@@ -177,7 +185,7 @@ final class FinalStateChecks {
      * error, or a diagnosis is blocked or not actionable.
      */
     private boolean isRefusalRecorded(SimNode leader) {
-        if (isRestartedPrimaryLeftReadOnly()) {
+        if (isRestartedPrimaryLeftReadOnly() || tagsOf(cluster.newestPrimary()).containsKey(IsolationFence.TAG)) {
             return true;
         }
         List<RecoveryRecord> recoveries = cluster.recoveries().stream()
@@ -228,6 +236,8 @@ final class FinalStateChecks {
             if (server == primary
                     || simulation.faults().wasImpaired(server, 0)
                     || simulation.faults().wasStopped(server)
+                    || tagsOf(server).containsKey(PendingCopy.TAG)
+                    || isLeftByFailedFailover(server)
                     || isReportedByRecovery(server)) {
                 continue;
             }
@@ -238,8 +248,8 @@ final class FinalStateChecks {
                 continue;
             }
             Optional<SimServer> source = server.source().map(simulation.network()::server);
-            boolean isSourceUnavailable = source.filter(sourceServer -> sourceServer != primary
-                            && (sourceServer.source().isPresent() || isFailedCandidate(sourceServer)))
+            boolean isSourceUnavailable = source.filter(sourceServer ->
+                            sourceServer != primary && sourceServer.source().isPresent())
                     .flatMap(simulation.faults()::ongoingOutage)
                     .isPresent();
             boolean isAttached = server.isReplicating()
@@ -250,6 +260,7 @@ final class FinalStateChecks {
                     server.isRejectedBySource() && simulation.faults().hasSourceLostData(server);
             if (!isAttached
                     && !isSourceUnavailable
+                    && source.filter(this::isFailedCandidate).isEmpty()
                     && !isAheadOfSource
                     && !simulation.faults().hasLostData(primary)) {
                 return Optional.of(server.name() + " does not replicate from " + primary.name()
@@ -266,6 +277,26 @@ final class FinalStateChecks {
         return server.instance()
                 .channel()
                 .filter(ReplicationChannel::isStoppedByOperator)
+                .isPresent();
+    }
+
+    /** A clone waits for the donor's commits, which an operator may have blocked by stopping a replica. */
+    private boolean isCopyBlocked(InstanceKey recipient) {
+        return tagsOf(simulation.network().server(recipient)).containsKey(PendingCopy.TAG)
+                && cluster.servers().stream().anyMatch(SimServer::isUnableToCommit);
+    }
+
+    /** {@code RecoverNonWriteableMaster} can open the candidate of a failover that failed, and repoints no replica. */
+    private boolean isLeftByFailedFailover(SimServer replica) {
+        return cluster.recoveries().stream()
+                .filter(recovery -> recovery.kind() == RecoveryKind.PRIMARY
+                        && replica.source()
+                                .equals(Optional.of(recovery.failure().key())))
+                .reduce((earlier, later) -> later)
+                .filter(failover -> failover.successor().isEmpty())
+                .flatMap(RecoveryRecord::intent)
+                .flatMap(RecoveryRecord.RecoveryIntent::successor)
+                .filter(candidate -> simulation.network().server(candidate).isWritable())
                 .isPresent();
     }
 
@@ -317,6 +348,7 @@ final class FinalStateChecks {
                 // A commit that still waits for semi-sync is not in the primary's table yet.
                 if (!actual.containsAll(expected)
                         || (actual.size() > expected.size() + primary.waitingCommits()
+                                && !isReportedByRecovery(server)
                                 && !simulation.faults().hasSourceLostData(server))) {
                     return Optional.of(server.name() + " replicates from " + primary.name() + ", but lacks the writes "
                             + difference(expected, actual) + " and has " + difference(actual, expected)
@@ -403,7 +435,7 @@ final class FinalStateChecks {
 
     /**
      * Whether a forced failover reported the loss of this write: it could not set the primary read-only, and it
-     * lists every replica that acknowledged the write as lost.
+     * lists every replica that acknowledged the write as lost. A replica that restarts also resumes its acknowledgements.
      */
     private boolean isReportedByForcedFailover(Write write) {
         return cluster.recoveries().stream()
@@ -414,7 +446,9 @@ final class FinalStateChecks {
                                 .wasImpaired(write.server(), Invariants.toSimulatedNanos(recovery.startedAt())))
                 .flatMap(recovery -> recovery.result().stream())
                 .anyMatch(result -> !result.errors().isEmpty()
-                        && write.receivers().stream().map(simulation::key).allMatch(result.lostReplicas()::contains));
+                        && write.receivers().stream()
+                                .allMatch(host -> result.lostReplicas().contains(simulation.key(host))
+                                        || simulation.faults().hadOutage(simulation.server(host), 0)));
     }
 
     private boolean isLossReported(Write write) {

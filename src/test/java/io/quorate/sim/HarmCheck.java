@@ -1,8 +1,11 @@
 package io.quorate.sim;
 
 import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.operations.plan.provision.PendingCopy;
+import io.quorate.reconcile.plan.IsolationFence;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Faults.OutagePeriod;
 import io.quorate.sim.server.SimServer;
@@ -39,7 +42,8 @@ final class HarmCheck {
         while (!cluster.canCommit()
                 && !isForbiddenByDurability()
                 && !isLeftAloneAndReported()
-                && !hasForcedFailoverFailed()
+                && !hasFailoverLeftPrimaryReadOnly()
+                && !isIsolationFenceWaiting()
                 && !checked.isTamperedWith()) {
             long waitedNanos = sim.clock().nanoTime() - Math.max(startNanos, faults.lastFaultChangeNanos(checked));
             if (waitedNanos > sim.invariants().settleTimeoutNanos()) {
@@ -57,11 +61,16 @@ final class HarmCheck {
                 .filter(server -> faults.ongoingOutage(server).isEmpty()
                         && !faults.wasStopped(server)
                         && !sim.tags(server.name()).containsKey(PendingCopy.TAG)
+                        && !(server.isRejectedBySource() && faults.hasSourceLostData(server))
+                        && !isIndirectReplica(server)
+                        && !needsManualRejoin(server)
                         && !wasRightlyReplaced(server))
                 .toList();
         Optional<OutagePeriod> primaryOutage = faults.ongoingOutage(cluster.primary());
         // Quorate cannot let commits continue on a primary that it cannot reach.
-        boolean mustWait = checked.blocksWrites() || (checked.isLossless() && primaryOutage.isPresent());
+        boolean mustWait = checked.blocksWrites()
+                || (cluster.isOrWasLossless() && primaryOutage.isPresent())
+                || checked.setting(RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS);
         return mustWait
                 && (primaryOutage
                                 .filter(period -> period.outage.affectsReplicas())
@@ -69,32 +78,70 @@ final class HarmCheck {
                         || !checked.canAcknowledge(cluster.primary(), usableServers));
     }
 
-    /** A forced failover that fails leaves the primary read-only, and tells the operator so. */
-    private boolean hasForcedFailoverFailed() {
+    private boolean needsManualRejoin(SimServer server) {
+        return sim.state()
+                .recoveries()
+                .serverStatuses()
+                .of(server.key())
+                .filter(status -> status.role() == ServerStatus.Role.REPLICA && status.isLeftBehind())
+                .filter(status -> status.has(ServerStatus.Flag.REJOIN_REFUSED)
+                        || checked.setting(RecoveryKeys.AUTOMATIC_REJOIN).equals("never"))
+                .isPresent();
+    }
+
+    /** Quorate does not move a replica in order to gain an acknowledger. */
+    private boolean isIndirectReplica(SimServer server) {
+        return server.source()
+                .flatMap(sim.network()::find)
+                .filter(source -> !checked.hasBeenPrimary(source))
+                .isPresent();
+    }
+
+    /** A failover or takeover that fails after it has set the primary read-only tells the operator so. */
+    private boolean hasFailoverLeftPrimaryReadOnly() {
         return cluster.primary().isReadOnly()
                 && checked.recoveries().stream()
                         .filter(recovery -> recovery.kind().replacesPrimary())
                         .reduce((earlier, later) -> later)
                         .filter(recovery ->
                                 !recovery.isRunning() && recovery.successor().isEmpty())
-                        .filter(Invariants::isForced)
+                        .filter(recovery -> Invariants.isForced(recovery) || hasCandidateFailed(recovery))
                         .isPresent();
     }
 
+    private boolean hasCandidateFailed(RecoveryRecord failover) {
+        return failover.intent()
+                .flatMap(RecoveryRecord.RecoveryIntent::successor)
+                .map(sim.network()::server)
+                .filter(candidate -> faults.wasImpaired(candidate, Invariants.toSimulatedNanos(failover.startedAt())))
+                .isPresent();
+    }
+
+    /** The leader lifts an isolation fence only outside maintenance, and once a replica in another data center answers. */
+    private boolean isIsolationFenceWaiting() {
+        SimServer primary = cluster.primary();
+        return sim.tags(primary.name()).containsKey(IsolationFence.TAG)
+                && (cluster.operator().hasMaintenance()
+                        || checked.servers().stream()
+                                .filter(server -> !server.dataCenter().equals(primary.dataCenter()))
+                                .allMatch(server -> faults.ongoingOutage(server).isPresent()
+                                        || server.source().isEmpty()));
+    }
+
     /**
-     * Quorate changes no server that is in maintenance. With {@code unmanaged}, the servers keep the semi-sync settings
-     * of an earlier durability. Commits may then wait, but a critical finding must say so.
+     * With {@code unmanaged}, the servers keep the semi-sync settings of an earlier durability. Quorate changes no server
+     * that is in maintenance either, but a critical finding must then say that commits wait.
      */
     private boolean isLeftAloneAndReported() {
-        return (cluster.hasLeftoverSemiSync() || cluster.operator().hasMaintenance())
-                && cluster.primary().isWritable()
-                && sim.leader().stream()
-                        .flatMap(leader -> leader
-                                .view()
-                                .clusterOf(cluster.primary().key())
-                                .stream()
-                                .flatMap(view -> leader.services().ports().findings().ofCluster(view).stream()))
-                        .anyMatch(finding -> finding.severity() == FindingSeverity.CRITICAL);
+        return cluster.primary().isWritable()
+                && (cluster.hasLeftoverSemiSync() || (cluster.operator().hasMaintenance() && hasCriticalFinding()));
+    }
+
+    private boolean hasCriticalFinding() {
+        return sim.leader().stream()
+                .flatMap(leader -> leader.view().clusterOf(cluster.primary().key()).stream()
+                        .flatMap(view -> leader.services().ports().findings().ofCluster(view).stream()))
+                .anyMatch(finding -> finding.severity() == FindingSeverity.CRITICAL);
     }
 
     /** A former primary need not become a replica. A stall within {@code stallSeconds} is no reason to lose it. */

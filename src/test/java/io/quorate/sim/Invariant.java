@@ -14,7 +14,7 @@ public enum Invariant {
 
     /**
      * A node changes a server only while it holds the leader lease. As exceptions, a node that has lost the lease may
-     * finish its current step, restart an I/O thread that it stopped for a reconnect, and, within a few seconds, roll
+     * finish its current step or a forced reconnect, restore {@code replica_net_timeout}, and, within a few seconds, roll
      * back a takeover. With {@code FenceIsolatedPrimary}, any node may fence a server in its own data center.
      */
     LEASE,
@@ -66,7 +66,8 @@ public enum Invariant {
     /**
      * In a cluster whose durability is lossless, the newest primary has every acknowledged commit, whichever servers
      * were impaired. With {@code onTooFewReplicas=block}, every such commit waited for a replica. With
-     * {@code continue}, the commits of a primary that had no guarantee when it was replaced are exempt.
+     * {@code continue}, the commits of a primary that had no guarantee when it was replaced are exempt. So are the
+     * commits that a replica acknowledges after a failover has reported that replica as lost.
      */
     LOSSLESS,
 
@@ -82,10 +83,8 @@ public enum Invariant {
 
     /**
      * Clients can commit after an incident if they can in an {@link ObservedRun} of the same faults. The declared durability
-     * forbids commits if a lossless cluster with {@code onTooFewReplicas=block} has too few usable replicas left, or if
-     * Quorate cannot reach a lossless primary. There are three exceptions. With a critical finding, commits may wait while
-     * a server is in maintenance, and after a lossless cluster has become unmanaged. A forced failover that fails leaves
-     * the primary read-only.
+     * forbids commits if {@code onTooFewReplicas=block} or {@code semiSync=exact} has too few usable direct replicas left,
+     * or if Quorate cannot reach a lossless primary. {@link HarmCheck} has a method for each further exception.
      */
     DO_NO_HARM,
 

@@ -66,6 +66,19 @@ final class LosslessChecks implements SimRaft.Listener {
         return sim.faults().outages(server).stream().anyMatch(period -> period.hasLostData && period.primary == server);
     }
 
+    /** Quorate cannot disable semi-sync on a replica that it cannot reach, which may return to the replaced primary. */
+    private boolean wasAcknowledgedByLostReplicas(Write write) {
+        return cluster.recoveries().stream()
+                .filter(recovery -> recovery.successor().isPresent()
+                        && recovery.failure().key().equals(write.server().key()))
+                .anyMatch(recovery -> write.acknowledgedAtNanos() > Invariants.toSimulatedNanos(recovery.startedAt())
+                        && recovery.result()
+                                .orElseThrow()
+                                .lostReplicas()
+                                .containsAll(
+                                        write.receivers().stream().map(sim::key).toList()));
+    }
+
     /** Must be called while no recovery is running. */
     void check() {
         List<Write> writes = sim.network().writes().stream()
@@ -85,6 +98,7 @@ final class LosslessChecks implements SimRaft.Listener {
                 throw new InvariantViolation(Invariant.LOSSLESS, write + " did not wait for a replica");
             }
             if (primary.filter(server -> !server.hasRowOf(write)).isPresent()
+                    && !wasAcknowledgedByLostReplicas(write)
                     && !degradedPrimaries.contains(write.server().key())) {
                 throw new InvariantViolation(
                         Invariant.LOSSLESS,

@@ -42,14 +42,10 @@ final class ObservedRun {
                 }
             }
         }
-        for (SimServer server : plannedServers.subList(1, plannedCount)) {
-            real.faults()
-                    .stop(server)
-                    .ifPresent(stop -> actions.add(new Action(stop.nanos(), sim -> {
-                        if (sim.server(server.name()).isRunning()) {
-                            sim.faults().stopReplica(server.name(), stop.threads());
-                        }
-                    })));
+        for (Faults.ReplicaFault fault : real.faults().replicaFaults()) {
+            if (plannedServers.subList(1, plannedCount).contains(fault.replica())) {
+                actions.add(new Action(fault.nanos(), fault.replay()));
+            }
         }
         Duration length = Duration.ofNanos(real.clock().nanoTime()).plus(SETTLING_TIME);
         AtomicBoolean canCommit = new AtomicBoolean();

@@ -196,6 +196,7 @@ final class PromotionChecks implements SimRaft.Listener {
                 simulation.configuration().get(RecoveryKeys.APPLY_MYSQL_PROMOTION_AFTER_MASTER_FAILOVER);
         if (isPromotionApplied
                 && !successor.isWritable()
+                && !simulation.faults().wasFencedInIsolation(successor, firstRecoveryStartNanos(recovery))
                 && !simulation.faults().hadOutage(successor, firstRecoveryStartNanos(recovery))) {
             loop.fail(new InvariantViolation(
                     Invariant.SUCCESSOR_IS_WRITABLE,

@@ -6,6 +6,8 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.recovery.plan.readiness.MaxLoss;
 import io.quorate.recovery.plan.readiness.Readiness;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;
 import java.util.Optional;
@@ -116,6 +118,10 @@ final class ReadinessCheck {
 
     private Optional<String> findMismatch() {
         Optional<InstanceKey> successor = successor();
+        boolean hasLag = simulation.faults().wasLagInjected(cluster.checked(), forecastAtNanos - UNSEEN_NANOS);
+        if (hasLag && dependsOnLag()) {
+            return Optional.empty();
+        }
         if (forecast.state() != Readiness.State.READY) {
             // A cluster may be reported as not ready for a reason that does not prevent a promotion.
             // An obstacle can disappear, as when a delayed replica catches up, so only the first attempt counts.
@@ -134,8 +140,8 @@ final class ReadinessCheck {
             return Optional.of("no replica was promoted");
         }
         String successorName = successor.get().toString();
-        boolean isUndisturbed = !simulation.faults().wasLagInjected(cluster.checked(), forecastAtNanos - UNSEEN_NANOS)
-                && simulation.faults().nodeFaultCount(forecastAtNanos - UNSEEN_NANOS) == 0;
+        boolean isUndisturbed =
+                !hasLag && !mayBlockStop() && simulation.faults().nodeFaultCount(forecastAtNanos - UNSEEN_NANOS) == 0;
         if (isUndisturbed
                 && !forecast.successor().equals(Optional.of(successorName))
                 && !forecast.alternativeSuccessors().contains(successorName)) {
@@ -151,6 +157,19 @@ final class ReadinessCheck {
                 .findFirst()
                 .map(write -> successorName + " lacks the acknowledged commit "
                         + write.gtid().orElseThrow());
+    }
+
+    /** These settings refuse a failover, or allow it, because of what the replicas have applied at the last moment. */
+    private boolean dependsOnLag() {
+        return cluster.checked().setting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES) > 0
+                || cluster.checked().setting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS);
+    }
+
+    /** A MariaDB replica whose SQL thread is stopped gets no forced reconnect, so a silent primary can block its stop. */
+    private boolean mayBlockStop() {
+        return primary.flavor() == Flavor.MARIADB
+                && firstOutage().orElseThrow().outage != Faults.Outage.KILL
+                && cluster.checked().servers().stream().anyMatch(simulation.faults()::wasStopped);
     }
 
     private long primaryReturnedAtNanos() {

@@ -106,6 +106,7 @@ final class RepairChecks {
                         sim.tags(replica.name()).get(RepairProgress.TAG))
                 .flatMap(RepairProgress::parse);
         return primary == replica
+                || sim.state().recoveries().serverStatuses().isFenced(replica.key())
                 || !primary.isWritable()
                 || deliberatelyStopped.contains(replica)
                 || !cluster.checked().setting(RepairKeys.REPAIR_REPLICATION)

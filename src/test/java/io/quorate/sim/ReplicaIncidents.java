@@ -75,10 +75,9 @@ final class ReplicaIncidents {
         }
         switch (dice.between(1, 5)) {
             case 1 -> {
-                sim.traceSetup("the source refuses the logins of " + replica);
-                replica.setLoginRefused(true);
+                faults.setLoginRefused(replica.name(), true);
                 faults.delayReceiver(replica.name(), Duration.ofSeconds(5));
-                extraFaults.after(dice.millis(8_000, 15_000), () -> replica.setLoginRefused(false));
+                extraFaults.after(dice.millis(8_000, 15_000), () -> faults.setLoginRefused(replica.name(), false));
             }
             case 2, 3 -> {
                 sim.traceSetup(replica + " runs into lock wait timeouts");

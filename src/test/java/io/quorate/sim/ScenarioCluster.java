@@ -161,6 +161,10 @@ final class ScenarioCluster {
                 .toList();
     }
 
+    boolean isOrWasLossless() {
+        return hasBeenLossless || checked.isLossless();
+    }
+
     /** Whether Quorate may have set up semi-sync, and no longer manages it. */
     boolean hasLeftoverSemiSync() {
         return hasBeenLossless && checked.setting(DurabilityKeys.DURABILITY).equals("unmanaged");

@@ -33,13 +33,6 @@ final class StatementChecks implements SimRaft.Listener {
     private static final long RELEASE_WAITING_COMMITS_NANOS =
             Duration.ofMillis(2_500).toNanos() + MAX_STEP_NANOS;
 
-    /** The step that lowers {@code replica_net_timeout} waits for the I/O thread, and then restores the variable. */
-    private static final long START_WITH_LOW_TIMEOUT_NANOS =
-            Duration.ofMillis(250).toNanos() + MAX_STEP_NANOS;
-
-    /** A takeover checks the replication login, and restores {@code replica_net_timeout} afterwards. */
-    private static final long LOGIN_CHECK_NANOS = Duration.ofSeconds(5).toNanos() + MAX_STEP_NANOS;
-
     /** A node can lack a leader for this long after a fault of the nodes has ended. */
     private static final long ELECTION_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -53,7 +46,6 @@ final class StatementChecks implements SimRaft.Listener {
     private final Set<NodeAndServer> stoppedForReconnect = new HashSet<>();
     private final Map<NodeAndCluster, Long> takeoverWindowStarts = new HashMap<>();
 
-    private final Map<NodeAndServer, Long> netTimeoutSetAt = new HashMap<>();
     private final Map<NodeAndServer, Long> readOnlySentAt = new HashMap<>();
 
     /** When {@code SET read_only} last had to wait for commits that no replica had acknowledged. */
@@ -81,14 +73,8 @@ final class StatementChecks implements SimRaft.Listener {
         Optional<RecoveryRecord> recovery = cluster.runningRecoveries().stream()
                 .filter(runningRecovery -> runningRecovery.node().equals(statement.node()))
                 .findFirst();
-        if (!hadLease(statement) && !isAllowedWithoutLease(statement, nodeAndServer) && !isIsolationFence(statement)) {
-            fail(Invariant.LEASE, statement, "without the lease");
-        }
         if (statement.kind() == Kind.STOP_REPLICATION && isFromLeaderDeposedWhilePaused(statement)) {
             simulation.faults().recordLeftStopped(statement.server());
-        }
-        if (statement.kind() == Kind.SET_NET_TIMEOUT && hadLease(statement)) {
-            netTimeoutSetAt.put(nodeAndServer, statement.sentAtNanos());
         }
         boolean isReplicaOfFailedServer = recovery.filter(runningRecovery -> statement
                         .server()
@@ -102,9 +88,12 @@ final class StatementChecks implements SimRaft.Listener {
                 && (activeReconnects.contains(nodeAndServer) || (hasReconnectTag && !isReplicaOfFailedServer))) {
             stoppedForReconnect.add(nodeAndServer);
         }
+        if (!hadLease(statement) && !isAllowedWithoutLease(statement, nodeAndServer) && !isIsolationFence(statement)) {
+            fail(Invariant.LEASE, statement, "without the lease");
+        }
         if (statement.kind() == Kind.SET_READ_ONLY
-                && recovery.filter(runningRecovery -> runningRecovery.kind() == RecoveryKind.TAKEOVER)
-                        .isPresent()) {
+                && (recovery.filter(RecoveryRecord::isPlanned).isPresent()
+                        || isFromLeaderDeposedWhilePaused(statement))) {
             takeoverWindowStarts.put(new NodeAndCluster(statement.node(), cluster), statement.sentAtNanos());
         }
         if (statement.kind() == Kind.SET_READ_ONLY && statement.server().waitingCommits() > 0) {
@@ -148,6 +137,7 @@ final class StatementChecks implements SimRaft.Listener {
                 && server.dataCenter().equals(Simulation.dataCenterOf(statement.node()))
                 && simulation.faults().lastNodeFaultEnd() >= statement.sentAtNanos() - ELECTION_NANOS;
         if (isFence) {
+            simulation.faults().recordIsolationFence(server);
             simulation.recordCoverage(Coverage.ISOLATION_FENCE);
         }
         return isFence;
@@ -174,14 +164,15 @@ final class StatementChecks implements SimRaft.Listener {
                 isRollback || (isSettingReadOnly && statement.text().endsWith("source_enabled = false"));
             case START_REPLICATION, STOP_REPLICATION -> isReconnect || isRollback;
             case SET_NET_TIMEOUT ->
-                isReconnect
-                        || (netTimeoutSetAt.containsKey(nodeAndServer)
-                                && statement.sentAtNanos() - netTimeoutSetAt.get(nodeAndServer)
-                                        < (statement.server().isNetTimeoutLowered()
-                                                ? LOGIN_CHECK_NANOS
-                                                : START_WITH_LOW_TIMEOUT_NANOS));
+                isReconnect || statement.server().isNetTimeoutLowered() || !lowersNetTimeout(statement);
             default -> false;
         };
+    }
+
+    private static boolean lowersNetTimeout(Statement statement) {
+        String value = statement.text().substring(statement.text().lastIndexOf(' ') + 1);
+        return !value.equals("DEFAULT")
+                && Long.parseLong(value) < statement.server().netTimeoutSeconds();
     }
 
     private void checkIntent(Statement statement, NodeAndServer nodeAndServer, RecoveryRecord failover) {

@@ -7,6 +7,7 @@ import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.PendingRestart;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.RepairProgress;
+import io.quorate.model.ReservedTags;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerStatus;
 import java.util.EnumMap;
@@ -60,8 +61,8 @@ public enum Condition {
             SemiSyncSettings.PENDING_TAG,
             RepairProgress.TAG,
             OriginalNetTimeout.TAG,
-            "forced-reconnect",
-            "isolation-fence",
+            ReservedTags.FORCED_RECONNECT,
+            ReservedTags.ISOLATION_FENCE,
             "gtid-kept");
 
     /** The columns are the constants of {@link Use}. A dash means that the condition does not matter for that use. */

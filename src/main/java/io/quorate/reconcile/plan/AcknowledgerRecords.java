@@ -81,14 +81,13 @@ record AcknowledgerRecords(
      * replica may hold the only copy of a commit meanwhile, so no failover would be possible.
      */
     Optional<DurabilityStep> disconnectUnreachable(Acknowledgers record) {
-        boolean isUseful =
-                record.isGuaranteed() && cluster.hasOtherClients() && cluster.readyCount() >= cluster.awaitedCount();
+        boolean isUseful = record.isGuaranteed()
+                && cluster.hasOtherClients()
+                && cluster.acknowledging().size() >= cluster.awaitedCount();
         return cluster.unreachableReplicas().stream()
                 .filter(replica -> isUseful && record.servers().contains(replica.key()))
                 .filter(replica -> !disconnectTimes.containsKey(replica.key()) && hasBeenUnreachableForLong(replica))
                 .flatMap(replica -> replica.instance().stream())
-                .filter(replica -> replica.semiSync().replicaEnabled()
-                        || replica.semiSync().replicaActive())
                 .findFirst()
                 .map(DurabilityStep.Disconnect::new);
     }

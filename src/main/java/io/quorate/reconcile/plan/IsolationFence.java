@@ -1,6 +1,7 @@
 package io.quorate.reconcile.plan;
 
 import io.quorate.model.Instance;
+import io.quorate.model.ReservedTags;
 
 /**
  * The state of a primary that an isolated Quorate node set read-only. Stored as text in the server's
@@ -11,7 +12,7 @@ import io.quorate.model.Instance;
  *     commits that are waiting for an acknowledgement
  */
 public record IsolationFence(String binlogEnd, boolean hadSemiSync) {
-    public static final String TAG = "isolation-fence";
+    public static final String TAG = ReservedTags.ISOLATION_FENCE;
 
     private static final String SEMI_SYNC_SUFFIX = " semi-sync";
 

@@ -1,5 +1,6 @@
 package io.quorate.reconcile.plan;
 
+import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
@@ -45,7 +46,13 @@ final class SemiSyncReplicaRule {
                 // Skip a fenced server. Client commits may still be waiting there, and disabling semi-sync would report
                 // them as successful.
                 && !facts.statuses().isFenced(facts.key())
-                && facts.isInService(cluster);
+                // A job that has restarted the server waits for it to catch up.
+                && cluster.member(facts.key())
+                        .filter(member -> !member.annotations().isInMaintenanceAt(facts.now())
+                                && member.downtimeAt(facts.now())
+                                        .map(Downtime::isSetByJob)
+                                        .orElse(true))
+                        .isPresent();
     }
 
     private static ServerRepair repair(InstanceKey key) {

@@ -15,6 +15,8 @@ import io.quorate.recovery.plan.adjustment.WritabilityAdjustment;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a restarted primary is made writable again, with its earlier semi-sync settings and scheduled events. */
 class RoleRestorationTest {
@@ -36,6 +38,13 @@ class RoleRestorationTest {
                                 .flatMap(serverSteps -> serverSteps.steps().stream())
                                 .toList(),
                         refusal -> List.of());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"isolation-fence=binlog.000001:4", "acknowledgers=count:1;required:1;servers:db2:3306"})
+    void aPrimaryWhoseSemiSyncAnIsolatedNodeMayHaveDisabledIsNotOpened(String tag) {
+        assertThat(plan("db1 primary read-only\n+ db2")).isInstanceOf(PlanningResult.Ready.class);
+        assertThat(plan("db1 primary read-only tag=" + tag + "\n+ db2")).isInstanceOf(PlanningResult.Refusal.class);
     }
 
     @Test

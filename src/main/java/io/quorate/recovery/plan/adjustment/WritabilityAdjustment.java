@@ -1,16 +1,19 @@
 package io.quorate.recovery.plan.adjustment;
 
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ReservedTags;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
@@ -66,6 +69,10 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
                         + semiSyncReplicaCount(planContext));
             }
         }
+        if (instance.isReadOnly() && roleBeforeRestart.isEmpty() && mayBeFencedInIsolation(planContext)) {
+            return refusal(key + " may have been fenced by a node without a quorum, which also disables semi-sync;"
+                    + " the leader restores both settings when it ends that fence");
+        }
         if (instance.isReplica()) {
             return refusal(key + " is now a replica of "
                     + instance.channel().map(c -> c.source().toString()).orElse(""));
@@ -90,6 +97,18 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
                 .filter(member -> !member.key().equals(key) && isWritable(member))
                 .findFirst()
                 .flatMap(other -> refusal(other.key() + " is already writable in the same cluster"));
+    }
+
+    /** The fence gets its tag only after the partition, so a lossless primary without semi-sync counts too. */
+    private boolean mayBeFencedInIsolation(PlanContext planContext) {
+        return planContext
+                .member(key)
+                .filter(primary -> primary.annotations().tags().containsKey(ReservedTags.ISOLATION_FENCE)
+                        || (Acknowledgers.of(primary)
+                                        .filter(Acknowledgers::isGuaranteed)
+                                        .isPresent()
+                                && !SemiSyncCluster.semiSync(primary).sourceEnabled()))
+                .isPresent();
     }
 
     /** Why a read-only primary that has restarted must not take writes, judging by one replica; empty if it may. */

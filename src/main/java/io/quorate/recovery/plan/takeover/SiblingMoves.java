@@ -1,12 +1,12 @@
 package io.quorate.recovery.plan.takeover;
 
-import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
 import io.quorate.model.ThreadState;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.PlanContext;
@@ -131,7 +131,7 @@ final class SiblingMoves {
 
     /**
      * Whether the replica must stay below the primary until the switch, because the primary's commits would hang
-     * without its acknowledgements. In a lossless cluster, every acknowledging replica stays: a move discards its relay
+     * without its acknowledgements. With lossless semi-sync, every acknowledging replica stays: a move discards its relay
      * logs, so a failover of the primary could no longer prove that it loses no commit.
      */
     private boolean isNeededForSemiSync(Member sibling) {
@@ -139,18 +139,12 @@ final class SiblingMoves {
                 pair.primary().instance().map(Instance::semiSync).orElse(SemiSync.NONE);
         SemiSync targetSemiSync =
                 pair.target().instance().map(Instance::semiSync).orElse(SemiSync.NONE);
-        boolean isTargetAckSufficient =
-                targetSemiSync.replicaEnabled() && primarySemiSync.waitForReplicas() <= 1 && !isLossless();
+        boolean isTargetAckSufficient = targetSemiSync.replicaEnabled()
+                && primarySemiSync.waitForReplicas() <= 1
+                && SemiSyncVerdict.of(primarySemiSync).protection() != SemiSyncVerdict.Protection.LOSSLESS;
         boolean isSemiSyncReplica =
                 sibling.instance().map(i -> i.semiSync().replicaEnabled()).orElse(false);
         return primarySemiSync.sourceEnabled() && !isTargetAckSufficient && isSemiSyncReplica;
-    }
-
-    private boolean isLossless() {
-        return roles.isPresent()
-                && Acknowledgers.of(pair.primary())
-                        .filter(Acknowledgers::isGuaranteed)
-                        .isPresent();
     }
 
     private void leaveBehind(Member sibling, Refusal refusal) {

@@ -3,6 +3,7 @@ package io.quorate.recovery.run.failover;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.operations.executor.PlanReport;
+import io.quorate.operations.executor.StepGuard;
 import io.quorate.recovery.plan.RecoveryPlan;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,9 @@ final class Candidate {
 
     /** The candidate's GTIDs after the catch-up; empty before that, and without GTIDs. */
     Optional<GtidSet> executedGtids = Optional.empty();
+
+    /** Guards the steps that make the candidate writable. */
+    StepGuard restartGuard = StepGuard.ALLOW_ALL;
 
     /** Every step of this attempt so far. */
     PlanReport stepsReport = new PlanReport(List.of(), Map.of());

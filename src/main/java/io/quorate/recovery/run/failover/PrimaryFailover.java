@@ -380,6 +380,7 @@ public final class PrimaryFailover implements Procedure {
             return false;
         }
         candidate.executedGtids = status.executed();
+        status.executed().ifPresent(gtids -> candidate.restartGuard = new RestartGuard(context, key, gtids));
         candidate.lossDescription = unavailableTransactions.describe(state.failure, state.measurement, position);
         if (candidate.lossDescription.isPresent()
                 && state.failure.designatedSuccessor().isEmpty()
@@ -429,7 +430,7 @@ public final class PrimaryFailover implements Procedure {
                 LateReturnWatch.start(context, oldPrimary, planner.setReturnedPrimaryReadOnly(state.failure));
         PlanReport report;
         try (watch) {
-            report = context.run(candidate.plan.makeWritable());
+            report = context.runGuarded(candidate.plan.makeWritable(), candidate.restartGuard);
         }
         if (!report.ranToCompletion() && watch.hasAttemptedFence()) {
             state.recordError(

@@ -100,7 +100,9 @@ final class Repointing {
         context.propose(changes.forFailover(successor, context.services()));
         CompletionStage<BinlogCoordinates> binlogEnd = context.readBinlogEnd(successor);
 
-        ReplicaMoves.MoveOutcome moveOutcome = moves.run(plan.repointing(), measurement.positions());
+        deferReplicasThatStillReceive();
+        ReplicaMoves.MoveOutcome moveOutcome = moves.run(
+                plan.repointing().restrictTo(replica -> !pendingRetries.containsKey(replica)), measurement.positions());
         progress.addParticipants(moveOutcome.report());
         Optional<String> interruption = moveOutcome.report().guardRejection();
         if (interruption.isPresent()) {
@@ -120,6 +122,16 @@ final class Repointing {
         enableEvents();
         return new ProcedureResult(
                 result(tasks.await(binlogEnd)).withFailure(tasks.await(commitProblems)), interruption);
+    }
+
+    /** Such a replica may be ahead of the successor by now. The retry stops it first, and then compares the two. */
+    private void deferReplicasThatStillReceive() {
+        measurement.connectingReplicas().stream()
+                .filter(replica -> Stream.ofNullable(measurement.positions().get(replica))
+                        .flatMap(position -> position.channels().stream())
+                        .anyMatch(channel -> channel.ioThread().isRunning()))
+                .filter(replica -> context.request().primaryMayBeRunning())
+                .forEach(replica -> pendingRetries.put(replica, "its I/O thread could not be stopped"));
     }
 
     /** Never waits for a proxy. The leader's periodic check corrects a proxy that misses the switch. */
@@ -235,7 +247,9 @@ final class Repointing {
 
         for (ServerStepsReport failedSteps : moveOutcome.report().failures()) {
             progress.addError(failedSteps.describeState());
-            if (ReplicaMoves.isStuck(failedSteps)) {
+            boolean isOnlyNotStarted =
+                    failedSteps.hasCompleted(Step.ChangeSource.class) && !Progress.isRepointedAndStarted(failedSteps);
+            if (ReplicaMoves.isStuck(failedSteps) || isOnlyNotStarted) {
                 pendingRetries.put(failedSteps.key(), failedSteps.describeState());
             } else if (!Progress.isRepointedAndStarted(failedSteps)) {
                 progress.addLostReplica(failedSteps.key(), failedSteps.describeState());

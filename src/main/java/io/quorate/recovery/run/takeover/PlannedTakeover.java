@@ -336,7 +336,7 @@ final class PlannedTakeover implements Procedure {
                 .forTakeover(plan.target(), context.services()));
         CompletionStage<BinlogCoordinates> coordinates = context.readBinlogEnd(plan.target());
         applyLateTransactions(cutover);
-        runAndReport(plan.detachTarget());
+        detachTarget();
         for (PlanReport report : tasks.inParallel(
                 List.of(plan.attachOldPrimary(cutover.targetBinlogEnd()), plan.movesAfterSwitch()), context::run)) {
             addToProgress(report);
@@ -350,6 +350,14 @@ final class PlannedTakeover implements Procedure {
                 progress.takeoverResult(
                         plan.target(), targetAlias(), plan.recoveryMethodName(), tasks.await(coordinates)),
                 interruption);
+    }
+
+    /** Tries twice, because a target that keeps its source forms a ring with the old primary. */
+    private void detachTarget() {
+        PlanReport report = context.run(plan.detachTarget());
+        boolean isStillAttached =
+                report.failures().stream().anyMatch(steps -> steps.key().equals(plan.target()));
+        addToProgress(isStillAttached ? context.run(plan.detachTarget()) : report);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.quorate.recovery.run.takeover;
 
+import io.quorate.concurrent.Deadline;
 import io.quorate.concurrent.Tasks;
 import io.quorate.model.BusyClient;
 import io.quorate.model.Instance;
@@ -7,6 +8,8 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ReservedTags;
+import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.model.claims.Claim;
 import io.quorate.mysql.ChannelOption;
@@ -32,6 +35,7 @@ import io.quorate.statemachine.Claims;
 import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +63,8 @@ final class TakeoverPreflight {
      * up.
      */
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration RECONNECT_POLL_INTERVAL = Duration.ofMillis(50);
 
     private final RecoveryServices services;
     private final TakeoverPolicy policy;
@@ -95,7 +101,7 @@ final class TakeoverPreflight {
      */
     Findings plan(TakeoverRequest request, Topology knownTopology, boolean isDryRun) {
         TakeoverPlanner planner = new TakeoverPlanner(policy);
-        Topology currentTopology = probe(knownTopology);
+        Topology currentTopology = afterReconnects(probe(knownTopology));
         Checked<TakeoverPair> checkedPair = planner.choose(request, currentTopology);
         if (checkedPair.refusal().isPresent()) {
             return refused(checkedPair.refusal().get(), currentTopology);
@@ -119,6 +125,35 @@ final class TakeoverPreflight {
             }
         }
         return new Findings(result, currentTopology);
+    }
+
+    /**
+     * Probes the replicas again that a forced reconnect may have stopped for a moment. A move would leave such a replica
+     * stopped, as if an operator had stopped it.
+     */
+    private Topology afterReconnects(Topology probed) {
+        List<InstanceKey> halfStopped = probed.members().stream()
+                .filter(member -> member.instance()
+                        .flatMap(Instance::channel)
+                        .filter(channel -> channel.ioThread() == ThreadState.STOPPED
+                                && channel.sqlThread().isRunning())
+                        .isPresent())
+                .map(Member::key)
+                .toList();
+        Deadline deadline = services.tasks().deadline(PROBE_TIMEOUT);
+        while (halfStopped.stream().anyMatch(this::isReconnecting) && !deadline.isExpired()) {
+            services.tasks().sleep(RECONNECT_POLL_INTERVAL);
+        }
+        return halfStopped.isEmpty() ? probed : probe(probed, halfStopped);
+    }
+
+    private boolean isReconnecting(InstanceKey replica) {
+        return services.log()
+                .state()
+                .metadata()
+                .tags()
+                .getOrDefault(replica, Collections.emptySortedMap())
+                .containsKey(ReservedTags.FORCED_RECONNECT);
     }
 
     /** A proxy that misses the takeover would keep sending writes to a read-only server. */
