@@ -1,6 +1,5 @@
 package io.quorate.analysis;
 
-import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -12,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tracks how long the binary log of a server has not advanced while its commits wait for semi-sync acknowledgements.
- * Immutable. The time restarts when the log advances, and a server is forgotten when its commits stop waiting.
+ * Tracks how long a server has completed no commit while its commits wait for semi-sync acknowledgements.
+ * Immutable. The time restarts when a commit completes, and a server is forgotten when its commits stop waiting.
  *
  * <p>The wait is measured up to the latest successful probe, not up to the current time. Otherwise an unreachable
  * server would eventually be diagnosed as blocked by semi-sync.
@@ -24,7 +23,7 @@ public final class BlockedCommitTracker {
 
     private final Map<InstanceKey, CommitWait> waits;
 
-    private record CommitWait(BinlogCoordinates coordinates, Instant since) {}
+    private record CommitWait(Instance server, Instant since) {}
 
     private BlockedCommitTracker(Map<InstanceKey, CommitWait> waits) {
         this.waits = waits;
@@ -52,23 +51,23 @@ public final class BlockedCommitTracker {
                 || !member.instance().get().semiSync().isBlockingCommits()) {
             return Optional.empty();
         }
-        BinlogCoordinates coordinates = member.instance().get().binaryLog().coordinates();
+        Instance server = member.instance().get();
         CommitWait previousWait = waits.get(member.key());
-        if (previousWait != null && previousWait.coordinates().equals(coordinates)) {
+        if (previousWait != null && server.hasNoCommitSince(previousWait.server())) {
             return Optional.of(previousWait);
         }
-        return member.observation().lastSeen().map(since -> new CommitWait(coordinates, since));
+        return member.observation().lastSeen().map(since -> new CommitWait(server, since));
     }
 
-    /** Whether probes have shown waiting commits at the same coordinates for longer than the given duration. */
+    /** Whether probes have shown waiting commits without progress for longer than the given duration. */
     public boolean isBlockedLongerThan(Member member, Duration duration) {
         CommitWait current = waits.get(member.key());
         Optional<Instant> lastSeen = member.observation().lastSeen();
-        Optional<BinlogCoordinates> coordinates =
-                member.instance().map(Instance::binaryLog).map(log -> log.coordinates());
         return current != null
                 && lastSeen.isPresent()
-                && coordinates.equals(Optional.of(current.coordinates()))
+                && member.instance()
+                        .filter(server -> server.hasNoCommitSince(current.server()))
+                        .isPresent()
                 && current.since().plus(duration).isBefore(lastSeen.get());
     }
 }

@@ -42,7 +42,7 @@ public final class Facts {
     private final Optional<ReplicationGap> replicationGap;
     private final ReplicaCounts replicaCounts;
     private final boolean isPrimary;
-    private final boolean isBinlogFrozen;
+    private final boolean areCommitsLocked;
     private final Optional<SourceFailure> failureTiming;
     private final List<ReplicaReport> replicaReports;
 
@@ -58,7 +58,7 @@ public final class Facts {
         this.replicaCounts =
                 ReplicaCounts.of(member.key(), replicaMembers, this::isReplicaReachable, settings.reasonableLag(), now);
         this.isPrimary = hasNoSource() && (groupName().isEmpty() || isGroupPrimary());
-        this.isBinlogFrozen = memory.blockedCommits().isBlockedLongerThan(member, settings.semiSyncLockThreshold());
+        this.areCommitsLocked = memory.blockedCommits().isBlockedLongerThan(member, settings.semiSyncLockThreshold());
         this.failureTiming = failingSince()
                 .map(since -> new SourceFailure(
                         member.observation(), since, replicaMembers, stallPolicy(topology), settings, memory));
@@ -308,14 +308,14 @@ public final class Facts {
         return semiSync().hasTooFewReplicas();
     }
 
-    /** Whether two consecutive probes showed waiting commits at the same binlog coordinates. */
+    /** Whether two consecutive probes showed waiting commits, and no completed one. */
     public boolean areCommitsBlocked() {
         return memory.blockedCommits().isBlockedLongerThan(member, Duration.ZERO);
     }
 
-    /** Whether commits have waited at the same binlog coordinates for longer than the configured threshold. */
-    public boolean isBinlogFrozen() {
-        return isBinlogFrozen;
+    /** Whether commits have waited, and none has completed, for longer than the configured threshold. */
+    public boolean areCommitsLocked() {
+        return areCommitsLocked;
     }
 
     /**

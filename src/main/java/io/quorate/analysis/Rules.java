@@ -175,13 +175,13 @@ final class Rules {
         return List.of(
                 rule(LOCKED_SEMI_SYNC_PRIMARY)
                         .precedes(lowerPriorityCodes)
-                        .when(primary(Facts::isBinlogFrozen))
-                        .describe(f -> "The primary's writes are locked: " + describeSemiSync(f)
-                                + ", and its binary log does not advance"),
+                        .when(primary(Facts::areCommitsLocked))
+                        .describe(f ->
+                                "The primary's writes are locked: " + describeSemiSync(f) + ", and none completes"),
                 rule(LOCKED_SEMI_SYNC_PRIMARY_HYPOTHESIS)
                         .precedes(lowerPriorityCodes)
                         .when(primary(
-                                f -> !f.isBinlogFrozen() && (f.isShortOfSemiSyncReplicas() || f.areCommitsBlocked())))
+                                f -> !f.areCommitsLocked() && (f.isShortOfSemiSyncReplicas() || f.areCommitsBlocked())))
                         .describe(f -> "The primary's writes may be locked: " + describeSemiSync(f)),
                 rule(PRIMARY_WITH_TOO_MANY_SEMI_SYNC_REPLICAS)
                         .precedes(lowerPriorityCodes)

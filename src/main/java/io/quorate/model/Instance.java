@@ -83,6 +83,15 @@ public record Instance(
         return channel().isPresent();
     }
 
+    /** While commits wait, MySQL's binary log grows with each new client, but its executed GTIDs do not. */
+    public boolean hasNoCommitSince(Instance earlier) {
+        return binaryLog.coordinates().equals(earlier.binaryLog.coordinates())
+                || gtid.executed()
+                        .filter(executed ->
+                                !executed.isEmpty() && earlier.gtid.executed().equals(Optional.of(executed)))
+                        .isPresent();
+    }
+
     /** Whether both replication threads are running. */
     public boolean isReplicating() {
         return channel().map(ReplicationChannel::isReplicating).orElse(false);

@@ -95,6 +95,14 @@ public record ReplicationChannel(
         MARIADB_GTID
     }
 
+    /**
+     * Whether starting a stopped I/O thread would discard the relay logs. With GTIDs, MariaDB does that when a replication
+     * thread starts while both threads are stopped.
+     */
+    public boolean wouldPurgeRelayLogs() {
+        return gtidMode == Positioning.MARIADB_GTID && !sqlThread.isRunning();
+    }
+
     public boolean isReplicating() {
         return ioThread.isRunning() && sqlThread.isRunning();
     }

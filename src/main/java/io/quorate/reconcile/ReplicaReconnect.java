@@ -148,7 +148,7 @@ final class ReplicaReconnect {
         if (channelBefore.isEmpty()
                 || isFinishedByOther
                 || permission.get() == Permission.DENIED
-                || wouldPurgeRelayLogs(channelBefore.get())) {
+                || channelBefore.get().wouldPurgeRelayLogs()) {
             isUnfinished = false;
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
@@ -176,7 +176,7 @@ final class ReplicaReconnect {
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
         if (channel.gtidMode() == ReplicationChannel.Positioning.MARIADB_GTID
-                && readChannel().filter(ReplicaReconnect::wouldPurgeRelayLogs).isPresent()) {
+                && readChannel().filter(ReplicationChannel::wouldPurgeRelayLogs).isPresent()) {
             LOG.warn(
                     "The I/O thread of {} stays stopped: its SQL thread has stopped too, so starting replication would discard its relay logs",
                     replica.key());
@@ -229,15 +229,6 @@ final class ReplicaReconnect {
         boolean isStoppedByOperator = currentChannel.ioThread() == ThreadState.STOPPED
                 && !IoThreadStopReason.of(currentChannel).mayBeRestarted();
         return isStoppedByOperator || gateways.isHostNameUnresolved(replica.key());
-    }
-
-    /**
-     * Whether starting the I/O thread would discard the relay logs. With GTIDs, MariaDB does that when a replication
-     * thread starts while both threads are stopped.
-     */
-    private static boolean wouldPurgeRelayLogs(ReplicationChannel currentChannel) {
-        return currentChannel.gtidMode() == ReplicationChannel.Positioning.MARIADB_GTID
-                && !currentChannel.sqlThread().isRunning();
     }
 
     private void stopIoThread() throws ServerException {

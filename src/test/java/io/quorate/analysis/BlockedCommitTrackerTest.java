@@ -51,14 +51,25 @@ class BlockedCommitTrackerTest {
     }
 
     @Test
-    void newCoordinatesRestartTheTimer() {
+    void aCompletedCommitRestartsTheTimer() {
         BlockedCommitTracker blockedCommits = BlockedCommitTracker.NONE
                 .updatedWith(topologyAt(0, PRIMARY_AWAITING_ACK))
-                .updatedWith(topologyAt(9, PRIMARY_AWAITING_ACK + "binlog=bin.000001:2000"));
-        Topology laterTopology = topologyAt(12, PRIMARY_AWAITING_ACK + "binlog=bin.000001:2000");
+                .updatedWith(topologyAt(9, PRIMARY_AWAITING_ACK + "binlog=bin.000001:2000 gtid=1-2000"));
+        Topology laterTopology = topologyAt(12, PRIMARY_AWAITING_ACK + "binlog=bin.000001:2000 gtid=1-2000");
 
         assertThat(isFrozen(blockedCommits.updatedWith(laterTopology), laterTopology))
                 .isFalse();
+    }
+
+    @Test
+    void aFurtherWaitingCommitDoesNotRestartTheTimer() {
+        Topology laterTopology = topologyAt(12, PRIMARY_AWAITING_ACK + "binlog=bin.000001:2000");
+
+        BlockedCommitTracker blockedCommits = BlockedCommitTracker.NONE
+                .updatedWith(topologyAt(0, PRIMARY_AWAITING_ACK))
+                .updatedWith(laterTopology);
+
+        assertThat(isFrozen(blockedCommits, laterTopology)).isTrue();
     }
 
     @Test

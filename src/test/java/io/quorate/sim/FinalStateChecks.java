@@ -283,7 +283,7 @@ final class FinalStateChecks {
     /** A clone waits for the donor's commits, which an operator may have blocked by stopping a replica. */
     private boolean isCopyBlocked(InstanceKey recipient) {
         return tagsOf(simulation.network().server(recipient)).containsKey(PendingCopy.TAG)
-                && cluster.servers().stream().anyMatch(SimServer::isUnableToCommit);
+                && simulation.servers().stream().anyMatch(SimServer::isUnableToCommit);
     }
 
     /** {@code RecoverNonWriteableMaster} can open the candidate of a failover that failed, and repoints no replica. */
@@ -315,12 +315,21 @@ final class FinalStateChecks {
                         .of(server.key())
                         .filter(ServerStatus::isUnresolved)
                         .isPresent()
+                || isInIntentOfAbandonedRecovery(server)
                 || cluster.recoveries().stream()
                         .flatMap(recovery -> recovery.result().stream())
                         .anyMatch(result -> result.lostReplicas().contains(server.key())
                                 || result.errors().stream()
                                         .anyMatch(error ->
                                                 error.contains(server.key().toString())));
+    }
+
+    /** The record of a recovery that no leader has finished lists the replicas that it may have stopped. */
+    private boolean isInIntentOfAbandonedRecovery(SimServer server) {
+        return simulation.hasCovered(Coverage.ABANDONED_RECOVERY)
+                && cluster.recoveries().stream()
+                        .flatMap(recovery -> recovery.intent().stream())
+                        .anyMatch(intent -> intent.stoppedReplicas().contains(server.key()));
     }
 
     private Optional<String> findWrongRoute() {
@@ -427,8 +436,6 @@ final class FinalStateChecks {
                 .min()
                 .orElse(Long.MAX_VALUE);
         return write.server() != primary
-                && cluster.recoveries().stream()
-                        .anyMatch(recovery -> recovery.failure().key().equals(primary.key()))
                 && simulation.faults().outages(primary).stream()
                         .anyMatch(period -> period.hasLostData && period.startNanos > promotedAt);
     }

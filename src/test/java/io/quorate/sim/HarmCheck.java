@@ -44,6 +44,7 @@ final class HarmCheck {
                 && !isLeftAloneAndReported()
                 && !hasFailoverLeftPrimaryReadOnly()
                 && !isIsolationFenceWaiting()
+                && !isSemiSyncRecoveryBlocked()
                 && !checked.isTamperedWith()) {
             long waitedNanos = sim.clock().nanoTime() - Math.max(startNanos, faults.lastFaultChangeNanos(checked));
             if (waitedNanos > sim.invariants().settleTimeoutNanos()) {
@@ -115,6 +116,16 @@ final class HarmCheck {
                 .map(sim.network()::server)
                 .filter(candidate -> faults.wasImpaired(candidate, Invariants.toSimulatedNanos(failover.startedAt())))
                 .isPresent();
+    }
+
+    /** With {@code semiSync=exact}, the removal of a surplus acknowledger starts a block period like any recovery. */
+    private boolean isSemiSyncRecoveryBlocked() {
+        SimServer primary = cluster.primary();
+        return primary.waitingCommits() > 0
+                && checked.recoveries().stream()
+                        .anyMatch(recovery -> recovery.kind() == RecoveryKind.SEMI_SYNC
+                                && recovery.successor().equals(Optional.of(primary.key()))
+                                && recovery.isActiveAt(sim.clock().instant()));
     }
 
     /** The leader lifts an isolation fence only outside maintenance, and once a replica in another data center answers. */

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.hooks.HookPoint;
 import io.quorate.model.Downtime;
+import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.reconcile.plan.ReconnectIntent;
 import io.quorate.settings.DurabilityKeys;
+import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
@@ -18,6 +20,7 @@ import io.quorate.sim.server.Write;
 import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
@@ -36,6 +39,10 @@ class InterferenceTest {
                 "the guarantee",
                 () -> LosslessChecks.recordOf(sim, sim.key("db1")).isGuaranteed());
         sim.sleep(Duration.ofSeconds(12));
+    }
+
+    private static Set<InstanceKey> acknowledgers(Simulation sim) {
+        return LosslessChecks.recordOf(sim, sim.key("db1")).servers();
     }
 
     private static Predicate<Statement> on(String host, Statement.Kind kind) {
@@ -115,7 +122,7 @@ class InterferenceTest {
             sim.await("the freeze", late::isHung);
             sim.sleep(RecoveryCheck.LONG_OUTAGE);
 
-            assertThat(LosslessChecks.recordOf(sim, sim.key("db1")).servers()).containsExactly(sim.key("db2"));
+            assertThat(acknowledgers(sim)).containsExactly(sim.key("db2"));
         });
     }
 
@@ -194,6 +201,64 @@ class InterferenceTest {
 
             assertThat(sim.server("db2").source()).isEmpty();
             assertThat(sim.server("db1").source()).contains(sim.key("db2"));
+        });
+    }
+
+    @Test
+    void aRefusedFailoverKeepsTheRelayLogsOfAMariaDbReplica() {
+        Simulation.run(sim -> {
+            sim.setFlavor(Flavor.MARIADB);
+            sim.addCluster("db1", "db2");
+            sim.start();
+            sim.faults().stopReplica("db2", ReplicationThreads.SQL);
+            sim.server("db2").setLockWaitTimeouts(1);
+            Write write = sim.network().addClient("tester").write(sim.server("db1"));
+            sim.sleep(Duration.ofSeconds(1));
+
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            assertThat(sim.server("db2").heldWrites()).contains(write.id());
+        });
+    }
+
+    @Test
+    void aReplicaThatFreezesAgainIsDisconnectedAgain() {
+        Simulation.run(sim -> {
+            startLossless(sim, "db2", "db3");
+            for (int round = 0; round < 2; round++) {
+                sim.await("the record of db2", () -> acknowledgers(sim).contains(sim.key("db2")));
+                sim.sleep(Duration.ofSeconds(6));
+                sim.faults().beginOutage("db2", Outage.HANG);
+                sim.sleep(RecoveryCheck.LONG_OUTAGE);
+                assertThat(acknowledgers(sim)).containsExactly(sim.key("db3"));
+                sim.faults().endOutage("db2");
+            }
+        });
+    }
+
+    @Test
+    void clientsThatKeepRetryingDoNotHideBlockedCommits() {
+        Simulation.run(sim -> {
+            sim.configure(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER, true);
+            sim.addCluster("db1", "db2", "db3");
+            sim.servers().forEach(server -> server.setSemiSyncPriority(1));
+            sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
+            sim.server("db2").enableSemiSyncReplica();
+            sim.addLoad(Duration.ofMillis(100));
+            sim.start();
+            sim.clock()
+                    .every(
+                            Duration.ofSeconds(1),
+                            () -> sim.network()
+                                    .addClient("retry" + sim.network().writes().size())
+                                    .write(sim.server("db1")));
+
+            sim.faults().kill("db2");
+
+            sim.await(
+                    "semi-sync on db3",
+                    () -> sim.server("db3").instance().semiSync().replicaActive());
         });
     }
 

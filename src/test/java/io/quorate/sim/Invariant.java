@@ -52,7 +52,7 @@ public enum Invariant {
 
     /**
      * The successor has every acknowledged commit that an unimpaired server has. A missing commit is allowed if
-     * the recovery reports it and that server is a delayed or broken replica, or the old primary in a forced failover.
+     * the recovery reports it and that server is a delayed, broken or errant replica, or the old primary in a forced failover.
      */
     COMPLETE_SUCCESSOR,
 

@@ -92,7 +92,7 @@ final class LosslessChecks implements SimRaft.Listener {
                 .flatMap(Optional::stream)
                 .reduce((earlier, later) -> later)
                 .map(sim.network()::server)
-                .filter(server -> !hasLostDataAsPrimary(server));
+                .filter(server -> !hasLostDataAsPrimary(server) && !sim.faults().mayReuseGtids(cluster));
         for (Write write : writes) {
             if (blocksWrites && !write.wasAcknowledgedByReplicas()) {
                 throw new InvariantViolation(Invariant.LOSSLESS, write + " did not wait for a replica");

@@ -31,6 +31,8 @@ final class PromotionChecks implements SimRaft.Listener {
      * because two pings must time out and a forced reconnect must fail. */
     private static final Duration SHORTEST_STALL = Duration.ofSeconds(1);
 
+    private static final long ROUND_TRIPS_NANOS = Duration.ofMillis(10).toNanos();
+
     private final Simulation simulation;
     private final EventLoop loop;
 
@@ -62,7 +64,8 @@ final class PromotionChecks implements SimRaft.Listener {
         if (statement.kind() == Statement.Kind.RESET_REPLICATION && isAutomatic) {
             checkPrimaryHasFailed(failedPrimary, statement);
         } else if (statement.kind() == Statement.Kind.MAKE_WRITABLE
-                && !statement.server().isWritable()) {
+                && !statement.server().isWritable()
+                && !hasRestartedSinceSending(statement)) {
             checkSuccessorHasAllCommits(statement.server(), failedPrimary, recovery);
         } else if (statement.kind() == Statement.Kind.CHANGE_SOURCE
                 && recovery.intent()
@@ -70,6 +73,13 @@ final class PromotionChecks implements SimRaft.Listener {
                         .equals(Optional.of(statement.server().key()))) {
             simulation.recordCoverage(Coverage.CATCH_UP);
         }
+    }
+
+    /** No check can cover a restart while the statement is on its way. */
+    private boolean hasRestartedSinceSending(Statement statement) {
+        return simulation.faults().outages(statement.server()).stream()
+                .anyMatch(
+                        period -> period.hasLostData && period.endNanos >= statement.sentAtNanos() - ROUND_TRIPS_NANOS);
     }
 
     private void checkPrimaryHasFailed(SimServer primary, Statement resetStatement) {
@@ -143,6 +153,7 @@ final class PromotionChecks implements SimRaft.Listener {
         }
         Optional<ReplicationChannel> channel = serverWithCommit.instance().channel();
         return serverWithCommit.isApplierBroken()
+                || simulation.faults().hasErrantTransactions(serverWithCommit)
                 || channel.filter(replicaChannel -> replicaChannel.source().equals(failedPrimary.key())
                                 && replicaChannel.configuredDelay().isZero())
                         .isEmpty();

@@ -36,7 +36,9 @@ final class ReadinessCheck {
         this.forecastAtNanos = simulation.clock().nanoTime();
         this.dependsOnLastCommit = forecast.maxLoss().equals(Optional.of(MaxLoss.UNRECEIVED_BY_DONORS))
                 && cluster.checked().servers().stream()
-                        .anyMatch(server -> server.isApplierBroken() || server.isDelayed());
+                        .anyMatch(server -> server.isApplierBroken()
+                                || server.isDelayed()
+                                || simulation.faults().hasErrantTransactions(server));
         simulation.traceSetup("readiness of " + primary + ": " + forecast.state() + ", " + forecast.description()
                 + ", obstacle " + forecast.obstacle().orElse(null) + ", maxLoss "
                 + forecast.maxLoss().orElse(null));
@@ -137,7 +139,11 @@ final class ReadinessCheck {
                     .map(promotedServer -> promotedServer + " was promoted");
         }
         if (successor.isEmpty()) {
-            return Optional.of("no replica was promoted");
+            // A new leader's last probe of the primary may be older than the record of the acknowledging replicas.
+            boolean mayDistrustRecord = cluster.checked().isLossless()
+                    && simulation.faults().nodeFaultCount(forecastAtNanos) > 0
+                    && failovers().findAny().isPresent();
+            return mayDistrustRecord ? Optional.empty() : Optional.of("no replica was promoted");
         }
         String successorName = successor.get().toString();
         boolean isUndisturbed =
@@ -165,11 +171,12 @@ final class ReadinessCheck {
                 || cluster.checked().setting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS);
     }
 
-    /** A MariaDB replica whose SQL thread is stopped gets no forced reconnect, so a silent primary can block its stop. */
+    /** On MariaDB, a silent primary can block the stop of a semi-sync replica, or of one that got no forced reconnect. */
     private boolean mayBlockStop() {
         return primary.flavor() == Flavor.MARIADB
                 && firstOutage().orElseThrow().outage != Faults.Outage.KILL
-                && cluster.checked().servers().stream().anyMatch(simulation.faults()::wasStopped);
+                && (cluster.plan().semiSyncTimeout().isPresent()
+                        || cluster.checked().servers().stream().anyMatch(simulation.faults()::wasStopped));
     }
 
     private long primaryReturnedAtNanos() {

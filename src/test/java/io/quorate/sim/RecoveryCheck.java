@@ -94,6 +94,7 @@ final class RecoveryCheck {
                 || faults.mayReuseGtids(checked)
                 || !allowsFailover()
                 || hasPreviewRuledOutFailover()
+                || hasFailedDuringItsLosslessTakeover()
                 || !isNoReplicaInDoubt
                 || steadyReplicas.size() < checked.setting(RecoveryKeys.FAILURE_CONFIRMATION_REPLICAS)
                 || !wouldHaveEnoughAcknowledgers(steadyReplicas)) {
@@ -121,6 +122,18 @@ final class RecoveryCheck {
                 .flatMap(job -> job.clusters().stream())
                 .flatMap(work -> work.steps().stream())
                 .anyMatch(step -> checked.contains(step.server()) && Risk.NO_FAILOVER.isAcceptedBy(step));
+    }
+
+    /** The acknowledging replicas are already in the target's record, but may still replicate from the old primary. */
+    private boolean hasFailedDuringItsLosslessTakeover() {
+        return checked.isLossless()
+                && checked.recoveries().stream()
+                        .filter(recovery ->
+                                recovery.isPlanned() && recovery.successor().equals(Optional.of(failure.server.key())))
+                        .anyMatch(takeover -> Invariants.toSimulatedNanos(takeover.startedAt()) <= failure.startNanos
+                                && failure.startNanos
+                                        <= Invariants.toSimulatedNanos(
+                                                takeover.ended().orElseThrow()));
     }
 
     /** Planned work starts no block period. */

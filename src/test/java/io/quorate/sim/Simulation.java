@@ -510,6 +510,10 @@ public final class Simulation {
         loop.trace().add("admin", text);
     }
 
+    boolean hasCovered(Enum<?> event) {
+        return coverage.contains(event);
+    }
+
     /** @param event a constant of one of the enums that {@code SimulationTest} requires the seeds to cover */
     void recordCoverage(Enum<?> event) {
         coverage.add(event);

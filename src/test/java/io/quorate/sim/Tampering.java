@@ -53,6 +53,7 @@ final class Tampering {
     /** Starts an empty, writable server, and lets Quorate discover it. Blocks. */
     SimServer addMonitoredServer(Consumer<SimServer> setUp) {
         SimServer server = sim.addSpareServer(cluster.nextHost());
+        server.setSemiSyncPriority(cluster.plan().mayAdjustSemiSync() ? 1 : 0);
         setUp.accept(server);
         sim.commitPersistently(new FleetChange.Discover(new TreeSet<>(Set.of(server.key()))));
         sim.sleep(Duration.ofMillis(100));

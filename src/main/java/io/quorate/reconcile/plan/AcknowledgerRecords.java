@@ -86,7 +86,7 @@ record AcknowledgerRecords(
                 && cluster.acknowledging().size() >= cluster.awaitedCount();
         return cluster.unreachableReplicas().stream()
                 .filter(replica -> isUseful && record.servers().contains(replica.key()))
-                .filter(replica -> !disconnectTimes.containsKey(replica.key()) && hasBeenUnreachableForLong(replica))
+                .filter(replica -> !wasDisconnectedInThisOutage(replica) && hasBeenUnreachableForLong(replica))
                 .flatMap(replica -> replica.instance().stream())
                 .findFirst()
                 .map(DurabilityStep.Disconnect::new);
@@ -100,6 +100,14 @@ record AcknowledgerRecords(
                 .forEach(replica -> servers.add(replica.key()));
         servers.retainAll(record.servers());
         return servers;
+    }
+
+    private boolean wasDisconnectedInThisOutage(Member replica) {
+        Instant disconnectedAt = disconnectTimes.getOrDefault(replica.key(), Instant.MIN);
+        return replica.observation()
+                .failingSince()
+                .filter(disconnectedAt::isAfter)
+                .isPresent();
     }
 
     /** A disconnect restarts the period, because a replica that only Quorate cannot reach connects again. */

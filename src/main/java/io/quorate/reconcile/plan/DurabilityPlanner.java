@@ -14,7 +14,6 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Restarts;
 import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncSettings;
-import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.operations.plan.ClientStep;
 import io.quorate.reconcile.plan.DurabilityStep.ProbeAgain;
@@ -218,14 +217,10 @@ public final class DurabilityPlanner {
         return lacksClients || isStalledSince(before) ? waitFor(cluster.readyCount(), record) : Optional.empty();
     }
 
-    /** MySQL's binary log grows with each new client even while no commit ends, but its executed GTIDs do not. */
     private boolean isStalledSince(Instance before) {
-        Optional<GtidSet> executed = primary.gtid().executed().filter(gtids -> !gtids.isEmpty());
         return before.semiSync().waitingCommits() > 0
                 && primary.semiSync().waitingCommits() > 0
-                && (before.binaryLog().coordinates().equals(primary.binaryLog().coordinates())
-                        || (executed.isPresent()
-                                && executed.equals(before.gtid().executed())));
+                && primary.hasNoCommitSince(before);
     }
 
     /** A replica never acknowledges a commit that it had received before it connected with semi-sync. */

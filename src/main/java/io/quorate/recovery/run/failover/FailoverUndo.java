@@ -3,10 +3,12 @@ package io.quorate.recovery.run.failover;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.operations.executor.PlanReport;
+import io.quorate.recovery.plan.ReplicaPosition;
 import io.quorate.recovery.run.Procedure;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryRequest;
 import io.quorate.recovery.run.failover.Aborted.Undo;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +42,12 @@ final class FailoverUndo {
         state.lostCandidates.forEach(this::reportReplicasOfLostCandidate);
         Optional<String> interruption = aborted.interruption();
         if (aborted.undo().restartsReplicas()) {
-            PlanReport report = context.run(state.catchUpUndo.plan().then(state.freeze.undoPlan()));
+            List<InstanceKey> keptStopped = aborted.undo().restoresWrites() ? replicasThatWouldPurge() : List.of();
+            keptStopped.forEach(replica -> state.recordError(replica + " stays stopped: its SQL thread has stopped too,"
+                    + " so starting replication would discard relay logs that may hold the only copy of a commit"));
+            PlanReport report = context.run(state.catchUpUndo
+                    .plan()
+                    .then(state.freeze.undoPlan().restrictTo(key -> !keptStopped.contains(key))));
             interruption = report.guardRejection();
             // During INSPECT, the replicas were stopped by the interrupted recovery that is being resumed. They are
             // restarted here, but that recovery's other changes are not undone.
@@ -58,6 +65,18 @@ final class FailoverUndo {
             interruption = livePrimary.restoreWrites(state.failure);
         }
         return new Procedure.ProcedureResult(state.progress.failureResult(), interruption);
+    }
+
+    /** A primary that is running could send the transactions again. */
+    private List<InstanceKey> replicasThatWouldPurge() {
+        return state.measurement.positions().values().stream()
+                .filter(position -> !request.primaryMayBeRunning()
+                        && state.freeze.stoppedReplicas().contains(position.key()))
+                .filter(position -> position.channels().stream()
+                        .anyMatch(channel -> channel.wouldPurgeRelayLogs() && !channel.isSqlThreadUpToDate()))
+                .map(ReplicaPosition::key)
+                .sorted()
+                .toList();
     }
 
     private void reportReplicasOfLostCandidate(InstanceKey candidate) {
