@@ -97,7 +97,7 @@ public final class Facts {
     }
 
     private static Optional<ReplicationChannel> channelOf(Member member) {
-        return member.instance().flatMap(Instance::channel);
+        return member.channel();
     }
 
     // ---- probes
@@ -385,8 +385,7 @@ public final class Facts {
      * the case if the replica has applied everything that it received.
      */
     boolean isIoThreadStuck() {
-        return member.instance()
-                .flatMap(Instance::channel)
+        return member.channel()
                 .filter(channel -> channel.isReplicating() && channel.isSqlThreadUpToDate())
                 .isPresent();
     }

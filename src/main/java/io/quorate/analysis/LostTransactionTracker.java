@@ -159,7 +159,7 @@ record LostTransactionTracker(
                         .lastSeen()
                         .filter(affected.detectedAt()::isBefore)
                         .isPresent())
-                .flatMap(replica -> replica.instance().flatMap(Instance::channel).stream())
+                .flatMap(replica -> replica.channel().stream())
                 .anyMatch(channel ->
                         channel.ioThread().isRunning() || channel.sqlError().isPresent());
     }

@@ -1,6 +1,5 @@
 package io.quorate.analysis;
 
-import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
@@ -93,8 +92,7 @@ public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
                 && failure.isConfirmedBy(replica.key(), ForcedReconnect.Result.TIMED_OUT_WHILE_STOPPING)) {
             return Optional.of(ReplicaEvidence.CANNOT_CONNECT);
         }
-        return replica.instance()
-                .flatMap(Instance::channel)
+        return replica.channel()
                 .filter(channel ->
                         !channel.ioThread().isRunning() && channel.ioError().isLostConnection())
                 .map(channel -> failure.isConfirmedBy(replica.key(), channel)
@@ -145,8 +143,7 @@ public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
      * its relay logs.
      */
     static boolean canRetryNow(Member replica) {
-        return replica.instance()
-                .flatMap(Instance::channel)
+        return replica.channel()
                 .filter(channel -> channel.ioThread() == ThreadState.CONNECTING
                         ? channel.ioError().isLostConnection()
                         : IoThreadStopReason.of(channel).mayBeRestarted())

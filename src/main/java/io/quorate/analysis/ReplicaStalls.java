@@ -80,8 +80,7 @@ final class ReplicaStalls {
     }
 
     private static @Nullable Position positionOf(Member replica, Topology topology, @Nullable Position previous) {
-        ReplicationChannel channel =
-                replica.instance().flatMap(Instance::channel).orElse(null);
+        ReplicationChannel channel = replica.channel().orElse(null);
         if (channel == null || channel.source().isDetached()) {
             return null;
         }

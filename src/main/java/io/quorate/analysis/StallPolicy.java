@@ -143,8 +143,7 @@ public record StallPolicy(Kind kind, Duration delay) {
         Member primary = topology.member(key).orElseThrow();
         Set<InstanceKey> stoppedReplicas = topology.replicasOf(key).stream()
                 .filter(replica -> !replica.annotations().tags().containsKey(ForcedReconnect.TAG)
-                        && replica.instance()
-                                .flatMap(Instance::channel)
+                        && replica.channel()
                                 .filter(ReplicationChannel::isStoppedByOperator)
                                 .isPresent())
                 .map(Member::key)
@@ -186,8 +185,7 @@ public record StallPolicy(Kind kind, Duration delay) {
     private static boolean wasClient(Member replica, Acknowledgers record) {
         boolean isReconnecting = record.servers().contains(replica.key())
                 && replica.annotations().tags().containsKey(ForcedReconnect.TAG);
-        return replica.instance()
-                .flatMap(Instance::channel)
+        return replica.channel()
                 .filter(channel -> isReconnecting || channel.ioThread() != ThreadState.STOPPED)
                 .isPresent();
     }

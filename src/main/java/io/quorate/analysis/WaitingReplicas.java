@@ -1,6 +1,5 @@
 package io.quorate.analysis;
 
-import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.Restarts;
 import io.quorate.model.Topology;
@@ -65,8 +64,7 @@ public final class WaitingReplicas {
             return Optional.of(FAST_RETRY_INTERVAL)
                     .filter(minInterval -> forcedReconnect.get().result() != ForcedReconnect.Result.CONNECTED);
         }
-        IoThreadStopReason stopReason = IoThreadStopReason.of(
-                replica.instance().flatMap(Instance::channel).orElseThrow());
+        IoThreadStopReason stopReason = IoThreadStopReason.of(replica.channel().orElseThrow());
         if (isDowntimedOrInMaintenance(source, now)
                 || isDowntimedOrInMaintenance(replica, now)
                 || stopReason == IoThreadStopReason.RETRIES_PROBABLY_EXHAUSTED) {

@@ -41,8 +41,7 @@ public final class WriteTarget {
 
     private static boolean isConnected(Member replica) {
         return replica.isLastCheckValid()
-                && replica.instance()
-                        .flatMap(Instance::channel)
+                && replica.channel()
                         .map(ReplicationChannel::ioThread)
                         .filter(thread -> thread.isRunning())
                         .isPresent();

@@ -76,9 +76,7 @@ public final class ClusterScope {
         }
         Map<InstanceKey, String> names = new HashMap<>();
         cluster.members()
-                .forEach(member -> member.instance()
-                        .flatMap(Instance::channel)
-                        .ifPresent(channel -> names.put(member.key(), channel.name())));
+                .forEach(member -> member.channel().ifPresent(channel -> names.put(member.key(), channel.name())));
         return new ClusterScope(cluster.members().stream().map(Member::key).toList(), names, writers);
     }
 

@@ -95,8 +95,7 @@ public final class IncompleteData {
     }
 
     private static Optional<String> describeReplicationFilter(Member server) {
-        return server.instance()
-                .flatMap(Instance::channel)
+        return server.channel()
                 .filter(ReplicationChannel::isFiltered)
                 .map(channel -> server.key() + " has replication filters");
     }

@@ -22,6 +22,11 @@ public record Member(Observation observation, Annotations annotations, int depth
         return observation.instance();
     }
 
+    /** The replication channel at the last successful probe. */
+    public Optional<ReplicationChannel> channel() {
+        return instance().flatMap(Instance::channel);
+    }
+
     public boolean isLastCheckValid() {
         return observation.isLastCheckValid();
     }

@@ -235,6 +235,11 @@ public record Observation(
         return lastAttempted.orElse(Instant.MIN).isAfter(lastChecked.orElse(Instant.MIN));
     }
 
+    /** The replication channel at the last successful probe. */
+    public Optional<ReplicationChannel> channel() {
+        return instance().flatMap(Instance::channel);
+    }
+
     /** Whether the latest completed probe succeeded. */
     public boolean isLastCheckValid() {
         return instance.isPresent() && lastChecked.isPresent() && failure.isEmpty();

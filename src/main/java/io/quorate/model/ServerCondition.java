@@ -69,8 +69,7 @@ public record ServerCondition(
 
     /** Detects a legacy way to detach a replica, which prefixed the log file name instead of the source host. */
     private static boolean hasDetachedCoordinates(Member member) {
-        return member.instance()
-                .flatMap(Instance::channel)
+        return member.channel()
                 .map(c -> c.executedCoordinates().file().startsWith("//"))
                 .orElse(false);
     }

@@ -148,8 +148,7 @@ public record ProxyCheck(Topology cluster, ServerStatuses statuses, boolean hasQ
 
     private static boolean isConnected(Member replica) {
         return replica.isLastCheckValid()
-                && replica.instance()
-                        .flatMap(Instance::channel)
+                && replica.channel()
                         .filter(channel -> channel.ioThread().isRunning())
                         .isPresent();
     }

@@ -152,13 +152,6 @@ public final class SandboxHaProxy implements AutoCloseable {
         }
     }
 
-    public synchronized long pid() {
-        if (process == null) {
-            throw new SandboxException("HAProxy is not running");
-        }
-        return process.pid();
-    }
-
     public synchronized void kill() {
         if (process != null) {
             process.destroyForcibly().onExit().join();

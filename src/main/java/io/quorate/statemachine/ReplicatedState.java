@@ -7,6 +7,7 @@ import io.quorate.model.ClusterDowntime;
 import io.quorate.model.InstanceKey;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -128,178 +129,79 @@ public record ReplicatedState(
     }
 
     ReplicatedState with(FleetState newFleet) {
-        return new ReplicatedState(
-                newFleet,
-                metadata,
-                recoveries,
-                keyValues,
-                registrations,
-                audits,
-                topologies,
-                operations,
-                clusters,
-                activatedFormat,
-                alerts,
-                jobs);
+        return edited(draft -> draft.fleet = newFleet);
     }
 
     ReplicatedState with(ServerMetadata newMetadata) {
-        return new ReplicatedState(
-                fleet,
-                newMetadata,
-                recoveries,
-                keyValues,
-                registrations,
-                audits,
-                topologies,
-                operations,
-                clusters,
-                activatedFormat,
-                alerts,
-                jobs);
+        return edited(draft -> draft.metadata = newMetadata);
     }
 
     ReplicatedState with(RecoveryHistory newRecoveries) {
-        return new ReplicatedState(
-                fleet,
-                metadata,
-                newRecoveries,
-                keyValues,
-                registrations,
-                audits,
-                topologies,
-                operations,
-                clusters,
-                activatedFormat,
-                alerts,
-                jobs);
+        return edited(draft -> draft.recoveries = newRecoveries);
     }
 
     ReplicatedState with(KeyValues newKeyValues) {
-        return new ReplicatedState(
-                fleet,
-                metadata,
-                recoveries,
-                newKeyValues,
-                registrations,
-                audits,
-                topologies,
-                operations,
-                clusters,
-                activatedFormat,
-                alerts,
-                jobs);
+        return edited(draft -> draft.keyValues = newKeyValues);
     }
 
     ReplicatedState with(Registrations newRegistrations) {
-        return new ReplicatedState(
-                fleet,
-                metadata,
-                recoveries,
-                keyValues,
-                newRegistrations,
-                audits,
-                topologies,
-                operations,
-                clusters,
-                activatedFormat,
-                alerts,
-                jobs);
+        return edited(draft -> draft.registrations = newRegistrations);
     }
 
     ReplicatedState with(AuditHistory newAudits) {
-        return new ReplicatedState(
-                fleet,
-                metadata,
-                recoveries,
-                keyValues,
-                registrations,
-                newAudits,
-                topologies,
-                operations,
-                clusters,
-                activatedFormat,
-                alerts,
-                jobs);
+        return edited(draft -> draft.audits = newAudits);
     }
 
     ReplicatedState with(TopologyHistory newTopologies) {
-        return new ReplicatedState(
-                fleet,
-                metadata,
-                recoveries,
-                keyValues,
-                registrations,
-                audits,
-                newTopologies,
-                operations,
-                clusters,
-                activatedFormat,
-                alerts,
-                jobs);
+        return edited(draft -> draft.topologies = newTopologies);
     }
 
     ReplicatedState with(OperationRegistry newOperations) {
-        return new ReplicatedState(
-                fleet,
-                metadata,
-                recoveries,
-                keyValues,
-                registrations,
-                audits,
-                topologies,
-                newOperations,
-                clusters,
-                activatedFormat,
-                alerts,
-                jobs);
+        return edited(draft -> draft.operations = newOperations);
     }
 
     ReplicatedState with(ClusterRegistry newClusters) {
-        return new ReplicatedState(
-                fleet,
-                metadata,
-                recoveries,
-                keyValues,
-                registrations,
-                audits,
-                topologies,
-                operations,
-                newClusters,
-                activatedFormat,
-                alerts,
-                jobs);
+        return edited(draft -> draft.clusters = newClusters);
     }
 
     ReplicatedState with(AlertState newAlerts) {
-        return new ReplicatedState(
-                fleet,
-                metadata,
-                recoveries,
-                keyValues,
-                registrations,
-                audits,
-                topologies,
-                operations,
-                clusters,
-                activatedFormat,
-                Optional.of(newAlerts),
-                jobs);
+        return edited(draft -> draft.alerts = Optional.of(newAlerts));
     }
 
     ReplicatedState with(JobRegistry newJobs) {
+        return edited(draft -> draft.jobs = Optional.of(newJobs));
+    }
+
+    private ReplicatedState edited(Consumer<Draft> change) {
+        Draft draft = new Draft();
+        change.accept(draft);
         return new ReplicatedState(
-                fleet,
-                metadata,
-                recoveries,
-                keyValues,
-                registrations,
-                audits,
-                topologies,
-                operations,
-                clusters,
-                activatedFormat,
-                alerts,
-                Optional.of(newJobs));
+                draft.fleet,
+                draft.metadata,
+                draft.recoveries,
+                draft.keyValues,
+                draft.registrations,
+                draft.audits,
+                draft.topologies,
+                draft.operations,
+                draft.clusters,
+                draft.activatedFormat,
+                draft.alerts,
+                draft.jobs);
+    }
+
+    private final class Draft {
+        FleetState fleet = ReplicatedState.this.fleet;
+        ServerMetadata metadata = ReplicatedState.this.metadata;
+        RecoveryHistory recoveries = ReplicatedState.this.recoveries;
+        KeyValues keyValues = ReplicatedState.this.keyValues;
+        Registrations registrations = ReplicatedState.this.registrations;
+        AuditHistory audits = ReplicatedState.this.audits;
+        TopologyHistory topologies = ReplicatedState.this.topologies;
+        OperationRegistry operations = ReplicatedState.this.operations;
+        ClusterRegistry clusters = ReplicatedState.this.clusters;
+        Optional<Integer> activatedFormat = ReplicatedState.this.activatedFormat;
+        Optional<AlertState> alerts = ReplicatedState.this.alerts;
+        Optional<JobRegistry> jobs = ReplicatedState.this.jobs;
     }
 }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.pcollections.TreePMap;
 
 /**
@@ -104,15 +105,7 @@ public record ServerMetadata(
     }
 
     ServerMetadata withDowntimes(SortedMap<InstanceKey, Downtime> newDowntimes) {
-        return new ServerMetadata(
-                newDowntimes,
-                maintenances,
-                candidates,
-                tags,
-                hostnameOverrides,
-                aliasOverrides,
-                nextMaintenanceId,
-                permanentRules);
+        return edited(draft -> draft.downtimes = newDowntimes);
     }
 
     ServerMetadata withMaintenances(SortedMap<InstanceKey, Maintenance> newMaintenances, long nextId) {
@@ -128,63 +121,23 @@ public record ServerMetadata(
     }
 
     ServerMetadata withCandidates(SortedMap<InstanceKey, Candidate> newCandidates) {
-        return new ServerMetadata(
-                downtimes,
-                maintenances,
-                newCandidates,
-                tags,
-                hostnameOverrides,
-                aliasOverrides,
-                nextMaintenanceId,
-                permanentRules);
+        return edited(draft -> draft.candidates = newCandidates);
     }
 
     ServerMetadata withPermanentRules(SortedMap<InstanceKey, PromotionRule> newRules) {
-        return new ServerMetadata(
-                downtimes,
-                maintenances,
-                candidates,
-                tags,
-                hostnameOverrides,
-                aliasOverrides,
-                nextMaintenanceId,
-                newRules);
+        return edited(draft -> draft.permanentRules = newRules);
     }
 
     ServerMetadata withTags(SortedMap<InstanceKey, SortedMap<String, String>> newTags) {
-        return new ServerMetadata(
-                downtimes,
-                maintenances,
-                candidates,
-                newTags,
-                hostnameOverrides,
-                aliasOverrides,
-                nextMaintenanceId,
-                permanentRules);
+        return edited(draft -> draft.tags = newTags);
     }
 
     ServerMetadata withHostnameOverrides(SortedMap<InstanceKey, String> newOverrides) {
-        return new ServerMetadata(
-                downtimes,
-                maintenances,
-                candidates,
-                tags,
-                newOverrides,
-                aliasOverrides,
-                nextMaintenanceId,
-                permanentRules);
+        return edited(draft -> draft.hostnameOverrides = newOverrides);
     }
 
     ServerMetadata withAliasOverrides(SortedMap<String, String> newOverrides) {
-        return new ServerMetadata(
-                downtimes,
-                maintenances,
-                candidates,
-                tags,
-                hostnameOverrides,
-                newOverrides,
-                nextMaintenanceId,
-                permanentRules);
+        return edited(draft -> draft.aliasOverrides = newOverrides);
     }
 
     /** Removes expired downtimes, maintenance locks and promotion rules. */
@@ -208,5 +161,30 @@ public record ServerMetadata(
             }
         }
         return remaining;
+    }
+
+    private ServerMetadata edited(Consumer<Draft> change) {
+        Draft draft = new Draft();
+        change.accept(draft);
+        return new ServerMetadata(
+                draft.downtimes,
+                draft.maintenances,
+                draft.candidates,
+                draft.tags,
+                draft.hostnameOverrides,
+                draft.aliasOverrides,
+                draft.nextMaintenanceId,
+                draft.permanentRules);
+    }
+
+    private final class Draft {
+        SortedMap<InstanceKey, Downtime> downtimes = ServerMetadata.this.downtimes;
+        SortedMap<InstanceKey, Maintenance> maintenances = ServerMetadata.this.maintenances;
+        SortedMap<InstanceKey, Candidate> candidates = ServerMetadata.this.candidates;
+        SortedMap<InstanceKey, SortedMap<String, String>> tags = ServerMetadata.this.tags;
+        SortedMap<InstanceKey, String> hostnameOverrides = ServerMetadata.this.hostnameOverrides;
+        SortedMap<String, String> aliasOverrides = ServerMetadata.this.aliasOverrides;
+        long nextMaintenanceId = ServerMetadata.this.nextMaintenanceId;
+        SortedMap<InstanceKey, PromotionRule> permanentRules = ServerMetadata.this.permanentRules;
     }
 }

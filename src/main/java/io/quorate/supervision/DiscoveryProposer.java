@@ -104,8 +104,7 @@ final class DiscoveryProposer {
     /** Whether the server's replication user matches an ignore filter. The user is known only after a probe. */
     boolean hasIgnoredReplicationUser(Observation observation) {
         return observation
-                .instance()
-                .flatMap(Instance::channel)
+                .channel()
                 .map(channel -> settings.get().ignoresUser(channel.user()))
                 .orElse(false);
     }

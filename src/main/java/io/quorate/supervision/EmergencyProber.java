@@ -7,7 +7,6 @@ import io.quorate.analysis.EmergencyThrottle;
 import io.quorate.analysis.ForcedReconnect;
 import io.quorate.analysis.ServerRole;
 import io.quorate.model.ClusterFilter;
-import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
@@ -146,8 +145,7 @@ final class EmergencyProber {
     private List<ForcedReconnect> reconnect(EmergencyAction action, Topology topology, Instant now) {
         List<ForcedReconnect> startedReconnects = new ArrayList<>();
         for (InstanceKey key : action.targets()) {
-            Optional<ReplicationChannel> channel =
-                    topology.member(key).flatMap(Member::instance).flatMap(Instance::channel);
+            Optional<ReplicationChannel> channel = topology.member(key).flatMap(Member::channel);
             if (channel.isEmpty()
                     || pendingReconnects.contains(key)
                     || !reconnects.mayStart(key, channel.get().source())) {

@@ -54,11 +54,7 @@ final class ErrantCheck {
             Map<InstanceKey, Observation> latestObservations,
             Function<InstanceKey, List<RecoveryRecord>> recoveries) {
         Channel channel = new Channel(
-                probe.key(),
-                probe.instance()
-                        .flatMap(Instance::channel)
-                        .map(ReplicationChannel::name)
-                        .orElse(""));
+                probe.key(), probe.channel().map(ReplicationChannel::name).orElse(""));
         Optional<Suspect> previousSuspect = Optional.ofNullable(suspects.remove(channel));
         Optional<Observation> source =
                 probe.instance().flatMap(Instance::upstream).map(latestObservations::get);

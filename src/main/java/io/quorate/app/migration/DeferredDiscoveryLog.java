@@ -1,21 +1,19 @@
 package io.quorate.app.migration;
 
-import io.quorate.log.Leadership;
+import io.quorate.log.ForwardingLog;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.FleetChange;
 import io.quorate.statemachine.Outcome;
-import io.quorate.statemachine.ReplicatedState;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * A view of the replicated log that delays proposals of newly discovered servers until the prerequisite has completed.
  * All other changes are proposed at once, so they may overtake a delayed proposal.
  */
-record DeferredDiscoveryLog(ReplicatedLog log, Supplier<CompletionStage<Void>> prerequisite) implements ReplicatedLog {
+record DeferredDiscoveryLog(ReplicatedLog log, Supplier<CompletionStage<Void>> prerequisite) implements ForwardingLog {
 
     private CompletionStage<Outcome> defer(Change change, Supplier<CompletionStage<Outcome>> proposal) {
         return change instanceof FleetChange.Discover
@@ -36,35 +34,5 @@ record DeferredDiscoveryLog(ReplicatedLog log, Supplier<CompletionStage<Void>> p
     @Override
     public CompletionStage<Outcome> proposeForClient(Change change, Optional<String> requestId) {
         return defer(change, () -> log.proposeForClient(change, requestId));
-    }
-
-    @Override
-    public boolean supports(int format) {
-        return log.supports(format);
-    }
-
-    @Override
-    public ReplicatedState state() {
-        return log.state();
-    }
-
-    @Override
-    public Leadership leadership() {
-        return log.leadership();
-    }
-
-    @Override
-    public Subscription onApplied(Consumer<ReplicatedState> listener) {
-        return log.onApplied(listener);
-    }
-
-    @Override
-    public Subscription onLeadership(Consumer<Leadership> listener) {
-        return log.onLeadership(listener);
-    }
-
-    @Override
-    public Subscription onCurrentAndFutureLeadership(Consumer<Leadership> listener) {
-        return log.onCurrentAndFutureLeadership(listener);
     }
 }

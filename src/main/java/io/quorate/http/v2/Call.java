@@ -163,10 +163,6 @@ public final class Call implements Requester {
         return caller.user();
     }
 
-    public boolean mayWrite() {
-        return caller.mayWrite();
-    }
-
     @Override
     public Permissions permissions() {
         return caller.permissions();

@@ -93,8 +93,7 @@ public record SemiSyncCluster(Topology topology, Instance primary, DurabilityPol
     /** Whether the replica is reachable and its I/O thread is running. */
     public static boolean isConnected(Member replica) {
         return replica.isLastCheckValid()
-                && replica.instance()
-                        .flatMap(Instance::channel)
+                && replica.channel()
                         .filter(channel -> channel.ioThread().isRunning())
                         .isPresent();
     }

@@ -113,8 +113,7 @@ public record SemiSyncVerdict(Protection protection, int guaranteedCount, int ne
                 .flatMap(Collection::stream)
                 .filter(replica -> !replica.key().equals(successor.key()) && !absent.contains(replica.key()))
                 .filter(replica -> replica.isLastCheckValid()
-                        && replica.instance()
-                                .flatMap(Instance::channel)
+                        && replica.channel()
                                 .filter(channel -> channel.sqlThread().isRunning() || !channel.isStoppedByOperator())
                                 .isPresent());
         SemiSync settings = successor.semiSync();

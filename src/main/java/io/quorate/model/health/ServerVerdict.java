@@ -258,8 +258,7 @@ public final class ServerVerdict {
     private Optional<String> detectFilter(Condition condition, Optional<ReplicationChannel> channel) {
         boolean hasOwnFilter = !isPrimary()
                 && (channel.filter(ReplicationChannel::isFiltered).isPresent()
-                        || server.instance()
-                                .flatMap(Instance::channel)
+                        || server.channel()
                                 .filter(ReplicationChannel::isFiltered)
                                 .isPresent());
         Condition cause = hasOwnFilter ? Condition.REPLICATION_FILTER : Condition.OTHER_FILTER;

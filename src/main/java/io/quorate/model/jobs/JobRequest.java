@@ -48,8 +48,4 @@ public record JobRequest(
     public JobRequest withConcurrency(int newConcurrency) {
         return new JobRequest(kind, clusterIds, parameters, schedule, newConcurrency, skipsBlockedClusters, reason);
     }
-
-    public JobRequest withClusterIds(List<String> newClusterIds) {
-        return new JobRequest(kind, newClusterIds, parameters, schedule, concurrency, skipsBlockedClusters, reason);
-    }
 }

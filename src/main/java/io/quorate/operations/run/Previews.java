@@ -1,6 +1,5 @@
 package io.quorate.operations.run;
 
-import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
@@ -66,8 +65,7 @@ final class Previews {
         if (!member.isLastCheckValid()) {
             return member.key() + " is unreachable";
         }
-        return member.instance()
-                .flatMap(Instance::channel)
+        return member.channel()
                 .map(c -> member.key() + " replicates from " + c.source() + " by " + c.gtidMode() + ", threads "
                         + c.ioThread() + " and " + c.sqlThread())
                 .orElse(member.key() + " has no source");

@@ -156,9 +156,7 @@ public final class DurabilityPlanner {
                 .findFirst()
                 .map(replica -> semiSync(replica).isAvailable()
                         ? DurabilityStep.enableReplica(
-                                replica.key(),
-                                replica.instance().flatMap(Instance::channel).orElseThrow(),
-                                record)
+                                replica.key(), replica.channel().orElseThrow(), record)
                         : DurabilityStep.loadPlugins(replica.key()));
     }
 
@@ -173,8 +171,7 @@ public final class DurabilityPlanner {
                 .filter(replica ->
                         isNeeded && mayChange(replica.key()) && cluster.choice().isSuitable(replica))
                 .flatMap(replica -> replica
-                        .instance()
-                        .flatMap(Instance::channel)
+                        .channel()
                         .filter(ReplicationChannel::isFailingToConnect)
                         .map(channel -> DurabilityStep.enableReplica(replica.key(), channel, record))
                         .stream())
@@ -241,7 +238,7 @@ public final class DurabilityPlanner {
     /** Empty unless enough acknowledging replicas have received the whole binary log. */
     private Optional<DurabilityStep> releaseIfReceived() {
         List<ReplicationChannel> channels = cluster.acknowledging().stream()
-                .flatMap(replica -> replica.instance().flatMap(Instance::channel).stream())
+                .flatMap(replica -> replica.channel().stream())
                 .toList();
         BinlogCoordinates end = primary.binaryLog().coordinates();
         if (end.isEmpty()) {

@@ -5,13 +5,13 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topology;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.OperationScope;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.SettingStep;
+import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import java.util.List;
@@ -22,7 +22,7 @@ import java.util.List;
  *
  * @param settings the semi-sync settings of the primary that this server replaced
  */
-record EnablePendingSemiSync(InstanceKey key, SemiSyncSettings settings) implements Operation {
+record EnablePendingSemiSync(InstanceKey key, SemiSyncSettings settings) implements SingleServerOperation {
 
     @Override
     public String name() {
@@ -32,11 +32,6 @@ record EnablePendingSemiSync(InstanceKey key, SemiSyncSettings settings) impleme
     @Override
     public String describe() {
         return "enable semi-sync as source on " + key;
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(key);
     }
 
     @Override

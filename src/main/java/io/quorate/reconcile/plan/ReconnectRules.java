@@ -1,6 +1,5 @@
 package io.quorate.reconcile.plan;
 
-import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.OriginalNetTimeout;
@@ -47,7 +46,7 @@ final class ReconnectRules {
                 .flatMap(replica -> replica.channels().stream())
                 .filter(channel -> channel.source().equals(source))
                 .findFirst()
-                .or(() -> observation.instance().flatMap(Instance::channel));
+                .or(() -> observation.channel());
     }
 
     static Optional<ServerRepair> restoreNetTimeout(ServerFacts facts) {

@@ -6,17 +6,16 @@ import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.Topology;
 import io.quorate.model.health.SemiSyncVerdict;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.OperationScope;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.server.SwitchSemiSync;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -95,7 +94,7 @@ final class SemiSyncReplicaRule {
     }
 
     /** Disables source-side semi-sync, if a new probe shows that the applier is still blocked. */
-    private record Repair(InstanceKey key) implements Operation {
+    private record Repair(InstanceKey key) implements SingleServerOperation {
 
         private SwitchSemiSync disableOperation() {
             return new SwitchSemiSync(key, Step.SetSemiSync.Side.SOURCE, false);
@@ -109,11 +108,6 @@ final class SemiSyncReplicaRule {
         @Override
         public String describe() {
             return disableOperation().describe();
-        }
-
-        @Override
-        public List<InstanceKey> namedServers() {
-            return List.of(key);
         }
 
         @Override

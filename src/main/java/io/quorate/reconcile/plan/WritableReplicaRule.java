@@ -5,16 +5,15 @@ import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.OperationScope;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.server.SwitchReadOnly;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -102,7 +101,7 @@ final class WritableReplicaRule {
                         .isPresent();
     }
 
-    private record Repair(InstanceKey key) implements Operation {
+    private record Repair(InstanceKey key) implements SingleServerOperation {
         @Override
         public String name() {
             return "read-only";
@@ -111,11 +110,6 @@ final class WritableReplicaRule {
         @Override
         public String describe() {
             return "set the writable replica " + key + " read-only";
-        }
-
-        @Override
-        public List<InstanceKey> namedServers() {
-            return List.of(key);
         }
 
         @Override

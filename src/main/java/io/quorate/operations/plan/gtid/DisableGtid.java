@@ -3,12 +3,12 @@ package io.quorate.operations.plan.gtid;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.operations.plan.Cause;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
+import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.move.RelayLogLossCheck;
@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Switches a replica from GTID positioning to file and position. It keeps its source and its current position. */
-public record DisableGtid(InstanceKey key) implements Operation {
+public record DisableGtid(InstanceKey key) implements SingleServerOperation {
 
     @Override
     public String name() {
@@ -27,11 +27,6 @@ public record DisableGtid(InstanceKey key) implements Operation {
     @Override
     public String describe() {
         return "switch GTID off for " + key;
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(key);
     }
 
     @Override

@@ -8,13 +8,13 @@ import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.operations.plan.BinlogStep;
 import io.quorate.operations.plan.Cause;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.OperationScope;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
+import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Switches a replica from binlog coordinates to GTID positioning. */
-public record EnableGtid(InstanceKey key) implements Operation {
+public record EnableGtid(InstanceKey key) implements SingleServerOperation {
 
     @Override
     public String name() {
@@ -32,11 +32,6 @@ public record EnableGtid(InstanceKey key) implements Operation {
     @Override
     public String describe() {
         return "switch GTID on for " + key;
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(key);
     }
 
     @Override

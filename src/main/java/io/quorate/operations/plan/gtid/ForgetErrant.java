@@ -7,13 +7,13 @@ import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.operations.plan.BinlogStep;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.OperationScope;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
+import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.Threads;
@@ -25,7 +25,7 @@ import java.util.Optional;
  * Removes a replica's errant transactions from {@code gtid_executed} by resetting its binary logs. The data that they
  * changed remains. Repeating the request completes an interrupted reset.
  */
-public record ForgetErrant(InstanceKey key) implements Operation {
+public record ForgetErrant(InstanceKey key) implements SingleServerOperation {
 
     /** The server tag that holds the GTIDs to keep. It is set before the reset and removed after the restore. */
     public static final String RETAINED_GTIDS_TAG = "gtid-kept";
@@ -38,11 +38,6 @@ public record ForgetErrant(InstanceKey key) implements Operation {
     @Override
     public String describe() {
         return "reset the errant GTIDs of " + key;
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(key);
     }
 
     @Override

@@ -8,12 +8,12 @@ import io.quorate.model.gtid.Gtid;
 import io.quorate.operations.plan.BinlogStep;
 import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.OperationScope;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ import java.util.Optional;
  *
  * @param limit the request is refused if there are more errant transactions than this
  */
-public record InjectErrant(InstanceKey key, int limit) implements Operation {
+public record InjectErrant(InstanceKey key, int limit) implements SingleServerOperation {
 
     public static final int DEFAULT_LIMIT = 1000;
 
@@ -41,11 +41,6 @@ public record InjectErrant(InstanceKey key, int limit) implements Operation {
     @Override
     public String describe() {
         return "commit the errant transactions of " + key + " as empty transactions on its primary";
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(key);
     }
 
     @Override

@@ -4,11 +4,11 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.operations.plan.BinlogStep;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.Threads;
@@ -22,7 +22,7 @@ import java.util.Optional;
  *
  * @param kept the GTIDs to restore, which were saved before the reset
  */
-public record RestoreHistory(InstanceKey key, OracleGtidSet kept) implements Operation {
+public record RestoreHistory(InstanceKey key, OracleGtidSet kept) implements SingleServerOperation {
 
     @Override
     public String name() {
@@ -32,11 +32,6 @@ public record RestoreHistory(InstanceKey key, OracleGtidSet kept) implements Ope
     @Override
     public String describe() {
         return "set gtid_purged on " + key + " to " + kept.toLine();
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(key);
     }
 
     @Override

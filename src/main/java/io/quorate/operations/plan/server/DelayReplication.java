@@ -4,11 +4,11 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.ThreadState;
 import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.ChannelStep;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
+import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.Threads;
@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Sets a replica's replication delay, and restarts any threads that had to be stopped for it. */
-public record DelayReplication(InstanceKey key, Duration delay) implements Operation {
+public record DelayReplication(InstanceKey key, Duration delay) implements SingleServerOperation {
 
     @Override
     public String name() {
@@ -29,11 +29,6 @@ public record DelayReplication(InstanceKey key, Duration delay) implements Opera
     @Override
     public String describe() {
         return "delay replication on " + key + " by " + delay.toSeconds() + " s";
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(key);
     }
 
     @Override

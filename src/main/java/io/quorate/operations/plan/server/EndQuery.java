@@ -2,15 +2,15 @@ package io.quorate.operations.plan.server;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.ClientStep;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.SingleServerPlans;
 import java.util.List;
 
 /** Kills a connection's current statement but not the connection. */
-public record EndQuery(InstanceKey key, long connectionId) implements Operation {
+public record EndQuery(InstanceKey key, long connectionId) implements SingleServerOperation {
 
     @Override
     public String name() {
@@ -20,11 +20,6 @@ public record EndQuery(InstanceKey key, long connectionId) implements Operation 
     @Override
     public String describe() {
         return "kill the query of connection " + connectionId + " on " + key;
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(key);
     }
 
     @Override

@@ -3,19 +3,18 @@ package io.quorate.operations.plan.server;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.BinlogStep;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.SingleServerPlans;
-import java.util.List;
 
 /**
  * Rotates a server's binary log.
  *
  * @param times the number of rotations; 0 does nothing
  */
-public record FlushLogs(InstanceKey key, int times) implements Operation {
+public record FlushLogs(InstanceKey key, int times) implements SingleServerOperation {
 
     /** Prevents a typing mistake from filling the disk with empty files. */
     private static final int MAX_FLUSHES = 1000;
@@ -28,11 +27,6 @@ public record FlushLogs(InstanceKey key, int times) implements Operation {
     @Override
     public String describe() {
         return "flush the binary logs of " + key + (times == 1 ? "" : " " + times + " times");
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(key);
     }
 
     @Override

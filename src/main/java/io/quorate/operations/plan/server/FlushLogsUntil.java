@@ -4,11 +4,10 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.Cause;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.RefusalCode;
-import java.util.List;
+import io.quorate.operations.plan.SingleServerOperation;
 
 /**
  * Rotates a server's binary log until the given file is current, for example to match the file name of another
@@ -16,7 +15,7 @@ import java.util.List;
  *
  * @param file a name such as {@code mysql-bin.000017}
  */
-public record FlushLogsUntil(InstanceKey key, String file) implements Operation {
+public record FlushLogsUntil(InstanceKey key, String file) implements SingleServerOperation {
 
     @Override
     public String name() {
@@ -26,11 +25,6 @@ public record FlushLogsUntil(InstanceKey key, String file) implements Operation 
     @Override
     public String describe() {
         return "flush the binary logs of " + key + " until it writes " + file;
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(key);
     }
 
     @Override

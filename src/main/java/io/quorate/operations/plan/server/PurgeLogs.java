@@ -6,12 +6,12 @@ import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.BinlogStep;
 import io.quorate.operations.plan.Cause;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.OperationScope;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.SingleServerPlans;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +23,7 @@ import java.util.OptionalInt;
  * @param file the oldest file to keep; if empty, only the current file is kept
  * @param isForced whether to purge even if replicas still need the logs or unknown clients are reading them
  */
-public record PurgeLogs(InstanceKey key, Optional<String> file, boolean isForced) implements Operation {
+public record PurgeLogs(InstanceKey key, Optional<String> file, boolean isForced) implements SingleServerOperation {
 
     @Override
     public String name() {
@@ -33,11 +33,6 @@ public record PurgeLogs(InstanceKey key, Optional<String> file, boolean isForced
     @Override
     public String describe() {
         return "purge the binary logs of " + key + " before " + file.orElse("the current file");
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(key);
     }
 
     @Override

@@ -3,18 +3,17 @@ package io.quorate.operations.plan.server;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.ChannelStep;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
+import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.SingleServerPlans;
-import java.util.List;
 import java.util.Optional;
 
 /** Sets a stopped replica's replication account from the credentials stored on that server. */
-public record RenewAccount(InstanceKey key) implements Operation {
+public record RenewAccount(InstanceKey key) implements SingleServerOperation {
 
     @Override
     public String name() {
@@ -24,11 +23,6 @@ public record RenewAccount(InstanceKey key) implements Operation {
     @Override
     public String describe() {
         return "renew the replication account of " + key;
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(key);
     }
 
     @Override

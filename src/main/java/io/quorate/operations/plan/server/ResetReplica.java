@@ -2,13 +2,13 @@ package io.quorate.operations.plan.server;
 
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.Prediction;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
+import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.move.RelayLogLossCheck;
@@ -19,7 +19,7 @@ import java.util.Optional;
  * Runs {@code RESET REPLICA ALL} on the channel that connects a server to its topology. This deletes the channel's
  * credentials, TLS settings and relay logs.
  */
-public record ResetReplica(InstanceKey key) implements Operation {
+public record ResetReplica(InstanceKey key) implements SingleServerOperation {
 
     @Override
     public String name() {
@@ -29,11 +29,6 @@ public record ResetReplica(InstanceKey key) implements Operation {
     @Override
     public String describe() {
         return "reset replication on " + key;
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(key);
     }
 
     @Override

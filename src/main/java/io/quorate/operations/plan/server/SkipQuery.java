@@ -4,12 +4,12 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.ThreadState;
 import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.ChannelStep;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
+import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.Threads;
@@ -22,7 +22,7 @@ import java.util.Optional;
  * Skips the transaction that stopped a replica's SQL thread, and restarts the thread. The request does not name the
  * transaction; it is read from the server when the step runs.
  */
-public record SkipQuery(InstanceKey key) implements Operation {
+public record SkipQuery(InstanceKey key) implements SingleServerOperation {
 
     @Override
     public String name() {
@@ -32,11 +32,6 @@ public record SkipQuery(InstanceKey key) implements Operation {
     @Override
     public String describe() {
         return "skip the transaction that fails on " + key;
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(key);
     }
 
     @Override

@@ -3,11 +3,11 @@ package io.quorate.operations.plan.server;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.OperationScope;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.Replica;
+import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.Threads;
@@ -21,7 +21,7 @@ import java.util.List;
  *
  * @param isRestart whether to stop the threads first
  */
-public record StartReplica(InstanceKey key, boolean isRestart) implements Operation {
+public record StartReplica(InstanceKey key, boolean isRestart) implements SingleServerOperation {
 
     @Override
     public String name() {
@@ -31,11 +31,6 @@ public record StartReplica(InstanceKey key, boolean isRestart) implements Operat
     @Override
     public String describe() {
         return (isRestart ? "restart" : "start") + " replication on " + key;
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(key);
     }
 
     @Override

@@ -1,15 +1,14 @@
 package io.quorate.operations.plan.server;
 
 import io.quorate.model.InstanceKey;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.Replica;
+import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.SingleServerPlans;
-import java.util.List;
 
 /** Stops both threads of a replica. Transactions in progress are rolled back. */
-public record StopReplica(InstanceKey key) implements Operation {
+public record StopReplica(InstanceKey key) implements SingleServerOperation {
 
     @Override
     public String name() {
@@ -19,11 +18,6 @@ public record StopReplica(InstanceKey key) implements Operation {
     @Override
     public String describe() {
         return "stop replication on " + key;
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(key);
     }
 
     @Override

@@ -1,12 +1,12 @@
 package io.quorate.operations.plan.server;
 
 import io.quorate.model.InstanceKey;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
+import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.Threads;
@@ -21,7 +21,7 @@ import java.util.Optional;
  *
  * @param limit how long to wait; after a timeout, replication resumes as before
  */
-public record StopReplicaNicely(InstanceKey key, Duration limit) implements Operation {
+public record StopReplicaNicely(InstanceKey key, Duration limit) implements SingleServerOperation {
 
     public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
 
@@ -33,11 +33,6 @@ public record StopReplicaNicely(InstanceKey key, Duration limit) implements Oper
     @Override
     public String describe() {
         return "stop replication on " + key + " once its relay logs are applied";
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(key);
     }
 
     @Override

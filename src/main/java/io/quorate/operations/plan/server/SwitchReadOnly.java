@@ -5,11 +5,11 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.PrimaryRole;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.Replica;
+import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
@@ -24,7 +24,7 @@ import java.util.Optional;
  * semi-synchronously. When a restarted primary is made writable, its earlier settings are restored
  * ({@link RoleRestoration}).
  */
-public record SwitchReadOnly(InstanceKey key, boolean readOnly) implements Operation {
+public record SwitchReadOnly(InstanceKey key, boolean readOnly) implements SingleServerOperation {
 
     @Override
     public String name() {
@@ -34,11 +34,6 @@ public record SwitchReadOnly(InstanceKey key, boolean readOnly) implements Opera
     @Override
     public String describe() {
         return "make " + key + (readOnly ? " read-only" : " writable");
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(key);
     }
 
     @Override

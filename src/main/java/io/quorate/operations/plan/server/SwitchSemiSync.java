@@ -4,10 +4,10 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.Replica;
+import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.SetSemiSync.Side;
@@ -21,7 +21,7 @@ import java.util.Optional;
  * Enables or disables semi-sync on the source side or the replica side. A replica-side change takes effect when the I/O
  * thread connects, so a running I/O thread is restarted.
  */
-public record SwitchSemiSync(InstanceKey key, Side side, boolean on) implements Operation {
+public record SwitchSemiSync(InstanceKey key, Side side, boolean on) implements SingleServerOperation {
 
     @Override
     public String name() {
@@ -32,11 +32,6 @@ public record SwitchSemiSync(InstanceKey key, Side side, boolean on) implements 
     public String describe() {
         return (on ? "enable" : "disable") + " semi-sync as " + (side == Side.SOURCE ? "source" : "replica") + " on "
                 + key;
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(key);
     }
 
     @Override

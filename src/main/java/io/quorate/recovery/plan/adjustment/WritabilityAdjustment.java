@@ -13,6 +13,7 @@ import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
@@ -23,7 +24,6 @@ import io.quorate.text.Plurals;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -167,13 +167,7 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
     }
 
     private static GtidSet transactionsWrittenBy(Instance server, GtidSet transactions) {
-        return transactions.<GtidSet>fold(
-                oracle -> oracle.onlyUuids(oracle.sourceUuids().stream()
-                        .filter(uuid -> uuid.toString().equalsIgnoreCase(server.serverUuid()))
-                        .collect(Collectors.toSet())),
-                mariaDb -> MariaDbGtidSet.of(mariaDb.lastGtids().stream()
-                        .filter(gtid -> gtid.server() == server.serverId())
-                        .toList()));
+        return UnreplicatedTransactions.writtenBy(transactions, server.serverUuid(), server.serverId());
     }
 
     private long semiSyncReplicaCount(PlanContext planContext) {

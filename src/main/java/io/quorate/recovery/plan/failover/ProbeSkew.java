@@ -56,16 +56,11 @@ public final class ProbeSkew {
     private static Optional<GtidSet> newestGtids(Member source, Topology topology) {
         return executedGtids(source)
                 .filter(sourceExecuted -> !sourceExecuted.isEmpty())
-                .map(
-                        sourceExecuted -> topology.replicasOf(source.key()).stream()
-                                .filter(replica -> isConnected(replica, source))
-                                .flatMap(replica -> replica
-                                        .instance()
-                                        .flatMap(Instance::channel)
-                                        .flatMap(ReplicationChannel::retrievedGtids)
-                                        .stream())
-                                .filter(sourceExecuted.getClass()::isInstance)
-                                .reduce(sourceExecuted, GtidSet::union));
+                .map(sourceExecuted -> topology.replicasOf(source.key()).stream()
+                        .filter(replica -> isConnected(replica, source))
+                        .flatMap(replica -> replica.channel().flatMap(ReplicationChannel::retrievedGtids).stream())
+                        .filter(sourceExecuted.getClass()::isInstance)
+                        .reduce(sourceExecuted, GtidSet::union));
     }
 
     private static Observation compensatedObservation(Member member, Member source, GtidSet newestGtids) {
@@ -110,8 +105,7 @@ public final class ProbeSkew {
 
     private static boolean isConnected(Member replica, Member source) {
         return replica.isLastCheckValid()
-                && replica.instance()
-                        .flatMap(Instance::channel)
+                && replica.channel()
                         .filter(channel -> channel.source().equals(source.key())
                                 && channel.ioThread().isRunning())
                         .isPresent();

@@ -3,7 +3,6 @@ package io.quorate.recovery.plan.readiness;
 import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.DiagnosisCode;
 import io.quorate.analysis.ServerRole;
-import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
@@ -25,8 +24,7 @@ final class ReplicaHealth {
     static Optional<Diagnosis> findLastingStall(InstanceKey replica, ReadinessEvaluator.ClusterSnapshot snapshot) {
         boolean wouldBeStarted = snapshot.topology()
                 .member(replica)
-                .flatMap(Member::instance)
-                .flatMap(Instance::channel)
+                .flatMap(Member::channel)
                 .filter(ReplicationChannel::isOnlySqlThreadStopped)
                 .isPresent();
         return findStallDiagnosis(replica, snapshot.diagnoses())

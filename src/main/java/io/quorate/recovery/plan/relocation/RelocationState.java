@@ -111,7 +111,7 @@ public record RelocationState(
     }
 
     private Optional<ReplicationChannel> channelOf(InstanceKey key) {
-        return topology.member(key).flatMap(Member::instance).flatMap(Instance::channel);
+        return topology.member(key).flatMap(Member::channel);
     }
 
     public RelocationState withTopology(Topology freshTopology, Instant probedAt) {

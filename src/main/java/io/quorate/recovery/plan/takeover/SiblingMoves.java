@@ -94,10 +94,7 @@ final class SiblingMoves {
         if (!movesAfterSwitch) {
             replicasMovedBeforeSwitch.add(sibling.key());
         }
-        if (sibling.instance()
-                .flatMap(Instance::channel)
-                .filter(SiblingMoves::areBothThreadsStarted)
-                .isPresent()) {
+        if (sibling.channel().filter(SiblingMoves::areBothThreadsStarted).isPresent()) {
             pausedReplicas.add(sibling.key());
         }
     }

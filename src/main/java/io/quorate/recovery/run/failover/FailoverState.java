@@ -2,7 +2,6 @@ package io.quorate.recovery.run.failover;
 
 import io.quorate.analysis.ForcedReconnect;
 import io.quorate.model.Blockage;
-import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
@@ -82,8 +81,7 @@ final class FailoverState {
         var tags = context.services().log().state().metadata().tags();
         for (Member replica : request.topology().replicasOf(request.failure().key())) {
             Map<String, String> replicaTags = tags.get(replica.key());
-            boolean isApplying = replica.instance()
-                    .flatMap(Instance::channel)
+            boolean isApplying = replica.channel()
                     .filter(channel -> channel.sqlThread().isRunning())
                     .isPresent();
             if (isApplying && replicaTags != null && replicaTags.containsKey(ForcedReconnect.TAG)) {

@@ -1,6 +1,5 @@
 package io.quorate.recovery.run.relocation;
 
-import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
@@ -46,9 +45,6 @@ record InterruptedMoves(Topology topology, InstanceKey failedSource) {
     }
 
     private Optional<ReplicationChannel> channelOf(InstanceKey key) {
-        return topology.member(key)
-                .filter(Member::isLastCheckValid)
-                .flatMap(Member::instance)
-                .flatMap(Instance::channel);
+        return topology.member(key).filter(Member::isLastCheckValid).flatMap(Member::channel);
     }
 }

@@ -133,8 +133,7 @@ final class TakeoverPreflight {
      */
     private Topology afterReconnects(Topology probed) {
         List<InstanceKey> halfStopped = probed.members().stream()
-                .filter(member -> member.instance()
-                        .flatMap(Instance::channel)
+                .filter(member -> member.channel()
                         .filter(channel -> channel.ioThread() == ThreadState.STOPPED
                                 && channel.sqlThread().isRunning())
                         .isPresent())
