@@ -13,7 +13,7 @@ import java.util.List;
 /**
  * Runs the {@link OperationsSoak}, and exits with 1 if a round fails.
  *
- * <p>Arguments: number of rounds (default 13), seed (default 1), version (default {@code MYSQL_8_4}), then any events to
+ * <p>Arguments: number of rounds (default: one for each event), seed (default 1), version (default {@code MYSQL_8_4}), then any events to
  * run instead of random ones.
  */
 public final class OperationsSoakBench {

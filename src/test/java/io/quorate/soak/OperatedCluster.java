@@ -75,10 +75,18 @@ final class OperatedCluster implements AutoCloseable {
             settings.put(
                     "RestartProcesses",
                     JSON.writeValueAsString(List.of(serviceManager.command() + " $QUORATE_TARGET_PORT")));
+            settings.put(
+                    "PreGracefulTakeoverProcesses",
+                    JSON.writeValueAsString(List.of("if rm '" + slowHookFile() + "' 2>/dev/null; then sleep 45; fi")));
             return settings;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** If this file exists, the next takeover's hook deletes it and then takes 45 s. */
+    Path slowHookFile() {
+        return folder.resolve("slow-hook");
     }
 
     SoakEnvironment environment() {

@@ -13,6 +13,8 @@ import io.quorate.sandbox.SandboxServer;
 import io.quorate.soak.Application.Acknowledgement;
 import io.quorate.soak.OperatedCluster.Reply;
 import io.quorate.soak.OperationsSoak.Event;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +44,7 @@ final class OperationsRound {
     }
 
     /** Returns the longest time in which no server acknowledged a row. */
-    Duration run(Event event) throws SQLException {
+    Duration run(Event event) throws IOException, SQLException {
         awaitStatusOk();
         ProxiedLoad.prepare(oldPrimary);
         long start = System.nanoTime();
@@ -67,7 +69,7 @@ final class OperationsRound {
         return outage;
     }
 
-    private void cause(Event event, ProxiedLoad load) {
+    private void cause(Event event, ProxiedLoad load) throws IOException {
         switch (event) {
             case TAKEOVER -> cluster.run(takeover());
             case DRILL -> cluster.run("drill", ALIAS, "--yes");
@@ -113,14 +115,24 @@ final class OperationsRound {
                 environment.kill(oldPrimary);
                 takeover.join();
             }
+            case PRIMARY_KILLED_DURING_A_TAKEOVER_HOOK -> {
+                Files.createFile(cluster.slowHookFile());
+                CompletableFuture<Reply> takeover = cluster.start(takeover());
+                await("the hook runs", () -> !Files.exists(cluster.slowHookFile()));
+                environment.kill(oldPrimary);
+                takeover.join();
+            }
             case PRIMARY_KILLED_DURING_A_ROLLING_RESTART -> {
                 int restarts = cluster.restartCount();
                 CompletableFuture<Reply> job = cluster.start(rollingRestart());
                 await("the job restarts a replica", () -> cluster.restartCount() > restarts);
                 sleep(Duration.ofMillis(random.nextInt(2_000)));
-                environment.kill(oldPrimary);
+                oldPrimary.kill();
+                SoakEnvironment.link(oldPrimary).cut();
                 job.join();
                 await("the restart of the replica ends", () -> !cluster.isRestarting());
+                // Recording the fault reads the other servers, so it must wait for that restart.
+                environment.kill(oldPrimary);
             }
         }
     }

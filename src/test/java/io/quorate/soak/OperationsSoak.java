@@ -2,6 +2,7 @@ package io.quorate.soak;
 
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.ServerDistribution;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -27,6 +28,7 @@ public final class OperationsSoak {
         PRIMARY_AND_LEADER_KILLED,
         PRIMARY_KILLED_WHILE_A_REPLICA_IS_FROZEN,
         PRIMARY_KILLED_DURING_A_TAKEOVER,
+        PRIMARY_KILLED_DURING_A_TAKEOVER_HOOK,
         PRIMARY_KILLED_DURING_A_ROLLING_RESTART;
 
         /** Whether clients of the proxy must see no error. */
@@ -95,7 +97,7 @@ public final class OperationsSoak {
                             outage.toMillis(),
                             Duration.ofNanos(System.nanoTime() - start).toSeconds()));
             return true;
-        } catch (AssertionError | RuntimeException | SQLException e) {
+        } catch (AssertionError | RuntimeException | IOException | SQLException e) {
             report.accept("FAILED round %d, %s: %s%n%s%n%s"
                     .formatted(
                             number, event, e, cluster.start("status").join().output(), nodes.timeline(lastRecoveryId)));
