@@ -18,47 +18,49 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
-/** Runs the scenarios of consecutive seeds, and saves the trace of each seed that fails. */
+/** Runs the scenarios of many seeds, and saves the trace of each seed that fails. */
 public final class SeedSeries {
 
     private static final int MAX_LINE_LENGTH = 300;
 
     private static final Path TRACE_DIRECTORY = Path.of("target", "simulation");
 
-    private final long firstSeed;
-    private final int seedCount;
+    private final long[] seeds;
     private final SortedMap<Long, String> failures = new TreeMap<>();
     private final Map<Enum<?>, Long> coverage = new TreeMap<>(Comparator.<Enum<?>, String>comparing(
                     event -> event.getDeclaringClass().getName())
             .thenComparing(Enum::name));
     private Duration elapsed = Duration.ZERO;
 
-    private SeedSeries(long firstSeed, int seedCount) {
-        this.firstSeed = firstSeed;
-        this.seedCount = seedCount;
+    private SeedSeries(long[] seeds) {
+        this.seeds = seeds;
     }
 
     /** Prints each failure as it happens. */
     public static SeedSeries run(long firstSeed, int seedCount, int threadCount) {
-        SeedSeries series = new SeedSeries(firstSeed, seedCount);
+        return run(LongStream.range(firstSeed, firstSeed + seedCount), threadCount);
+    }
+
+    static SeedSeries run(LongStream seeds, int threadCount) {
+        SeedSeries series = new SeedSeries(seeds.toArray());
         series.runInParallel(threadCount);
         return series;
     }
 
     private void runInParallel(int threadCount) {
         long startNanos = System.nanoTime();
-        AtomicLong nextOffset = new AtomicLong();
+        AtomicInteger next = new AtomicInteger();
         List<CompletableFuture<Void>> workers = new ArrayList<>();
         for (int i = 0; i < threadCount; i++) {
             workers.add(CompletableFuture.runAsync(
                     () -> {
-                        for (long n = nextOffset.getAndIncrement(); n < seedCount; n = nextOffset.getAndIncrement()) {
-                            recordResult(Scenario.run(firstSeed + n));
+                        for (int n = next.getAndIncrement(); n < seeds.length; n = next.getAndIncrement()) {
+                            recordResult(Scenario.run(seeds[n]));
                         }
                     },
                     task -> new Thread(task, "simulation").start()));
@@ -107,7 +109,7 @@ public final class SeedSeries {
             return Optional.empty();
         }
         long first = failures.firstKey();
-        return Optional.of(failures.size() + " of " + seedCount + " seeds failed. " + replayHint(first)
+        return Optional.of(failures.size() + " of " + seeds.length + " seeds failed. " + replayHint(first)
                 + "\nThe trace of that seed is in " + traceFile(first) + "\n"
                 + String.join("\n", failures.values()));
     }
@@ -155,10 +157,10 @@ public final class SeedSeries {
         return String.format(
                 Locale.ROOT,
                 "%d seeds from %d in %.1f s (%.1f a second), %d failed; seeds with each event: %s",
-                seedCount,
-                firstSeed,
+                seeds.length,
+                seeds[0],
                 elapsed.toMillis() / 1e3,
-                seedCount * 1e3 / Math.max(1, elapsed.toMillis()),
+                seeds.length * 1e3 / Math.max(1, elapsed.toMillis()),
                 failures.size(),
                 coverage);
     }

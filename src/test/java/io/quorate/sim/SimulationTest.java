@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.TestSeed;
 import io.quorate.model.jobs.JobKind;
 import io.quorate.policy.Setting;
+import io.quorate.sim.mutation.Mutants;
 import io.quorate.sim.server.StatementOutcome;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,13 +13,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs generated scenarios for consecutive seeds, starting at the {@link TestSeed}. The system properties
+ * Runs generated scenarios for consecutive seeds, starting at the {@link TestSeed}. The fixed seeds include those of
+ * the {@link Mutants}. The system properties
  * {@code simulation.seeds} and {@code simulation.threads} set the number of seeds and threads. A run of a
  * single seed prints its trace.
  */
@@ -55,11 +58,15 @@ class SimulationTest {
             System.out.println(SeedSeries.trace(firstSeed));
         }
 
-        SeedSeries series = SeedSeries.run(firstSeed, seedCount, threadCount());
+        boolean isFixed = firstSeed == FIXED_FIRST_SEED && seedCount >= FIXED_SEED_COUNT;
+        LongStream seeds = LongStream.concat(
+                isFixed ? Mutants.seeds() : LongStream.empty(), LongStream.range(firstSeed, firstSeed + seedCount));
+
+        SeedSeries series = SeedSeries.run(seeds.distinct().limit(seedCount).sorted(), threadCount());
 
         System.out.println("Simulation: " + series);
         series.failureReport().ifPresent(Assertions::fail);
-        if (firstSeed == FIXED_FIRST_SEED && seedCount >= FIXED_SEED_COUNT) {
+        if (isFixed) {
             assertThat(EVENTS)
                     .filteredOn(event -> series.seedsWith(event) == 0)
                     .as("events that no seed reaches; make them likelier in the scenario")

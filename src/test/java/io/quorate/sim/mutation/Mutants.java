@@ -3,12 +3,13 @@ package io.quorate.sim.mutation;
 import io.quorate.mutation.Patch;
 import io.quorate.sim.Invariant;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /**
  * The deliberate bugs that the simulation must detect. The number in each entry is the seed that last caught the bug. A
  * bug needs two patches if two separate guards prevent it.
  */
-final class Mutants {
+public final class Mutants {
 
     static final String GATE = "operations/plan/erase/ErasureGate";
 
@@ -243,4 +244,9 @@ final class Mutants {
     }
 
     private Mutants() {}
+
+    /** The seeds that catch the bugs. They are among the fixed seeds of every build. */
+    public static LongStream seeds() {
+        return ALL.stream().mapToLong(Mutant::seed);
+    }
 }
