@@ -143,7 +143,7 @@ final class ReplicaReconnect {
                 && interruptedIntent.isEmpty()
                 && !log.leadership().isLeader()
                 && channelBefore
-                        .filter(current -> current.ioThread().isRunning())
+                        .filter(current -> current.ioThread() != ThreadState.STOPPED)
                         .isPresent();
         if (channelBefore.isEmpty()
                 || isFinishedByOther

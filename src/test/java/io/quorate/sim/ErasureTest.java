@@ -115,6 +115,41 @@ class ErasureTest {
     }
 
     @Test
+    void aServerIsNotErasedWhileACommitWaitsThere() {
+        run(Flavor.MYSQL, (sim, operator) -> {
+            start(sim, "db2", "db3");
+            failOver(sim);
+            sim.faults().endOutage("db1");
+            sim.sleep(Duration.ofSeconds(2));
+            sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
+            sim.faults().writeErrantTransaction("db1");
+
+            assertThat(operator.rebuild("db1", "db2", Consent.ERASE)).containsInstanceOf(OperationReport.Refused.class);
+        });
+    }
+
+    @Test
+    void aClonedServerThatRestartsAsASemiSyncSourceIsAttached() {
+        run(Flavor.MYSQL, (sim, operator) -> {
+            start(sim, "db2", "db3");
+            stop(sim, "db3");
+            sim.server("db3").enableSemiSyncSource(Duration.ofDays(1));
+            List<Statement.Kind> statements = new ArrayList<>();
+            sim.watchStatements(statement -> {
+                if (SimCloning.erasures(statement.server()) > 0) {
+                    statements.add(statement.kind());
+                }
+            });
+
+            assertDone(operator.rebuild("db3", "db1", Consent.ERASE));
+
+            // An applier that waits for acknowledgements cannot be stopped.
+            assertThat(statements.indexOf(Statement.Kind.SET_SEMI_SYNC))
+                    .isBetween(0, statements.indexOf(Statement.Kind.STOP_REPLICATION));
+        });
+    }
+
+    @Test
     void aReplicaStaysStoppedIfItsGtidHistoryMayBeEmpty() {
         run(Flavor.MYSQL, (sim, operator) -> {
             start(sim, "db2", "db3");

@@ -187,6 +187,30 @@ class InterferenceTest {
     }
 
     @Test
+    void aResumedFailoverDoesNotOpenACandidateThatHasLostTransactionsMeanwhile() {
+        Simulation.run(sim -> {
+            startLossless(sim, "db2", "db3", "db4");
+            sim.setPromotionRule("db2", PromotionRule.PREFER);
+            sim.faults().beforeStatement(on("db2", Statement.Kind.SET_SEMI_SYNC), () -> {
+                sim.faults().crashLeader(Duration.ofSeconds(10));
+                sim.faults().beforeStatement(on("db2", Statement.Kind.SET_SEMI_SYNC), () -> {
+                    sim.faults().suspendLease(Duration.ofSeconds(1));
+                    sim.clock().after(Duration.ofMillis(50), () -> sim.faults().kill("db2"));
+                    sim.clock()
+                            .after(
+                                    Duration.ofMillis(400),
+                                    () -> sim.faults().restart("db2", /* isWritable= */ false, 2));
+                });
+            });
+
+            sim.faults().kill("db1");
+
+            sim.awaitRecovery();
+            assertThat(sim.server("db2").isWritable()).isFalse();
+        });
+    }
+
+    @Test
     void aLostStopDoesNotMakeATakeoverLeaveARing() {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3");

@@ -34,7 +34,8 @@ final class ReadinessCheck {
         this.primary = cluster.primary();
         this.forecast = forecast;
         this.forecastAtNanos = simulation.clock().nanoTime();
-        this.dependsOnLastCommit = forecast.maxLoss().equals(Optional.of(MaxLoss.UNRECEIVED_BY_DONORS))
+        this.dependsOnLastCommit = (forecast.maxLoss().equals(Optional.of(MaxLoss.UNRECEIVED_BY_DONORS))
+                        || cluster.checked().setting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS))
                 && cluster.checked().servers().stream()
                         .anyMatch(server -> server.isApplierBroken()
                                 || server.isDelayed()

@@ -1,5 +1,6 @@
 package io.quorate.operations.plan.erase;
 
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
@@ -26,7 +27,21 @@ record UsageRules(Erasure erasure, ErasureFacts facts, boolean isLastCheck) {
         return ServerVerdict.of(facts.member(), facts.context().topology()).obstacles(Use.ERASE).stream()
                 .filter(reason -> applies(reason.condition()))
                 .findFirst()
-                .flatMap(this::refuse);
+                .flatMap(this::refuse)
+                .or(this::checkNoWaitingCommits);
+    }
+
+    /** Such a commit is not in {@code gtid_executed} yet, so no export would include it. */
+    private Optional<Refusal> checkNoWaitingCommits() {
+        Instance server = facts.server();
+        return erasure.copy().isPresent()
+                        && !server.isReplica()
+                        && server.semiSync().waitingCommits() > 0
+                ? Optional.of(new Refusal(
+                        RefusalCode.TOPOLOGY_CHANGED,
+                        "commits on " + server.key() + " still wait for semi-sync replicas",
+                        "run disable-semi-sync-master " + ShellWord.of(server.key()) + ", then repeat the command"))
+                : Optional.empty();
     }
 
     private boolean applies(Condition condition) {

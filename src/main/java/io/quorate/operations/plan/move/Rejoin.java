@@ -292,6 +292,10 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
         List<Step> steps = new ArrayList<>();
         steps.add(new Step.SetReadOnly(
                 server, true, planContext.policy().useSuperReadOnly(), READ_ONLY_TIMEOUT, /* isForced= */ true));
+        if (isCloned) {
+            // The restart may have enabled semi-sync and started the applier, which could then not be stopped.
+            steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.SOURCE, false));
+        }
         steps.add(new Step.StopReplication(server, channel, Step.Threads.BOTH));
         List<ScheduledEvents.Name> events = eventsToDisable(pair, replicaWithAccount, planContext);
         if (!events.isEmpty()) {
@@ -308,9 +312,8 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
         if (pair.positioning() == Positioning.MARIADB_GTID) {
             steps.add(new BinlogStep.SetSlavePosFromBinlog(server));
         }
-        if (isCloned || pair.rejoiningServer().semiSync().sourceEnabled()) {
-            // With source-side semi-sync enabled, the applier would wait for acknowledgements that no replica sends. A
-            // cloned server has restarted, so its current setting is unknown.
+        if (!isCloned && pair.rejoiningServer().semiSync().sourceEnabled()) {
+            // With source-side semi-sync enabled, the applier would wait for acknowledgements that no replica sends.
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.SOURCE, false));
         }
         if (planContext.member(below).flatMap(Acknowledgers::of).isPresent()) {

@@ -5,6 +5,7 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.executor.StepGuard;
 import io.quorate.recovery.plan.RecoveryPlan;
+import io.quorate.recovery.run.RecoveryContext;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +34,12 @@ final class Candidate {
 
     Candidate(RecoveryPlan plan) {
         this.plan = plan;
+    }
+
+    /** Call as soon as the GTIDs have been read. */
+    void setExecutedGtids(Optional<GtidSet> executed, RecoveryContext context) {
+        executedGtids = executed;
+        executed.ifPresent(gtids -> restartGuard = new RestartGuard(context, key(), gtids));
     }
 
     InstanceKey key() {

@@ -379,8 +379,7 @@ public final class PrimaryFailover implements Procedure {
             state.measurement = state.measurement.withExcludedCandidate(key, shortfall.get());
             return false;
         }
-        candidate.executedGtids = status.executed();
-        status.executed().ifPresent(gtids -> candidate.restartGuard = new RestartGuard(context, key, gtids));
+        candidate.setExecutedGtids(status.executed(), context);
         candidate.lossDescription = unavailableTransactions.describe(state.failure, state.measurement, position);
         if (candidate.lossDescription.isPresent()
                 && state.failure.designatedSuccessor().isEmpty()

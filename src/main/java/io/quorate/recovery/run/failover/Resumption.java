@@ -113,7 +113,7 @@ final class Resumption {
                         state.measurement,
                         tasks.await(replicas),
                         state.acknowledgers.read(chosenSuccessor.get())));
-        promotedCandidate.executedGtids = server.get().gtid().executed();
+        promotedCandidate.setExecutedGtids(server.get().gtid().executed(), context);
         promotedCandidate.restartLoss = restartLoss;
         restartLoss.ifPresent(context::record);
         return Optional.of(promotedCandidate);

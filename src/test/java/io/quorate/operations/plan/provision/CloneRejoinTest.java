@@ -29,11 +29,11 @@ class CloneRejoinTest {
                    db1:3306: DELETE ALL ITS DATA, clone db3:3306, and restart
                 2. Place db1:3306 below db2:3306
                    db1:3306: make it read-only
+                   db1:3306: disable semi-sync as source
                    db1:3306: stop replication
                    db1:3306: read replication position
                    db1:3306: wait until db2:3306 has caught up with it (at most 10 s)
                    db1:3306: copy the replication account of db3:3306
-                   db1:3306: disable semi-sync as source
                    db1:3306: replicate from db2:3306, by GTID
                    db1:3306: start replication
                    db1:3306: verify replication (at most 10 s)
