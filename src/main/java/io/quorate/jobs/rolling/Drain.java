@@ -58,11 +58,9 @@ final class Drain {
         // Another replica can fail while connections end.
         servers.probe(servers.cluster().primary().key());
         requireSpare();
-        // The server acknowledges no commits any more, so SpareServerCheck would let it go in any case.
-        if (doCommitsDependOnServer()) {
-            throw new StepFailed("the commits of " + servers.cluster().primary().key() + " depend on " + key
-                    + " again; check the other replicas, and resume the job");
-        }
+        // SpareServerCheck lets a server go that acknowledges no commits, but the reconciler may have recorded it
+        // again.
+        leaveAcknowledgers();
     }
 
     private void requireSpare() throws StepFailed {
