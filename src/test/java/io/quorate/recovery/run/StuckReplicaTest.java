@@ -173,15 +173,18 @@ class StuckReplicaTest {
         assertThat(server("db3").isIoThreadRunning()).isFalse();
     }
 
-    /** In the topology text, db1 has server ID 1 and db3 has server ID 3. */
+    /** In the topology text, dbN has server ID N. A commit that waits on db2 is not among db2's executed GTIDs yet. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            0-1-905,7-3-1 | true
-            0-1-905,0-3-906 | true
-            0-1-906,7-3-1 | false
+            0-1-905,7-3-1 | 0 | true
+            0-1-905,0-3-906 | 0 | true
+            0-1-906,7-3-1 | 0 | false
+            0-2-906 | 1 | true
+            0-2-906 | 0 | false
+            0-1-906 | 1 | false
             """)
     void aPendingRepointOnMariaDbAllowsErrantTransactionsButNotExtraOnesFromTheOldPrimary(
-            String executed, boolean isRepointed) {
+            String executed, int waitingCommits, boolean isRepointed) {
         failOverWithDb3RepointPending();
         RecoveryRecord recovery = incident.log
                 .state()
@@ -191,9 +194,9 @@ class StuckReplicaTest {
         Topology currentTopology = Topologies.parse("""
                 * mariadb
                 db1 primary refused gtid=0-1-906
-                + db2 gtid=0-1-905
+                + db2 gtid=0-1-905 waiting=%d
                 + db3 io-error gtid=%s
-                """.formatted(executed));
+                """.formatted(waitingCommits, executed));
         RetryPlanner planner = new RetryPlanner(
                 recovery, incident.services().policies().of("db1:3306").recovery(), Optional.empty());
 

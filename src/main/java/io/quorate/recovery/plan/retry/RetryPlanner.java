@@ -9,6 +9,7 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.operations.plan.Correlate;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.Position;
@@ -148,6 +149,11 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
                 .map(executed ->
                         replica.channel().retrievedGtids().map(executed::union).orElse(executed))
                 .flatMap(received -> target.gtid().executed().map(received::subtract))
+                // A commit that waits for semi-sync reaches the replicas before it is in the target's executed GTIDs.
+                .map(extraGtids -> target.semiSync().waitingCommits() == 0
+                        ? extraGtids
+                        : extraGtids.subtract(
+                                UnreplicatedTransactions.writtenBy(extraGtids, target.serverUuid(), target.serverId())))
                 .map(extraGtids -> extraGtids.<GtidSet>fold(
                         oracle -> oracle.without(oracle.sourceUuids().stream()
                                 .filter(uuid -> uuid.toString().equalsIgnoreCase(server.serverUuid()))
