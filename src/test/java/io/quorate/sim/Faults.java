@@ -569,7 +569,9 @@ public final class Faults {
      * does not always detect this. */
     boolean mayReuseGtids(CheckedCluster cluster) {
         return outagePeriods.stream()
-                .anyMatch(period -> period.hasLostData && period.restartsWritable && cluster.contains(period.server));
+                .filter(period -> period.restartsWritable && cluster.contains(period.server))
+                .anyMatch(restart -> outages(restart.server).stream()
+                        .anyMatch(loss -> loss.hasLostData && loss.startNanos <= restart.startNanos));
     }
 
     private void traceNodeFault(String text, Duration duration) {

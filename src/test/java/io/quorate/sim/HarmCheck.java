@@ -42,7 +42,7 @@ final class HarmCheck {
         while (!cluster.canCommit()
                 && !isForbiddenByDurability()
                 && !isLeftAloneAndReported()
-                && !hasFailoverLeftPrimaryReadOnly()
+                && !hasFailoverLeftWorkToDo()
                 && !isIsolationFenceWaiting()
                 && !isSemiSyncRecoveryBlocked()
                 && !checked.isTamperedWith()) {
@@ -98,24 +98,27 @@ final class HarmCheck {
                 .isPresent();
     }
 
-    /** A failover or takeover that fails after it has set the primary read-only tells the operator so. */
-    private boolean hasFailoverLeftPrimaryReadOnly() {
-        return cluster.primary().isReadOnly()
-                && checked.recoveries().stream()
-                        .filter(recovery -> recovery.kind().replacesPrimary())
-                        .reduce((earlier, later) -> later)
-                        .filter(recovery ->
-                                !recovery.isRunning() && recovery.successor().isEmpty())
-                        .filter(recovery -> Invariants.isForced(recovery) || hasCandidateFailed(recovery))
-                        .isPresent();
+    /** A failover or takeover that fails after it has set the primary read-only, or has reset a replica, tells the operator so. */
+    private boolean hasFailoverLeftWorkToDo() {
+        return checked.recoveries().stream()
+                .filter(recovery -> recovery.kind().replacesPrimary())
+                .reduce((earlier, later) -> later)
+                .filter(recovery ->
+                        !recovery.isRunning() && recovery.successor().isEmpty())
+                .filter(recovery -> cluster.primary().isReadOnly()
+                        ? Invariants.isForced(recovery)
+                                || failedCandidate(recovery).isPresent()
+                        : failedCandidate(recovery)
+                                .filter(candidate -> candidate.source().isEmpty())
+                                .isPresent())
+                .isPresent();
     }
 
-    private boolean hasCandidateFailed(RecoveryRecord failover) {
+    private Optional<SimServer> failedCandidate(RecoveryRecord failover) {
         return failover.intent()
                 .flatMap(RecoveryRecord.RecoveryIntent::successor)
                 .map(sim.network()::server)
-                .filter(candidate -> faults.wasImpaired(candidate, Invariants.toSimulatedNanos(failover.startedAt())))
-                .isPresent();
+                .filter(candidate -> faults.wasImpaired(candidate, Invariants.toSimulatedNanos(failover.startedAt())));
     }
 
     /** With {@code semiSync=exact}, the removal of a surplus acknowledger starts a block period like any recovery. */
@@ -165,7 +168,20 @@ final class HarmCheck {
                         .filter(recovery -> recovery.kind() == RecoveryKind.PRIMARY
                                 && recovery.failure().key().equals(server.key()))
                         .anyMatch(recovery -> Invariants.isForced(recovery)
+                                || couldSuccessorCommitAtStart(recovery)
                                 || faults.outages(server).stream().anyMatch(period -> isSevere(period, stallNanos)));
+    }
+
+    /** A stalled primary is replaced early only if the successor can commit, unless another fault intervenes. */
+    private boolean couldSuccessorCommitAtStart(RecoveryRecord failover) {
+        long startNanos = Invariants.toSimulatedNanos(failover.startedAt());
+        return cluster.isOrWasLossless()
+                && (failover.result()
+                                .filter(RecoveryRecord.Result::isSuccessful)
+                                .isPresent()
+                        || checked.servers().stream()
+                                .flatMap(server -> faults.outages(server).stream())
+                                .anyMatch(period -> period.startNanos >= startNanos));
     }
 
     private static boolean isSevere(OutagePeriod period, long stallNanos) {

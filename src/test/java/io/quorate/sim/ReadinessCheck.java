@@ -147,8 +147,10 @@ final class ReadinessCheck {
             return mayDistrustRecord ? Optional.empty() : Optional.of("no replica was promoted");
         }
         String successorName = successor.get().toString();
-        boolean isUndisturbed =
-                !hasLag && !mayBlockStop() && simulation.faults().nodeFaultCount(forecastAtNanos - UNSEEN_NANOS) == 0;
+        boolean isUndisturbed = !hasLag
+                && !mayBlockStop()
+                && !simulation.faults().wasStopped(simulation.network().server(successor.get()))
+                && simulation.faults().nodeFaultCount(forecastAtNanos - UNSEEN_NANOS) == 0;
         if (isUndisturbed
                 && !forecast.successor().equals(Optional.of(successorName))
                 && !forecast.alternativeSuccessors().contains(successorName)) {

@@ -95,6 +95,7 @@ final class RecoveryCheck {
                 || !allowsFailover()
                 || hasPreviewRuledOutFailover()
                 || hasFailedDuringItsLosslessTakeover()
+                || wasLosslessCatchUpInterrupted()
                 || !isNoReplicaInDoubt
                 || steadyReplicas.size() < checked.setting(RecoveryKeys.FAILURE_CONFIRMATION_REPLICAS)
                 || !wouldHaveEnoughAcknowledgers(steadyReplicas)) {
@@ -134,6 +135,17 @@ final class RecoveryCheck {
                                 && failure.startNanos
                                         <= Invariants.toSimulatedNanos(
                                                 takeover.ended().orElseThrow()));
+    }
+
+    /** The next leader cannot tell what the candidate's relay logs held before the candidate moved below a donor. */
+    private boolean wasLosslessCatchUpInterrupted() {
+        return checked.isLossless()
+                && faults.nodeFaultCount(failure.startNanos) > 0
+                && failure.replicas.stream()
+                        .anyMatch(replica -> replica.source()
+                                .flatMap(sim.network()::find)
+                                .filter(source -> failure.replicas.contains(source) && source.isReadOnly())
+                                .isPresent());
     }
 
     /** Planned work starts no block period. */
