@@ -84,8 +84,8 @@ public final class Mutants {
                     new Patch("recovery/plan/readiness/LossForecast", "mayFallBack ? MaxLoss", "false ? MaxLoss")),
             new Mutant(
                     "An interrupted recovery is not resumed",
-                    Invariant.CONVERGENCE,
-                    69,
+                    Invariant.RECOVER,
+                    76,
                     new Patch("recovery/run/control/InterruptedRecoveries", "resume.accept(recovery);", "")),
             new Mutant(
                     "A stalled primary is treated like a dead one",
@@ -148,7 +148,7 @@ public final class Mutants {
             new Mutant(
                     "A server rejoins despite errant transactions",
                     Invariant.TABLES_AGREE,
-                    35,
+                    43,
                     new Patch("operations/plan/move/Rejoin", ".check(Rejoin::checkNoErrantTransactions)", ""),
                     new Patch(
                             "operations/plan/move/Rejoin",
