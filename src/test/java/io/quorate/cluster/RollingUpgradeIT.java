@@ -6,15 +6,17 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.quorate.LongTestSlices;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;
+import io.quorate.statemachine.Formats;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -55,11 +57,20 @@ class RollingUpgradeIT {
 
     /** The first release has no log formats, store quota or quorum detection. */
     private static boolean isUpgradeFromFirstRelease() {
+        return logFormatOfPreviousRelease() == Formats.V1;
+    }
+
+    private static int logFormatOfPreviousRelease() {
         Path jar = Path.of(System.getProperty("quorate.previous"), "target", "quorate.jar");
-        try (JarFile classes = new JarFile(jar.toFile())) {
-            return classes.getEntry("io/quorate/statemachine/Formats.class") == null;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        try (URLClassLoader release =
+                new URLClassLoader(new URL[] {jar.toUri().toURL()}, ClassLoader.getPlatformClassLoader())) {
+            return release.loadClass(Formats.class.getName())
+                    .getField("CURRENT")
+                    .getInt(null);
+        } catch (ClassNotFoundException firstRelease) {
+            return Formats.V1;
+        } catch (IOException | ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot read the log format of " + jar, e);
         }
     }
 
@@ -115,9 +126,15 @@ class RollingUpgradeIT {
             writes.takeSnapshot(cluster.node(2));
             cluster.node(2).terminate();
             startPreviousRelease(cluster.node(2));
-            assertThat(cluster.node(2).awaitExit())
-                    .as("the previous release refuses the newer log format")
-                    .isEqualTo(1);
+            if (logFormatOfPreviousRelease() < Formats.CURRENT) {
+                assertThat(cluster.node(2).awaitExit())
+                        .as("the previous release refuses the newer log format")
+                        .isEqualTo(1);
+            } else {
+                cluster.awaitHealthy();
+                writes.assertHasKeys(cluster.node(2), "before", 1);
+                cluster.node(2).terminate();
+            }
 
             startCurrentBuild(cluster.node(2));
             cluster.awaitHealthy();
