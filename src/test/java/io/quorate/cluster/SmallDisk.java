@@ -128,7 +128,9 @@ public final class SmallDisk implements AutoCloseable {
     /** Restarts the server with its data directory on this disk. */
     public void moveDataOf(SandboxServer server) {
         server.stop();
-        Commands.run("mv", server.dataFolder().toString(), folder.toString());
+        // A move would turn InnoDB's preallocated space into holes, and InnoDB exits if it cannot write into them.
+        Commands.run("cp", "-a", "--sparse=never", server.dataFolder().toString(), folder.toString());
+        Folders.delete(server.dataFolder());
         Commands.run(
                 "ln",
                 "-s",
