@@ -208,8 +208,8 @@ final class ActionabilityRules {
 
     private static Actionability forStalledCommits(CommitStall stall, Facts facts) {
         Duration duration = facts.commitWaitDuration();
-        String message = "The primary has completed no commit for " + Confirmation.formatSeconds(duration);
-        boolean mayReplace = facts.settings().replacesPrimaryThatCannotWrite() && stall != CommitStall.LOCK;
+        String message = "The primary's writes have waited or failed for " + Confirmation.formatSeconds(duration);
+        boolean mayReplace = facts.settings().replacesPrimaryThatCannotWrite() && stall.isStorageFault();
         Duration required = mayReplace
                 ? max(
                         stall == CommitStall.DISK_FULL ? FULL_DISK_WAIT : STALLED_DISK_WAIT,
@@ -224,9 +224,11 @@ final class ActionabilityRules {
             return Actionability.actionable(RecoveryKind.PRIMARY, message);
         }
         return Actionability.detectionOnly(
-                stall == CommitStall.LOCK
-                        ? "A session holds a lock, which does not justify a failover"
-                        : "A reachable primary is not replaced while ReplacePrimaryThatCannotWrite is off");
+                switch (stall) {
+                    case LOCK -> "A session holds a lock, which does not justify a failover";
+                    case INSERTS_FAIL -> "The cause of the errors is unknown, so they do not justify a failover";
+                    default -> "A reachable primary is not replaced while ReplacePrimaryThatCannotWrite is off";
+                });
     }
 
     private static Actionability forFailedWriteProbes(WriteFailures failures, Facts facts) {

@@ -66,7 +66,14 @@ public final class BlockedCommitTracker {
 
     /** Without enough replicas no commit completes, even if the position grows, which on MariaDB includes waiting commits. */
     private static boolean isStillWaiting(Instance server, Instance earlier) {
-        return server.hasNoCommitSince(earlier) || (waitsWithoutReplicas(server) && waitsWithoutReplicas(earlier));
+        return server.hasNoCommitSince(earlier)
+                || (waitsWithoutReplicas(server) && waitsWithoutReplicas(earlier))
+                || (hasFullTables(server) && hasFullTables(earlier));
+    }
+
+    /** The update of a heartbeat row still commits then, and is no sign of health. */
+    private static boolean hasFullTables(Instance server) {
+        return stallOf(server).equals(Optional.of(CommitStall.TABLES_FULL));
     }
 
     private static boolean waitsWithoutReplicas(Instance server) {
@@ -74,15 +81,16 @@ public final class BlockedCommitTracker {
     }
 
     private static boolean hasSameCause(Instance server, Instance earlier) {
-        return waitsForSemiSync(server) == waitsForSemiSync(earlier) && waitsForLock(server) == waitsForLock(earlier);
+        return waitsForSemiSync(server) == waitsForSemiSync(earlier)
+                && hasStorageFault(server) == hasStorageFault(earlier);
     }
 
     private static boolean waitsForSemiSync(Instance server) {
         return server.semiSync().isBlockingCommits();
     }
 
-    private static boolean waitsForLock(Instance server) {
-        return stallOf(server).equals(Optional.of(CommitStall.LOCK));
+    private static boolean hasStorageFault(Instance server) {
+        return stallOf(server).filter(CommitStall::isStorageFault).isPresent();
     }
 
     /** Without a binary log, probes cannot tell whether commits complete. */

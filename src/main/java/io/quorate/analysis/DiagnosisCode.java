@@ -119,7 +119,7 @@ public enum DiagnosisCode {
             ServerRole.PRIMARY,
             DETECT,
             null,
-            "reachable and writable, but cannot commit: its disk is full or stalled, or a session holds"
+            "reachable and writable, but cannot commit: its disk is full or stalled, inserts keep failing, or a session holds"
                     + " a lock. The primary is replaced only if"
                     + " `ReplacePrimaryThatCannotWrite` is enabled"),
 

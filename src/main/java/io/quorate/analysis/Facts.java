@@ -338,12 +338,13 @@ public final class Facts {
                 .isPresent();
     }
 
-    /** What the commits wait for, once it is clear that this is more than one slow commit. */
+    /** Why writes do not commit, once it is clear that this is more than one slow commit. */
     public Optional<CommitStall> commitStall() {
         return member.instance()
                 .flatMap(BlockedCommitTracker::stallOf)
                 .filter(stall -> stall == CommitStall.DISK_FULL
                         || stall == CommitStall.BINARY_LOG
+                        || stall == CommitStall.INSERTS_FAIL
                         || commitWaitDuration().compareTo(MIN_COMMIT_STALL) >= 0);
     }
 

@@ -170,11 +170,15 @@ final class ServerRules {
         }
         if (diagnosis.code() == DiagnosisCode.PRIMARY_CANNOT_WRITE
                 && diagnosis.actionability().recovery().isEmpty()) {
-            boolean isLocked = diagnosis.facts().commitStall().equals(Optional.of(CommitStall.LOCK));
             return Actions.showServer(
-                    isLocked
-                            ? "End the session that holds the lock, or the long query that a FLUSH or a schema change waits for."
-                            : "Free disk space, or end the session that blocks the commits. If the disk has failed, stop the server, so that it is replaced.");
+                    switch (diagnosis.facts().commitStall().orElse(CommitStall.STORAGE)) {
+                        case LOCK ->
+                            "End the session that holds the lock, or the long query that a FLUSH or a schema change waits for.";
+                        case INSERTS_FAIL, TABLES_FULL ->
+                            "Read the error that the clients get. If a table is full, free disk space, or run force-master-failover.";
+                        default ->
+                            "Free disk space, or end the session that blocks the commits. If the disk has failed, stop the server, so that it is replaced.";
+                    });
         }
         return diagnosis
                 .actionability()

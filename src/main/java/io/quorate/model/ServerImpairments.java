@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * @param channelsWithoutAccount channels that would lose their replication account if stopped; see
  *     {@link Instance#losesAccountOnStop}
  * @param channelsNeverConnected channels that have not reached their source since the server started
- * @param commitStall present if a commit has waited for at least a second
+ * @param commitStall present if a commit has waited for at least a second, or if writes keep failing
  */
 public record ServerImpairments(
         boolean refusesClients,

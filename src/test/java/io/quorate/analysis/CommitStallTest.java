@@ -25,16 +25,22 @@ class CommitStallTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            stall-STORAGE    | stall-STORAGE            |  1 | no diagnosis
-            stall-STORAGE    | stall-STORAGE            |  4 | NONE
-            stall-STORAGE    | stall-BINARY_LOG         | 16 | ACTIONABLE
-            stall-STORAGE    | stall-STORAGE gtid=1-9999 | 16 | no diagnosis
-            stall-DISK_FULL  | stall-DISK_FULL          |  1 | NONE
-            stall-DISK_FULL  | stall-DISK_FULL          |  6 | ACTIONABLE
-            stall-LOCK       | stall-LOCK               | 60 | DETECTION_ONLY
-            stall-LOCK       | stall-STORAGE            | 60 | no diagnosis
-            writable         | stall-BINARY_LOG         | 60 | NONE
-            stall-STORAGE    | stall-STORAGE read-only  | 60 | no diagnosis
+            stall-STORAGE      | stall-STORAGE                 |  1 | no diagnosis
+            stall-STORAGE      | stall-STORAGE                 |  4 | NONE
+            stall-STORAGE      | stall-BINARY_LOG              | 16 | ACTIONABLE
+            stall-STORAGE      | stall-STORAGE gtid=1-9999     | 16 | no diagnosis
+            stall-DISK_FULL    | stall-DISK_FULL               |  1 | NONE
+            stall-DISK_FULL    | stall-DISK_FULL               |  6 | ACTIONABLE
+            stall-LOCK         | stall-LOCK                    | 60 | DETECTION_ONLY
+            stall-LOCK         | stall-STORAGE                 | 60 | no diagnosis
+            stall-TABLES_FULL  | stall-TABLES_FULL             |  1 | no diagnosis
+            stall-TABLES_FULL  | stall-TABLES_FULL gtid=1-9999 |  4 | NONE
+            stall-TABLES_FULL  | stall-TABLES_FULL gtid=1-9999 | 16 | ACTIONABLE
+            writable           | stall-INSERTS_FAIL            |  5 | NONE
+            stall-INSERTS_FAIL | stall-INSERTS_FAIL            | 60 | DETECTION_ONLY
+            stall-INSERTS_FAIL | stall-STORAGE                 | 60 | no diagnosis
+            writable           | stall-BINARY_LOG              | 60 | NONE
+            stall-STORAGE      | stall-STORAGE read-only       | 60 | no diagnosis
             """)
     void isReplacedOnlyAfterItsDiskHasLetNoCommitCompleteForLongEnough(
             String earlier, String later, int seconds, String expected) {

@@ -21,12 +21,21 @@ final class ConcurrentWriters implements AutoCloseable {
 
     private static final int WRITERS_PER_SERVER = 4;
     private static final Duration PAUSE = Duration.ofMillis(20);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+    private static final String SMALL_ROW = "(writer, id) VALUES (%d, %d)";
+
+    /** Fits in a page, because MariaDB exits if it finds no space for a BLOB's own pages. */
+    private static final String LARGE_ROW = "VALUES (%d, %d, REPEAT('x', 7000))";
+
+    private static final int TABLE_IS_FULL = 1114;
 
     private record Writer(int id, Connection connection, AtomicLong lastAcknowledgedRow) {}
 
     private final List<Writer> writers = new CopyOnWriteArrayList<>();
     private final AtomicLong failedWriters = new AtomicLong();
     private final AtomicLong longestCommitNanos = new AtomicLong();
+    private volatile String rowFormat = SMALL_ROW;
+    private volatile boolean hasRetried;
 
     /** Creates the table and the account, and starts writing. */
     ConcurrentWriters(SandboxServer primary) {
@@ -63,7 +72,7 @@ final class ConcurrentWriters implements AutoCloseable {
         try (Statement statement = writer.connection().createStatement()) {
             for (long row = 1; ; row++) {
                 long startedAt = System.nanoTime();
-                statement.execute("INSERT INTO shop.orders VALUES (" + writer.id() + ", " + row + ")");
+                insert(statement, "INSERT INTO shop.orders " + rowFormat.formatted(writer.id(), row));
                 longestCommitNanos.accumulateAndGet(System.nanoTime() - startedAt, Math::max);
                 writer.lastAcknowledgedRow().set(row);
                 LockSupport.parkNanos(PAUSE.toNanos());
@@ -72,6 +81,31 @@ final class ConcurrentWriters implements AutoCloseable {
             // Expected: the server has failed or was fenced, or the test has ended.
             failedWriters.incrementAndGet();
         }
+    }
+
+    private void insert(Statement statement, String sql) throws SQLException {
+        while (true) {
+            try {
+                statement.execute(sql);
+                return;
+            } catch (SQLException e) {
+                if (e.getErrorCode() != TABLE_IS_FULL || !rowFormat.equals(LARGE_ROW)) {
+                    throw e;
+                }
+                hasRetried = true;
+                LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+            }
+        }
+    }
+
+    /** From now on, the clients insert rows that soon need more space, and repeat an insert while the table is full. */
+    void insertLargeRows(SandboxServer primary) {
+        primary.execute("ALTER TABLE shop.orders ADD padding BLOB");
+        rowFormat = LARGE_ROW;
+    }
+
+    boolean hasRetried() {
+        return hasRetried;
     }
 
     boolean haveAllFailed() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.app.process.Folders;
 import io.quorate.cluster.SmallDisk;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sandbox.ReplicaSpec;
@@ -12,7 +13,10 @@ import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;
 import io.quorate.sim.RecommendedConfiguration;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +31,8 @@ public final class FailingDisk implements AutoCloseable {
         FULL,
         /** A separate volume for the binary logs and relay logs is full. */
         FULL_LOGS,
+        /** The volume with the tables is full, and the binary logs are elsewhere. Inserts fail instead of waiting. */
+        FULL_DATA,
         FROZEN,
         READ_ONLY
     }
@@ -89,6 +95,8 @@ public final class FailingDisk implements AutoCloseable {
                     "log-bin=" + disk.folder().resolve("binlog"),
                     "relay-log=" + disk.folder().resolve("relay")
                 };
+            case FULL_DATA ->
+                new String[] {"log-bin=" + createFolderBeside(disk).resolve("binlog")};
             case FROZEN, READ_ONLY -> new String[0];
         };
         Function<String, String[]> options = server -> server.equals(serverOnDisk) ? optionsOnDisk : new String[0];
@@ -108,6 +116,18 @@ public final class FailingDisk implements AutoCloseable {
             }
         }
         return lease;
+    }
+
+    private static Path folderBeside(SmallDisk disk) {
+        return Path.of(disk.folder() + "-logs");
+    }
+
+    private static Path createFolderBeside(SmallDisk disk) {
+        try {
+            return Files.createDirectory(folderBeside(disk));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Lets the primary's volume fail, and asserts that a failover replaces the primary and keeps every acknowledged row. */
@@ -131,6 +151,13 @@ public final class FailingDisk implements AutoCloseable {
     void fail() {
         switch (fault) {
             case FULL, FULL_LOGS -> disk.fill();
+            case FULL_DATA -> {
+                fixture.writers.insertLargeRows(primary);
+                disk.fill();
+                fixture.awaitAsserted(
+                        "an insert fails",
+                        () -> assertThat(fixture.writers.hasRetried()).isTrue());
+            }
             case FROZEN -> disk.freeze();
             case READ_ONLY -> disk.failWrites();
         }
@@ -174,5 +201,12 @@ public final class FailingDisk implements AutoCloseable {
         fixture.cluster.servers().servers().forEach(SandboxServer::kill);
         fixture.close();
         disk.close();
+        if (fault == Fault.FULL_DATA) {
+            try {
+                Folders.delete(folderBeside(disk));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
     }
 }

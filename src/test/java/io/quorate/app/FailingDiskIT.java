@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.app.FailingDisk.Fault;
+import io.quorate.cli.InProcessClient;
+import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +30,7 @@ class FailingDiskIT {
     @ParameterizedTest
     @CsvSource({
         "MYSQL_8_4, FULL",
+        "MYSQL_8_4, FULL_DATA",
         "MYSQL_8_4, FROZEN",
         "MYSQL_8_4, READ_ONLY",
         "MARIADB_11_4, FULL",
@@ -36,6 +39,55 @@ class FailingDiskIT {
     void replacesAPrimaryWhoseDiskFails(ServerDistribution distribution, Fault fault) {
         try (FailingDisk disk = FailingDisk.start(distribution, "primary", fault, Map.of())) {
             disk.failAndAwaitFailover();
+        }
+    }
+
+    /** MariaDB does not show why the inserts fail. */
+    @Tag("long")
+    @Test
+    void reportsFailingInsertsAndTheAdvisedFailoverEndsThem() {
+        try (FailingDisk disk =
+                FailingDisk.start(ServerDistribution.MARIADB_11_4, "primary", Fault.FULL_DATA, Map.of())) {
+            DurabilityFixture fixture = disk.fixture;
+            disk.fail();
+            fixture.awaitAsserted(
+                    "the finding appears",
+                    () -> assertThat(disk.criticalCodes()).contains("primary_cannot_write"));
+            assertThat(fixture.cluster.recoveries()).isEmpty();
+
+            InProcessClient client =
+                    new InProcessClient(fixture.cluster.operator().uri());
+            InProcessClient.Result takeover = client.run("takeover " + disk.primary.key());
+            assertThat(takeover.exitCode()).isOne();
+            assertThat(takeover.output()).contains("force-master-failover");
+            InProcessClient.Result failover = client.run("force-master-failover " + disk.primary.key());
+
+            assertThat(failover.exitCode()).as(failover.output()).isZero();
+            SandboxServer successor = disk.awaitSuccessor();
+            disk.assertOldPrimaryAcknowledgesNothingMore(successor);
+            fixture.writers.connectTo(successor);
+            fixture.awaitMoreRows();
+            assertThat(disk.criticalCodes()).doesNotContain("primary_cannot_write");
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void aFullMemoryTableIsNoOutage() throws InterruptedException {
+        try (FailingDisk disk = FailingDisk.start(ServerDistribution.MYSQL_8_4, "", Fault.FULL_LOGS, Map.of())) {
+            disk.primary.execute(
+                    "CREATE TABLE shop.cache (text CHAR(255)) ENGINE = MEMORY MAX_ROWS = 1",
+                    "CREATE TABLE shop.digits AS SELECT 1 AS digit UNION SELECT 2 UNION SELECT 3");
+            String overflow = "INSERT INTO shop.cache SELECT 'x' FROM shop.digits a, shop.digits b, shop.digits c,"
+                    + " shop.digits d, shop.digits e, shop.digits f";
+            for (int i = 0; i < 60; i++) {
+                assertThatThrownBy(() -> disk.primary.execute("SET sql_log_bin = 0", overflow))
+                        .hasMessageContaining("'cache' is full");
+                // Only a rollback makes the probe look for full tables.
+                disk.primary.execute("BEGIN", "SELECT * FROM shop.digits", "ROLLBACK");
+                assertThat(disk.criticalCodes()).isEmpty();
+                Thread.sleep(200);
+            }
         }
     }
 

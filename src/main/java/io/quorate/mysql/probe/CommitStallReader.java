@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Recognizes commits that do not complete, from the states of the server's threads. */
+/** Recognizes commits that do not complete, from the states of the server's threads and from its errors. */
 final class CommitStallReader {
 
     /**
@@ -24,7 +24,18 @@ final class CommitStallReader {
             + " OR (state IN ('Waiting for backup lock', 'Waiting for table flush', 'Waiting for table metadata lock')"
             + " AND LOWER(LEFT(info, 6)) IN ('insert', 'update', 'delete', 'replac')))";
 
+    /**
+     * InnoDB logs MY-012145 each time it fails to extend a file. The client's error 1114 would prove less, because a full
+     * {@code MEMORY} table causes it too.
+     */
+    static final String FULL_TABLES_QUERY = "SELECT COUNT(*) AS failures FROM performance_schema.error_log"
+            + " WHERE error_code = 'MY-012145' AND logged >= NOW(6) - INTERVAL 5 SECOND";
+
     private CommitStallReader() {}
+
+    static boolean areTablesFull(List<Row> rows) {
+        return rows.stream().anyMatch(row -> row.numberOrZero("failures") > 0);
+    }
 
     /** MySQL 8 builds the table of {@code information_schema} on the data volume, so it hangs when that volume does. */
     static List<String> queries(ServerVersion version, boolean hasPerformanceSchema) {
@@ -39,15 +50,19 @@ final class CommitStallReader {
     }
 
     /** Empty while a commit waits for semi-sync, because all others then queue behind it. */
-    static Optional<CommitStall> read(List<Row> threads, boolean isBinlogBlocked) {
+    static Optional<CommitStall> read(
+            List<Row> threads, boolean isBinlogBlocked, boolean areTablesFull, boolean areInsertsFailing) {
         List<String> states =
                 threads.stream().map(row -> row.textOrEmpty("state")).toList();
         if (states.stream().anyMatch(state -> state.startsWith("Waiting for semi-sync"))) {
             return Optional.empty();
         }
-        return Stream.concat(
+        return Stream.of(
                         states.stream().map(CommitStallReader::classify),
-                        Stream.of(CommitStall.BINARY_LOG).filter(stall -> isBinlogBlocked))
+                        Stream.of(CommitStall.BINARY_LOG).filter(stall -> isBinlogBlocked),
+                        Stream.of(CommitStall.TABLES_FULL).filter(stall -> areTablesFull),
+                        Stream.of(CommitStall.INSERTS_FAIL).filter(stall -> areInsertsFailing))
+                .flatMap(stalls -> stalls)
                 .min(Comparator.naturalOrder());
     }
 

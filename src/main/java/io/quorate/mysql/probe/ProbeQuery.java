@@ -17,7 +17,8 @@ enum ProbeQuery {
     WAITING_APPLIERS(Category.OPTIONAL, "the applier threads"),
     /** Client threads whose commits wait. Sent only to a server without a source. */
     WAITING_COMMITS(Category.OPTIONAL, "the waiting commits"),
-
+    /** Whether InnoDB cannot extend a table. Sent only to a server without a source, after a rollback and a log entry. */
+    FULL_TABLES(Category.OPTIONAL, "the error log"),
     /** The errors of a parallel applier's workers. Sent only while a worker's error has stopped the coordinator. */
     WORKER_ERRORS(Category.OPTIONAL, "the errors of the applier workers"),
     /** Global, backup and table locks that sessions hold. Sent only to MySQL replicas. */
@@ -35,8 +36,8 @@ enum ProbeQuery {
 
     /** Seconds since the server started. */
     UPTIME(Category.INFREQUENT, "the uptime"),
-    /** The counters of refused connections. On a server without a source they are read in every probe. */
-    REFUSED_CONNECTIONS(Category.INFREQUENT, "the refused connections"),
+    /** The {@link StatusCounters}. On a server without a source they are read in every probe. */
+    COUNTERS(Category.INFREQUENT, "the status counters"),
     /** The topology account's privileges. On a replica they are read in every probe, since a failover needs them. */
     GRANTS(Category.INFREQUENT, "the grants"),
     /** The stored replication account of each channel: its user name, and whether it has a password or certificate. */

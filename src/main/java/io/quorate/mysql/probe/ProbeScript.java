@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,13 +48,6 @@ public final class ProbeScript {
      */
     private static final Duration PERSISTED_VARIABLES_INTERVAL = Duration.ofSeconds(15);
 
-    /** A server at its connection limit need not refuse a client between every two probes. */
-    private static final Duration REFUSAL_MEMORY = Duration.ofSeconds(4);
-
-    /** A server without free file descriptors or threads still serves its open connections, such as the probe's. */
-    private static final Set<String> REFUSAL_COUNTERS =
-            Set.of("Connection_errors_max_connections", "Connection_errors_accept", "Connection_errors_internal");
-
     /** Most servers of a fleet have the same profile, and therefore the same statements. */
     private record SharedProfile(ServerProfile profile, Map<ProbeQuery, List<String>> statements) {}
 
@@ -69,6 +61,7 @@ public final class ProbeScript {
     private final FailedQueries failedQueries = new FailedQueries();
     private final Map<ProbeQuery, List<Row>> infrequentResults = new EnumMap<>(ProbeQuery.class);
     private final BinlogStartReader binlogStartReader = new BinlogStartReader();
+    private final ClientErrors clientErrors = new ClientErrors();
     private final ServerUptime uptime;
     private @Nullable ServerProfile profile;
     private Map<ProbeQuery, List<String>> statementVariants = Map.of();
@@ -80,9 +73,7 @@ public final class ProbeScript {
     private boolean hasStoppedCoordinator;
     private boolean isReplica;
     private volatile List<Row> grants = List.of();
-    private boolean refusesClients;
-    private long lastRefusalSeenAt;
-    private OptionalLong refusedConnectionCount = OptionalLong.empty();
+    private boolean areTablesFull;
 
     public ProbeScript(InstanceKey key, MySqlSettings.Probing settings, ServerUptime uptime) {
         this.key = key;
@@ -187,11 +178,12 @@ public final class ProbeScript {
             boolean isDue = switch (query) {
                 case WAITING_APPLIERS -> hasBacklog;
                 case WAITING_COMMITS -> !isReplica;
+                case FULL_TABLES -> areTablesFull;
                 case WORKER_ERRORS -> hasStoppedCoordinator;
                 default -> areInfrequentQueriesDue || !query.isInfrequent();
             };
             isDue |= query == ProbeQuery.GRANTS && isReplica;
-            isDue |= query == ProbeQuery.REFUSED_CONNECTIONS && (!isReplica || refusesClients);
+            isDue |= query == ProbeQuery.COUNTERS && (!isReplica || clientErrors.refusesClients());
             isDue |= query == ProbeQuery.PERSISTED
                     && System.nanoTime() - persistedVariablesReadAt > PERSISTED_VARIABLES_INTERVAL.toNanos();
             isDue |= query.isInfrequent() && failedQueries.contains(query);
@@ -231,10 +223,16 @@ public final class ProbeScript {
         if (areInfrequentQueriesDue) {
             infrequentQueriesReadAt = System.nanoTime();
         }
+        isReplica = !results.getOrDefault(ProbeQuery.CHANNELS, List.of()).isEmpty();
+        updateClientErrors(results);
+        if (!isReplica && clientErrors.mayHaveLoggedFailure() && !queries.contains(ProbeQuery.FULL_TABLES)) {
+            results.putAll(executeNow(session, ProbeQuery.FULL_TABLES, blockedStatements));
+        }
+        areTablesFull =
+                !isReplica && CommitStallReader.areTablesFull(results.getOrDefault(ProbeQuery.FULL_TABLES, List.of()));
         cacheInfrequentResults(currentProfile, results);
         results.putAll(infrequentResults);
         grants = results.getOrDefault(ProbeQuery.GRANTS, List.of());
-        isReplica = !results.getOrDefault(ProbeQuery.CHANNELS, List.of()).isEmpty();
         hasBacklog = false;
         hasStoppedCoordinator = false;
         for (Row channel : results.getOrDefault(ProbeQuery.CHANNELS, List.of())) {
@@ -256,13 +254,26 @@ public final class ProbeScript {
                 results,
                 userResults,
                 uptime.current(),
-                refusesClients || session.usesAdminInterface(),
+                clientErrors.refusesClients() || session.usesAdminInterface(),
                 binlogStartReader.read(session, currentProfile.version(), results, blockedStatements),
                 queryErrors(isBinlogBlocked),
                 waitsForSemiSync
                         ? Optional.empty()
                         : CommitStallReader.read(
-                                results.getOrDefault(ProbeQuery.WAITING_COMMITS, List.of()), isBinlogBlocked));
+                                results.getOrDefault(ProbeQuery.WAITING_COMMITS, List.of()),
+                                isBinlogBlocked,
+                                areTablesFull,
+                                !isReplica && clientErrors.areInsertsFailing()));
+    }
+
+    private void updateClientErrors(Map<ProbeQuery, List<Row>> results) {
+        List<Row> counters = results.getOrDefault(ProbeQuery.COUNTERS, List.of());
+        if (!counters.isEmpty()) {
+            clientErrors.update(
+                    StatusCounters.of(counters),
+                    isReplica ? List.of() : results.getOrDefault(ProbeQuery.BINLOG_POSITION, List.of()),
+                    System.nanoTime());
+        }
     }
 
     private Map<String, String> queryErrors(boolean isBinlogBlocked) {
@@ -433,29 +444,9 @@ public final class ProbeScript {
         }
         results.getOrDefault(ProbeQuery.UPTIME, List.of())
                 .forEach(row -> uptime.recordReportedUptime(row.numberOrZero("value")));
-        updateRefusedConnections(results.getOrDefault(ProbeQuery.REFUSED_CONNECTIONS, List.of()));
         List<Row> names = results.get(ProbeQuery.VARIABLE_NAMES);
         if (names != null && !ServerProfile.of(currentProfile.version(), names).equals(currentProfile)) {
             setProfile(ServerProfile.of(currentProfile.version(), names));
-        }
-    }
-
-    /**
-     * Sets {@code refusesClients} if the server's count of refused connections has increased recently. A decrease is ignored,
-     * because a server restart resets the counter.
-     */
-    private void updateRefusedConnections(List<Row> rows) {
-        if (!rows.isEmpty()) {
-            long currentCount = rows.stream()
-                    .filter(row -> REFUSAL_COUNTERS.contains(row.textOrEmpty("variable_name")))
-                    .mapToLong(row -> row.numberOrZero("value"))
-                    .sum();
-            boolean hasIncreased =
-                    refusedConnectionCount.isPresent() && currentCount > refusedConnectionCount.getAsLong();
-            lastRefusalSeenAt = hasIncreased ? System.nanoTime() : lastRefusalSeenAt;
-            refusesClients = hasIncreased
-                    || (refusesClients && System.nanoTime() - lastRefusalSeenAt < REFUSAL_MEMORY.toNanos());
-            refusedConnectionCount = OptionalLong.of(currentCount);
         }
     }
 }

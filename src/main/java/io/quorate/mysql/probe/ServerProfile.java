@@ -90,11 +90,14 @@ public record ServerProfile(
         if (hasPerformanceSchema && !version.isMariaDb() && version.isAtLeast(8, 0, 0)) {
             variants.put(ProbeQuery.PERSISTED, List.of(SettingsReader.PERSISTED_VARIABLES_QUERY));
         }
+        if (hasPerformanceSchema && !version.isMariaDb() && version.isAtLeast(8, 0, 22)) {
+            variants.put(ProbeQuery.FULL_TABLES, List.of(CommitStallReader.FULL_TABLES_QUERY));
+        }
         if (version.isNdb()) {
             variants.put(ProbeQuery.NDB_NODES, List.of(NDB_NODES_QUERY));
         }
         variants.put(ProbeQuery.UPTIME, List.of("SHOW GLOBAL STATUS LIKE 'Uptime'"));
-        variants.put(ProbeQuery.REFUSED_CONNECTIONS, List.of("SHOW GLOBAL STATUS LIKE 'Connection_errors_%'"));
+        variants.put(ProbeQuery.COUNTERS, List.of(StatusCounters.QUERY));
         variants.put(ProbeQuery.GRANTS, List.of("SHOW GRANTS"));
         variants.put(ProbeQuery.VARIABLE_NAMES, List.of(Variables.namesStatement()));
         if (!version.isMariaDb()) {

@@ -88,6 +88,12 @@ Source_public_key_path Get_Source_public_key Network_Namespace
                             .map(name -> List.of(name, server.variable(name)))
                             .toList());
         }
+        if (sql.startsWith("SHOW GLOBAL STATUS WHERE ")) {
+            List<List<String>> counters = findAll("'(\\w+)'", sql).stream()
+                    .map(name -> List.of(name, "0"))
+                    .toList();
+            return server -> out.writeResultSet(NAME_AND_VALUE, counters);
+        }
         return switch (sql) {
             case "SHOW REPLICA STATUS" -> server -> out.writeResultSet(REPLICA_STATUS_COLUMNS, channelRows(server));
             case "SHOW MASTER STATUS" ->
@@ -116,9 +122,8 @@ Source_public_key_path Get_Source_public_key Network_Namespace
                         List.of("Grants"),
                         "GRANT SELECT, RELOAD, PROCESS, SUPER, REPLICATION SLAVE, REPLICATION CLIENT, EVENT, SYSTEM_USER ON *.* TO `quorate`@`%`");
             case "SHOW GLOBAL STATUS LIKE 'Uptime'" -> row(NAME_AND_VALUE, "Uptime", "86400");
-            // The second form is that of earlier releases, which the benchmarks compare with.
-            case "SHOW GLOBAL STATUS LIKE 'Connection_errors_%'",
-                    "SHOW GLOBAL STATUS LIKE 'Connection_errors_max_connections'" ->
+            // The statement of earlier releases, which the benchmarks compare with.
+            case "SHOW GLOBAL STATUS LIKE 'Connection_errors_max_connections'" ->
                 row(NAME_AND_VALUE, "Connection_errors_max_connections", "0");
             default -> throw unsupported(sql);
         };

@@ -2,7 +2,6 @@ package io.quorate.recovery.plan.failover;
 
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.ApplierSettings;
-import io.quorate.model.CommitStall;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -200,7 +199,7 @@ public final class AcknowledgerQuorum {
         boolean waitsForDisk = failure.failedMember()
                 .instance()
                 .flatMap(server -> server.impairments().commitStall())
-                .filter(stall -> stall != CommitStall.LOCK
+                .filter(stall -> stall.isStorageFault()
                         && SemiSyncVerdict.of(primarySemiSync).guaranteedCount() > 0)
                 .isPresent();
         return isMariaDb

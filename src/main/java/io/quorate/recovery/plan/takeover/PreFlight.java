@@ -53,6 +53,7 @@ final class PreFlight {
         TakeoverCandidates candidates =
                 new TakeoverCandidates(takeoverProbe.topology(), primary.key(), policy.recovery());
         checkTarget(candidates);
+        TakeoverPlanner.lackOfSpace(primary).ifPresent(obstacles::add);
         checkLocation();
         checkReverseReplication(candidates.blockingObjections(target.key()));
         checkAccount();

@@ -1,6 +1,7 @@
 package io.quorate.recovery.plan.takeover;
 
 import io.quorate.model.ClusterScope;
+import io.quorate.model.CommitStall;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -31,6 +32,17 @@ public final class TakeoverPlanner {
 
     public TakeoverPlanner(TakeoverPolicy policy) {
         this.policy = policy;
+    }
+
+    /** On a full disk, creating a replication channel hangs, and then blocks every probe of the server. */
+    public static Optional<Refusal> lackOfSpace(Instance primary) {
+        return primary.impairments()
+                .commitStall()
+                .filter(CommitStall::suggestsFullDisk)
+                .map(stall -> new Refusal(
+                        RefusalCode.WRONG_STATE,
+                        primary.key() + " may lack the disk space to become a replica: " + stall.describe(),
+                        "free disk space, or use force-master-failover"));
     }
 
     /** The cluster's only primary; a refusal if there is none, or more than one. */

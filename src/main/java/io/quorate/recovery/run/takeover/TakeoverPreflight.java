@@ -107,6 +107,14 @@ final class TakeoverPreflight {
             return refused(checkedPair.refusal().get(), currentTopology);
         }
         TakeoverPair pair = checkedPair.value().orElseThrow();
+        // Failing inserts show only in a series of probes, so the fresh probe cannot see them.
+        Optional<Refusal> lackOfSpace = knownTopology
+                .member(pair.primary().key())
+                .flatMap(Member::instance)
+                .flatMap(TakeoverPlanner::lackOfSpace);
+        if (lackOfSpace.isPresent()) {
+            return refused(lackOfSpace.get(), currentTopology);
+        }
         TakeoverResult result = planner.plan(pair, request, inspect(pair, currentTopology));
         List<Refusal> proxyObstacles = findProxyObstacles(pair);
         if (!proxyObstacles.isEmpty()) {
