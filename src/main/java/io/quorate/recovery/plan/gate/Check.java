@@ -41,6 +41,11 @@ public record Check(Gate gate, Result result, String message, String controlling
         return result == Result.FAIL;
     }
 
+    /** The message for an operator whose request this check refuses. */
+    public String describeWithRemedy() {
+        return remedy.isEmpty() ? message : message + ". Remedy: " + remedy;
+    }
+
     public static Optional<Check> firstFailed(List<Check> checks) {
         return checks.stream().filter(Check::hasFailed).findFirst();
     }

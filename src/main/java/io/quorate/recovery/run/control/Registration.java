@@ -79,7 +79,8 @@ final class Registration {
         }
         List<Check> checks =
                 request.isTakeover() ? List.of() : checks(request.kind().get());
-        Optional<String> objection = RecoveryGate.Decision.of(checks).rejectionReason();
+        Optional<String> objection =
+                Check.firstFailed(checks).map(request.isForced() ? Check::describeWithRemedy : Check::message);
         if (objection.isPresent()) {
             return Optional.of(new NotAttempted(request.uid(), objection.get()));
         }

@@ -101,7 +101,7 @@ final class ForcedFailover {
         List<Check> checks = RecoveryGate.checks(summary(), rule, topology, state, /* isForced= */ true, now).stream()
                 .filter(check -> !check.equals(RecoveryGate.OBSERVE_ONLY))
                 .toList();
-        return RecoveryGate.Decision.of(checks).rejectionReason();
+        return Check.firstFailed(checks).map(Check::describeWithRemedy);
     }
 
     /** The preview, or a refusal if no replica can be promoted. */
