@@ -8,6 +8,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServiceManager;
 import io.quorate.sandbox.TestServers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,10 +16,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,44 +58,104 @@ class EveryCommandIT {
     void aCommandSucceedsIfItsDryRunDoes(ServerDistribution distribution, Obstacle obstacle) {
         try (SandboxTopology servers =
                 TestServers.topology(distribution).replicas(2).start()) {
-            servers.primary().execute("GRANT REFERENCES ON *.* TO quorate@'%'");
-            if (obstacle == Obstacle.MISSING_PRIVILEGES) {
-                servers.primary()
-                        .execute(
-                                distribution.isMariaDb()
-                                        ? "REVOKE RELOAD, REPLICATION SLAVE ADMIN, BINLOG ADMIN, READ_ONLY ADMIN ON *.* FROM quorate@'%'"
-                                        : "REVOKE RELOAD, REPLICATION_SLAVE_ADMIN, SYSTEM_VARIABLES_ADMIN, BINLOG_ADMIN ON *.* FROM quorate@'%'");
-            }
-            servers.primary().execute("FLUSH BINARY LOGS");
-            servers.awaitCaughtUp(TIMEOUT);
-            List<String> names = servers.servers().stream()
-                    .map(server -> server.key().toString())
-                    .toList();
-            try (LocalNode node = LocalNode.withSeeds(
-                    servers.servers().stream().map(SandboxServer::key).toList(),
-                    Map.of(
-                            "RecoverMasterClusterFilters",
-                            List.of(),
-                            "ReplicationCredentialsQuery",
-                            "SELECT 'repl', 'repl'"))) {
-                InProcessClient client = new InProcessClient(node.operator().uri());
-                await().atMost(TIMEOUT)
-                        .untilAsserted(() -> assertThat(client.run("which-cluster-instances " + names.get(0))
-                                        .output())
-                                .contains(names));
-                if (obstacle == Obstacle.MAINTENANCE) {
-                    names.forEach(name -> client.run("begin-maintenance " + name + " -r patching"));
-                } else if (obstacle == Obstacle.DEAD_REPLICA) {
-                    servers.replicas().get(1).kill();
-                }
-                assertThat(dishonestDryRuns(
-                                client, names, new Random(obstacle.name().hashCode())))
-                        .isEmpty();
-            }
+            withObstacle(servers, obstacle, Map.of(), client -> {
+                List<List<String>> commandLines = plannedCommands(namesOf(servers));
+                Collections.shuffle(commandLines, new Random(obstacle.name().hashCode()));
+                assertThat(runEachWhoseDryRunSucceeds(client, commandLines))
+                        .isNotEmpty()
+                        .allSatisfy(EveryCommandIT::assertSuccess);
+            });
         }
     }
 
-    private static List<String> dishonestDryRuns(InProcessClient client, List<String> names, Random random) {
+    @ParameterizedTest
+    @CsvSource({
+        "MYSQL_8_4, NONE",
+        "MYSQL_8_4, MAINTENANCE",
+        "MYSQL_8_4, MISSING_PRIVILEGES",
+        "MYSQL_8_4, DEAD_REPLICA",
+        "MARIADB_11_4, NONE",
+        "MARIADB_11_4, MISSING_PRIVILEGES"
+    })
+    void aJobSucceedsIfItsDryRunDoes(ServerDistribution distribution, Obstacle obstacle) throws IOException {
+        try (SandboxTopology servers = TestServers.topology(distribution)
+                        .supervised()
+                        .replicas(2)
+                        .start();
+                ServiceManager manager = ServiceManager.start(servers.servers(), folder, stopped -> {})) {
+            List<String> hooks =
+                    distribution.isMariaDb() ? List.of(manager.command() + " $QUORATE_TARGET_PORT") : List.of();
+            String cluster = namesOf(servers).get(0);
+            List<List<String>> jobs = List.of(
+                    List.of("drill", cluster),
+                    List.of("rolling-upgrade", cluster, "--to-version", "5.7"),
+                    List.of("evacuate", "--host", servers.primary().key().host()),
+                    List.of("rolling-restart", cluster, "--back", "--warm-up", "0s", "--restart-timeout", "60s"));
+            withObstacle(servers, obstacle, Map.of("RestartProcesses", hooks), client -> {
+                // A new cluster has no jobs until it is confirmed.
+                await().atMost(TIMEOUT)
+                        .until(() -> dryRun(client, jobs.get(0)).output().contains("Plan:"));
+                Map<List<String>, InProcessClient.Result> withoutGrants = runEachWhoseDryRunSucceeds(client, jobs);
+                assertThat(withoutGrants).allSatisfy(EveryCommandIT::assertSuccess);
+
+                servers.primary()
+                        .execute(
+                                "GRANT SHUTDOWN ON *.* TO quorate@'%'",
+                                "GRANT CREATE, SELECT, INSERT, DELETE ON quorate.* TO quorate@'%'");
+                if (obstacle == Obstacle.NONE) {
+                    await().atMost(TIMEOUT)
+                            .until(() -> dryRun(client, jobs.get(3)).exitCode() == 0);
+                }
+                Map<List<String>, InProcessClient.Result> withGrants = runEachWhoseDryRunSucceeds(client, jobs);
+                assertThat(withGrants).allSatisfy(EveryCommandIT::assertSuccess);
+                if (obstacle == Obstacle.NONE) {
+                    assertThat(withGrants).containsKeys(jobs.get(0), jobs.get(3));
+                }
+            });
+        }
+    }
+
+    private static void assertSuccess(List<String> words, InProcessClient.Result result) {
+        assertThat(result.exitCode()).as("%s: %s", words, result.output()).isZero();
+    }
+
+    private static List<String> namesOf(SandboxTopology servers) {
+        return servers.servers().stream().map(server -> server.key().toString()).toList();
+    }
+
+    private static void withObstacle(
+            SandboxTopology servers, Obstacle obstacle, Map<String, ?> extraSettings, Consumer<InProcessClient> test) {
+        servers.primary().execute("GRANT REFERENCES ON *.* TO quorate@'%'");
+        if (obstacle == Obstacle.MISSING_PRIVILEGES) {
+            servers.primary()
+                    .execute(
+                            servers.primary().distribution().isMariaDb()
+                                    ? "REVOKE RELOAD, REPLICATION SLAVE ADMIN, BINLOG ADMIN, READ_ONLY ADMIN ON *.* FROM quorate@'%'"
+                                    : "REVOKE RELOAD, REPLICATION_SLAVE_ADMIN, SYSTEM_VARIABLES_ADMIN, BINLOG_ADMIN ON *.* FROM quorate@'%'");
+        }
+        servers.primary().execute("FLUSH BINARY LOGS");
+        servers.awaitCaughtUp(TIMEOUT);
+        List<String> names = namesOf(servers);
+        Map<String, Object> settings = new HashMap<>(extraSettings);
+        settings.put("RecoverMasterClusterFilters", List.of());
+        settings.put("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'");
+        try (LocalNode node = LocalNode.withSeeds(
+                servers.servers().stream().map(SandboxServer::key).toList(), settings)) {
+            InProcessClient client = new InProcessClient(node.operator().uri());
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(client.run("which-cluster-instances " + names.get(0))
+                                    .output())
+                            .contains(names));
+            if (obstacle == Obstacle.MAINTENANCE) {
+                names.forEach(name -> client.run("begin-maintenance " + name + " -r patching"));
+            } else if (obstacle == Obstacle.DEAD_REPLICA) {
+                servers.replicas().get(1).kill();
+            }
+            test.accept(client);
+        }
+    }
+
+    private static List<List<String>> plannedCommands(List<String> names) {
         List<List<String>> commandLines = new ArrayList<>();
         for (Command command : CommandTable.read().all()) {
             // The dry run of recover also serves to rehearse the failover of a healthy primary.
@@ -102,24 +166,27 @@ class EveryCommandIT {
             }
         }
         commandLines.add(List.of("rebuild", names.get(1), "--erase"));
-        Collections.shuffle(commandLines, random);
-        List<String> failures = new ArrayList<>();
-        int runCount = 0;
+        return commandLines;
+    }
+
+    private static Map<List<String>, InProcessClient.Result> runEachWhoseDryRunSucceeds(
+            InProcessClient client, List<List<String>> commandLines) {
+        Map<List<String>, InProcessClient.Result> results = new LinkedHashMap<>();
         for (List<String> words : commandLines) {
-            List<String> dryRun = new ArrayList<>(words);
-            dryRun.add("--dry-run");
-            InProcessClient.Result preview = client.run(dryRun);
-            assertThat(preview.output()).as("%s", words).doesNotContain("Usage:");
+            InProcessClient.Result preview = dryRun(client, words);
             if (preview.exitCode() == 0 && !preview.output().contains("Quorate cannot reach the source")) {
-                runCount++;
-                InProcessClient.Result result = client.run(words);
-                if (result.exitCode() != 0) {
-                    failures.add(words + ": " + result.output());
-                }
+                results.merge(words, client.runToEnd(words), (first, second) -> first.exitCode() == 0 ? second : first);
             }
         }
-        assertThat(runCount).isPositive();
-        return failures;
+        return results;
+    }
+
+    private static InProcessClient.Result dryRun(InProcessClient client, List<String> words) {
+        List<String> dryRun = new ArrayList<>(words);
+        dryRun.add("--dry-run");
+        InProcessClient.Result preview = client.run(dryRun);
+        assertThat(preview.output()).as("%s", words).doesNotContain("Usage:");
+        return preview;
     }
 
     @Test

@@ -20,7 +20,15 @@ public record InProcessClient(String uri) {
     }
 
     public Result run(List<String> words) {
-        RecordedTerminal terminal = RecordedTerminal.interactive(0);
+        return run(RecordedTerminal.interactive(0), words);
+    }
+
+    /** Like {@link #run(List)}, but also waits for the end of a job. */
+    public Result runToEnd(List<String> words) {
+        return run(RecordedTerminal.patient(), words);
+    }
+
+    private Result run(RecordedTerminal terminal, List<String> words) {
         int exitCode = terminal.run(Map.of("QUORATE_API", uri + "/api", "NO_COLOR", "1"), words);
         return new Result(exitCode, terminal.stdout() + "\n" + terminal.stderr());
     }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 /** A terminal that records its output. */
 final class RecordedTerminal implements Terminal {
@@ -17,6 +18,7 @@ final class RecordedTerminal implements Terminal {
     private final PrintStream err = new PrintStream(errBytes, true, StandardCharsets.UTF_8);
     private final boolean isInteractive;
     private int remainingPauses;
+    private boolean sleeps;
     private Optional<String> typedLine = Optional.empty();
 
     private RecordedTerminal(boolean isInteractive, int remainingPauses) {
@@ -37,6 +39,13 @@ final class RecordedTerminal implements Terminal {
     static RecordedTerminal answering(String line) {
         RecordedTerminal terminal = interactive(0);
         terminal.typedLine = Optional.of(line);
+        return terminal;
+    }
+
+    /** Creates an interactive terminal whose pauses take real time. */
+    static RecordedTerminal patient() {
+        RecordedTerminal terminal = interactive(1000);
+        terminal.sleeps = true;
         return terminal;
     }
 
@@ -81,6 +90,9 @@ final class RecordedTerminal implements Terminal {
 
     @Override
     public boolean pause(Duration duration) {
+        if (sleeps) {
+            LockSupport.parkNanos(duration.toNanos());
+        }
         return remainingPauses-- > 0;
     }
 
