@@ -1,9 +1,12 @@
 package io.quorate.app;
 
 import static io.quorate.model.findings.FindingCode.DURABILITY_DEGRADED;
+import static io.quorate.model.findings.FindingCode.ERRANT_TRANSACTIONS;
 import static io.quorate.model.findings.FindingCode.FAILOVER_BLOCKED;
 import static io.quorate.model.findings.FindingCode.FAILOVER_OFF;
 import static io.quorate.model.findings.FindingCode.FAILOVER_RUNNING;
+import static io.quorate.model.findings.FindingCode.FENCED_SERVER_WRITABLE;
+import static io.quorate.model.findings.FindingCode.JOB_STOPPED;
 import static io.quorate.model.findings.FindingCode.MULTIPLE_PRIMARIES;
 import static io.quorate.model.findings.FindingCode.NO_SERVERS;
 import static io.quorate.model.findings.FindingCode.PRIMARY_IDENTITY_CHANGED;
@@ -26,6 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.app.IncidentFixture.Durability;
+import io.quorate.cli.InProcessClient;
 import io.quorate.findings.Resolves;
 import io.quorate.sandbox.LosslessSemiSync;
 import io.quorate.sandbox.SandboxServer;
@@ -329,6 +333,59 @@ class AdviceIT {
         SandboxServer successor = shop.awaitWrites();
         assertThat(successor).isNotEqualTo(shop.db(1));
         shop.fixture.writers.assertAcknowledgedRowsAreOn(successor);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ASYNCHRONOUS", "LOSSLESS"})
+    @Resolves(FENCED_SERVER_WRITABLE)
+    void aFormerPrimaryWhoseFenceIsNotEnforcedIsSetReadOnly(Durability durability) {
+        start(durability, Map.of("AutomaticRejoin", "never", "AwaitFailedPrimaryHours", 0));
+        shop.stopWrites();
+        shop.db(1).kill();
+        SandboxServer successor = shop.awaitWrites();
+        shop.db(1).start();
+        shop.awaitAdvice(SERVER_LEFT_BEHIND, "rejoin db1:3306");
+        shop.db(1).execute("SET GLOBAL read_only = 0");
+
+        shop.follow(FENCED_SERVER_WRITABLE, "set-read-only db1:3306");
+
+        assertThat(shop.awaitWrites()).isEqualTo(successor);
+        InProcessClient.Result refusal = shop.tryToRun("force-master-failover db1:3306");
+        assertThat(refusal.exitCode()).isOne();
+        assertThat(refusal.output()).contains(shop.expand("quorate-client rejoin db1:3306"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ASYNCHRONOUS", "LOSSLESS"})
+    void errantTransactionsAreExportedAndRepaired(Durability durability) {
+        start(durability);
+        shop.db(2).execute("SET GLOBAL super_read_only = 0", "CREATE DATABASE stray", "SET GLOBAL super_read_only = 1");
+
+        JsonNode finding = shop.awaitAdvice(ERRANT_TRANSACTIONS, "export-transactions db2:3306");
+        assertThat(shop.run(finding.at("/action/command").asText())).contains("stray");
+        shop.run("gtid-errant-inject-empty db2:3306");
+
+        shop.awaitEnd(ERRANT_TRANSACTIONS, finding);
+        shop.awaitWrites();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ASYNCHRONOUS", "LOSSLESS"})
+    void aStoppedJobIsResumed(Durability durability) throws IOException {
+        Path veto = Files.createFile(folder.resolve("veto"));
+        start(durability, Map.of("PreGracefulTakeoverProcesses", List.of("[ ! -e " + veto + " ]")));
+        shop.db(1).execute("GRANT CREATE, SELECT, INSERT, DELETE ON quorate.* TO quorate@'%'");
+        shop.await("the drill can start", () -> shop.run("drill shop --dry-run"));
+        assertThat(shop.client.runToEnd(List.of("drill", "shop")).exitCode()).isEqualTo(3);
+
+        JsonNode finding = shop.awaitAdvice(JOB_STOPPED, "job 1");
+        assertThat(shop.run(finding.at("/action/command").asText())).contains("PreGracefulTakeoverProcesses");
+        Files.delete(veto);
+        InProcessClient.Result resumed = shop.client.runToEnd(List.of("resume-job", "1"));
+
+        assertThat(resumed.exitCode()).as(resumed.output()).isZero();
+        shop.awaitEnd(JOB_STOPPED, finding);
+        shop.awaitWrites();
     }
 
     @Test
