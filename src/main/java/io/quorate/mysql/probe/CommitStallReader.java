@@ -3,10 +3,10 @@ package io.quorate.mysql.probe;
 import io.quorate.model.CommitStall;
 import io.quorate.model.ServerVersion;
 import io.quorate.mysql.sql.Row;
-import java.util.Comparator;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Recognizes commits that do not complete, from the states of the server's threads and from its errors. */
 final class CommitStallReader {
@@ -34,7 +34,7 @@ final class CommitStallReader {
     private CommitStallReader() {}
 
     static boolean areTablesFull(List<Row> rows) {
-        return rows.stream().anyMatch(row -> row.numberOrZero("failures") > 0);
+        return !rows.isEmpty() && rows.get(0).numberOrZero("failures") > 0;
     }
 
     /** MySQL 8 builds the table of {@code information_schema} on the data volume, so it hangs when that volume does. */
@@ -52,18 +52,24 @@ final class CommitStallReader {
     /** Empty while a commit waits for semi-sync, because all others then queue behind it. */
     static Optional<CommitStall> read(
             List<Row> threads, boolean isBinlogBlocked, boolean areTablesFull, boolean areInsertsFailing) {
-        List<String> states =
-                threads.stream().map(row -> row.textOrEmpty("state")).toList();
-        if (states.stream().anyMatch(state -> state.startsWith("Waiting for semi-sync"))) {
-            return Optional.empty();
+        EnumSet<CommitStall> stalls = EnumSet.noneOf(CommitStall.class);
+        for (Row thread : threads) {
+            String state = thread.textOrEmpty("state");
+            if (state.startsWith("Waiting for semi-sync")) {
+                return Optional.empty();
+            }
+            stalls.add(classify(state));
         }
-        return Stream.of(
-                        states.stream().map(CommitStallReader::classify),
-                        Stream.of(CommitStall.BINARY_LOG).filter(stall -> isBinlogBlocked),
-                        Stream.of(CommitStall.TABLES_FULL).filter(stall -> areTablesFull),
-                        Stream.of(CommitStall.INSERTS_FAIL).filter(stall -> areInsertsFailing))
-                .flatMap(stalls -> stalls)
-                .min(Comparator.naturalOrder());
+        if (isBinlogBlocked) {
+            stalls.add(CommitStall.BINARY_LOG);
+        }
+        if (areTablesFull) {
+            stalls.add(CommitStall.TABLES_FULL);
+        }
+        if (areInsertsFailing) {
+            stalls.add(CommitStall.INSERTS_FAIL);
+        }
+        return stalls.isEmpty() ? Optional.empty() : Optional.of(Collections.min(stalls));
     }
 
     private static CommitStall classify(String state) {

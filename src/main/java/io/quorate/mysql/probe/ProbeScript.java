@@ -266,9 +266,10 @@ public final class ProbeScript {
                                 !isReplica && clientErrors.areInsertsFailing()));
     }
 
+    /** Takes the counters out of the results, because they change in every probe and are not worth caching. */
     private void updateClientErrors(Map<ProbeQuery, List<Row>> results) {
-        List<Row> counters = results.getOrDefault(ProbeQuery.COUNTERS, List.of());
-        if (!counters.isEmpty()) {
+        List<Row> counters = results.remove(ProbeQuery.COUNTERS);
+        if (counters != null && !counters.isEmpty()) {
             clientErrors.update(
                     StatusCounters.of(counters),
                     isReplica ? List.of() : results.getOrDefault(ProbeQuery.BINLOG_POSITION, List.of()),

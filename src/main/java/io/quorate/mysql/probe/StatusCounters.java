@@ -1,9 +1,9 @@
 package io.quorate.mysql.probe;
 
 import io.quorate.mysql.sql.Row;
-import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -19,41 +19,42 @@ record StatusCounters(
         long refusedConnections, long inserts, long rollbacks, long requestedRollbacks, long lastLoggedAt) {
 
     private enum Counter {
-        REFUSED_CONNECTIONS(
-                "Connection_errors_max_connections", "Connection_errors_accept", "Connection_errors_internal"),
-        INSERTS("Com_insert", "Com_insert_select", "Com_replace"),
-        ROLLBACKS("Handler_rollback"),
-        REQUESTED_ROLLBACKS("Com_rollback"),
-        LAST_LOGGED_AT("Error_log_latest_write");
-
-        @SuppressWarnings("ImmutableEnumChecker") // Set.of returns an immutable set.
-        private final Set<String> variables;
-
-        Counter(String... variables) {
-            this.variables = Set.of(variables);
-        }
-
-        long sumOf(List<Row> rows) {
-            long sum = 0;
-            for (Row row : rows) {
-                sum += variables.contains(row.textOrEmpty("variable_name")) ? row.numberOrZero("value") : 0;
-            }
-            return sum;
-        }
+        REFUSED_CONNECTIONS,
+        INSERTS,
+        ROLLBACKS,
+        REQUESTED_ROLLBACKS,
+        LAST_LOGGED_AT
     }
 
-    static final String QUERY = Arrays.stream(Counter.values())
-            .flatMap(counter -> counter.variables.stream())
+    private static final Map<String, Counter> COUNTERS_BY_VARIABLE = Map.of(
+            "Connection_errors_max_connections", Counter.REFUSED_CONNECTIONS,
+            "Connection_errors_accept", Counter.REFUSED_CONNECTIONS,
+            "Connection_errors_internal", Counter.REFUSED_CONNECTIONS,
+            "Com_insert", Counter.INSERTS,
+            "Com_insert_select", Counter.INSERTS,
+            "Com_replace", Counter.INSERTS,
+            "Handler_rollback", Counter.ROLLBACKS,
+            "Com_rollback", Counter.REQUESTED_ROLLBACKS,
+            "Error_log_latest_write", Counter.LAST_LOGGED_AT);
+
+    static final String QUERY = COUNTERS_BY_VARIABLE.keySet().stream()
             .sorted()
             .collect(Collectors.joining("', '", "SHOW GLOBAL STATUS WHERE Variable_name IN ('", "')"));
 
     static StatusCounters of(List<Row> rows) {
+        Map<Counter, Long> sums = new EnumMap<>(Counter.class);
+        for (Row row : rows) {
+            Counter counter = COUNTERS_BY_VARIABLE.get(row.textOrEmpty("variable_name"));
+            if (counter != null) {
+                sums.merge(counter, row.numberOrZero("value"), Long::sum);
+            }
+        }
         return new StatusCounters(
-                Counter.REFUSED_CONNECTIONS.sumOf(rows),
-                Counter.INSERTS.sumOf(rows),
-                Counter.ROLLBACKS.sumOf(rows),
-                Counter.REQUESTED_ROLLBACKS.sumOf(rows),
-                Counter.LAST_LOGGED_AT.sumOf(rows));
+                sums.getOrDefault(Counter.REFUSED_CONNECTIONS, 0L),
+                sums.getOrDefault(Counter.INSERTS, 0L),
+                sums.getOrDefault(Counter.ROLLBACKS, 0L),
+                sums.getOrDefault(Counter.REQUESTED_ROLLBACKS, 0L),
+                sums.getOrDefault(Counter.LAST_LOGGED_AT, 0L));
     }
 
     /** The increase since an earlier reading. A decrease counts as zero, because a restart resets the counters. */
