@@ -308,7 +308,10 @@ final class ServerRules {
                         FindingCode.PRIMARY_CANNOT_WRITE,
                         server,
                         "Applications cannot write to the primary " + key + ", because " + setting + " is ON",
-                        Actions.showServer("Run SET GLOBAL " + setting + " = OFF on the primary.")));
+                        Actions.showServer(
+                                setting.equals("innodb_read_only")
+                                        ? "Restart the primary without innodb_read_only."
+                                        : "Run SET GLOBAL " + setting + " = OFF on the primary.")));
     }
 
     private Optional<DraftFinding> replication(Instance instance) {

@@ -43,7 +43,7 @@ public record ServerSettings(Map<String, String> values, Map<String, String> per
 
     /** The name of a setting other than {@code read_only} that is ON and keeps applications from writing. */
     public Optional<String> settingThatRejectsWrites() {
-        return Stream.of("offline_mode", "transaction_read_only")
+        return Stream.of("offline_mode", "transaction_read_only", "innodb_read_only")
                 .filter(this::isOn)
                 .findFirst();
     }

@@ -95,6 +95,7 @@ class ClusterFindingsTest {
     @CsvSource(delimiter = '|', textBlock = """
             db1; + db2; + db3                                       | OK       |
             db1 set=offline_mode:ON; + db2; + db3                   | CRITICAL | primary_cannot_write
+            db1 set=innodb_read_only:1; + db2; + db3                | CRITICAL | primary_cannot_write
             db1 stall-DISK_FULL; + db2; + db3                       | CRITICAL | primary_cannot_write
             db1 stall-STORAGE; + db2; + db3                         | OK       |
             db1; + db2; + db3 timeout                               | WARNING  | server_unreachable

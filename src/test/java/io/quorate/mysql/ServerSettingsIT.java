@@ -33,7 +33,7 @@ class ServerSettingsIT {
                 assertThat(afterRestart.settings().values())
                         .containsEntry("sync_binlog", "7")
                         .containsEntry("replica_exec_mode", "STRICT")
-                        .containsKeys("replica_skip_errors", "relay_log_recovery");
+                        .containsKeys("replica_skip_errors", "relay_log_recovery", "innodb_read_only");
                 assertThat(afterRestart.settings().persistedBoolean("read_only").orElse(false))
                         .isEqualTo(distribution == ServerDistribution.MYSQL_8_4);
                 assertThat(afterRestart.gtid().binlogStart().map(BinlogStart::previousGtids))

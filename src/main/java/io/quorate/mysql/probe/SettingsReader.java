@@ -24,6 +24,7 @@ final class SettingsReader {
             "offline_mode",
             "transaction_read_only",
             "tx_read_only",
+            "innodb_read_only",
             "gtid_strict_mode",
             "have_ssl",
             "replica_skip_errors",
