@@ -56,6 +56,8 @@ class LosslessFailoverIT {
     private static void refuseUntilASuccessorIsNamed(
             DurabilityFixture fixture, SandboxServer primary, SandboxServer acknowledger, SandboxServer successor) {
         String missing = acknowledger.key().toString();
+        // The successor was the first primary, and has counted commits that were under way when semi-sync was enabled.
+        long earlierUnacknowledgedCommits = statusOf(successor, "no_tx");
         acknowledger.kill();
         primary.kill();
 
@@ -78,7 +80,7 @@ class LosslessFailoverIT {
         assertThat(forced.result().orElseThrow().isSuccessful()).isFalse();
         fixture.writers.connectTo(successor);
         fixture.awaitMoreRows();
-        assertThat(statusOf(successor, "no_tx")).isZero();
+        assertThat(statusOf(successor, "no_tx")).isEqualTo(earlierUnacknowledgedCommits);
     }
 
     private static String path(SandboxServer server) {
