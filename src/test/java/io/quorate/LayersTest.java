@@ -77,6 +77,7 @@ class LayersTest {
             jmx: metrics service analysis recovery.plan statemachine api readmodel log
             alerts.plan: statemachine
             alerts: alerts.plan service statemachine log
+            setup: config service
             cli: client
             """.lines()
             .map(line -> List.of(line.split("[: ]+")))

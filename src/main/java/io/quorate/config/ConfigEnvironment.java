@@ -2,6 +2,7 @@ package io.quorate.config;
 
 import io.quorate.dns.NameLookups;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -22,14 +23,25 @@ public record ConfigEnvironment(
         Map<String, String> variables,
         Function<String, CompletableFuture<List<InetAddress>>> resolver) {
 
+    private static final Path ETC = Path.of("/etc");
+
     public ConfigEnvironment {
         variables = Map.copyOf(variables);
     }
 
     /** The environment of this process. */
     public static ConfigEnvironment ofProcess() {
-        return new ConfigEnvironment(
-                Path.of(""), Path.of("/etc"), System.getenv(), host -> new NameLookups().addresses(host));
+        return new ConfigEnvironment(Path.of(""), ETC, System.getenv(), host -> new NameLookups().addresses(host));
+    }
+
+    /** Resolves a path in a configuration. A path below {@code /etc} is looked up in the system directory first. */
+    Path resolve(String path) {
+        Path file = workingDirectory.resolve(path);
+        if (!file.startsWith(ETC)) {
+            return file;
+        }
+        Path inSystemDirectory = systemDirectory.resolve(ETC.relativize(file));
+        return Files.exists(inSystemDirectory) ? inSystemDirectory : file;
     }
 
     /** Omits the environment variables, which may hold secrets. */

@@ -126,7 +126,7 @@ final class Substitution {
 
     private Outcome fileContent(String path) {
         try {
-            Path file = environment.workingDirectory().resolve(path);
+            Path file = environment.resolve(path);
             return Outcome.of(FileErrors.readText(file).stripTrailing());
         } catch (IOException | RuntimeException e) {
             return failure("the file " + path + " cannot be read: " + FileErrors.reason(e));
