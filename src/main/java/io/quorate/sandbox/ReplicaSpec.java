@@ -27,7 +27,8 @@ public record ReplicaSpec(
 
     /** Uses a different version than the rest of the topology. */
     public ReplicaSpec withDistribution(ServerDistribution distribution) {
-        return with(spec -> new ServerSpec(distribution, spec.options(), spec.isBehindLink(), spec.isSupervised()));
+        return with(spec ->
+                new ServerSpec(distribution, spec.options(), spec.isBehindLink(), spec.isSupervised(), spec.isStock()));
     }
 
     /** Adds server options. */

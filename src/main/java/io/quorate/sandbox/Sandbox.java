@@ -140,6 +140,9 @@ public final class Sandbox implements AutoCloseable {
         servers.add(server);
         new DataTemplate(folders.cache(), folder, messages).copyTo(server.dataFolder(), installation);
         server.start();
+        if (spec.isStock()) {
+            server.execute("SET sql_log_bin = 0", SandboxAccounts.DROP_ALL_BUT_ROOT);
+        }
         return server;
     }
 

@@ -20,6 +20,7 @@ final class SandboxAccounts {
     static final String MONITOR = "quorate";
     static final String MONITOR_PASSWORD = "quorate";
     static final String REPLICATION = "repl";
+    static final String DROP_ALL_BUT_ROOT = "DROP USER " + MONITOR + "@'%', " + REPLICATION + "@'%'";
 
     private SandboxAccounts() {}
 

@@ -69,10 +69,26 @@ public final class SandboxServer implements AutoCloseable {
                 host,
                 installation,
                 folder,
-                options.forReplication(directPort, port(), spec.options()),
+                spec.isStock()
+                        ? options.forStockServer(directPort, writeOptionFile(), spec.options())
+                        : options.forReplication(directPort, port(), spec.options()),
                 spec.isSupervised());
         process = Optional.of(serverProcess);
         return serverProcess;
+    }
+
+    private Path writeOptionFile() {
+        try {
+            Files.createDirectories(optionFolder());
+            return Files.writeString(folder.resolve("my.cnf"), "!includedir " + optionFolder() + "\n");
+        } catch (IOException e) {
+            throw new SandboxException("Cannot write the option file in " + folder + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** The {@code conf.d} of a {@linkplain ServerSpec#stock stock} server, whose {@code *.cnf} files it reads at start. */
+    public Path optionFolder() {
+        return folder.resolve("conf.d");
     }
 
     /** Shuts the server down cleanly with SIGTERM. Does nothing if it is not running. */

@@ -43,6 +43,9 @@ final class ServerOptions {
             "max-index-stat",
             "max-table-lock-stat");
 
+    private static final List<String> RELAXED_DURABILITY_OPTIONS =
+            List.of("--innodb-flush-log-at-trx-commit=2", "--sync-binlog=0");
+
     private final Installation installation;
     private final Path folder;
 
@@ -70,14 +73,13 @@ final class ServerOptions {
                 "--innodb-buffer-pool-size=32M",
                 "--innodb-use-native-aio=OFF",
                 "--innodb-flush-method=nosync",
-                "--innodb-flush-log-at-trx-commit=2",
-                "--sync-binlog=0",
                 "--innodb-log-buffer-size=2M",
                 "--key-buffer-size=1M",
                 "--bind-address=127.0.0.1",
                 "--max-connections=150",
                 "--table-open-cache=200",
                 "--table-definition-cache=400"));
+        options.addAll(RELAXED_DURABILITY_OPTIONS);
         pluginFolder().ifPresent(plugins -> options.add("--plugin-dir=" + plugins));
         if (System.getProperty("user.name").equals("root")) {
             options.add("--user=root");
@@ -129,6 +131,19 @@ final class ServerOptions {
                 "--performance-schema-max-thread-instances=250"));
         ZERO_SIZED_PERFORMANCE_SCHEMA_OPTIONS.forEach(
                 option -> options.add("--loose-performance-schema-" + option + "=0"));
+        return options;
+    }
+
+    /**
+     * The options for a server with its vendor's replication and durability settings. Unlike the others, it reads
+     * option files and persisted variables.
+     */
+    List<String> forStockServer(int port, Path optionFile, List<String> extraOptions) {
+        List<String> options = new ArrayList<>(commonOptions());
+        options.set(options.indexOf("--no-defaults"), "--defaults-file=" + optionFile);
+        options.removeAll(RELAXED_DURABILITY_OPTIONS);
+        options.add("--port=" + port);
+        extraOptions.forEach(option -> options.add("--" + option));
         return options;
     }
 

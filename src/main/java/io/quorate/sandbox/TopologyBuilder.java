@@ -119,7 +119,7 @@ public final class TopologyBuilder {
     private static ServerSpec readOnly(ServerSpec spec) {
         List<String> options = new ArrayList<>(List.of("read-only=ON", "loose-super-read-only=ON"));
         options.addAll(spec.options());
-        return new ServerSpec(spec.distribution(), options, spec.isBehindLink(), spec.isSupervised());
+        return new ServerSpec(spec.distribution(), options, spec.isBehindLink(), spec.isSupervised(), spec.isStock());
     }
 
     private Map<String, SandboxServer> startAll(Map<String, ServerSpec> specs) {
