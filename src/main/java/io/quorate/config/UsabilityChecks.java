@@ -68,6 +68,14 @@ public final class UsabilityChecks {
                     TopologyKeys.MYSQL_TOPOLOGY_PASSWORD,
                     "is empty; set the password of the account on the monitored servers");
         }
+        boolean hasReplicationUser = !config.get(TopologyKeys.REPLICATION_USER).isEmpty();
+        boolean hasReplicationPassword =
+                !config.get(TopologyKeys.REPLICATION_PASSWORD).reveal().isEmpty();
+        if (hasReplicationUser && !hasReplicationPassword) {
+            warn(TopologyKeys.REPLICATION_PASSWORD, "is empty; set the password of ReplicationUser");
+        } else if (hasReplicationPassword && !hasReplicationUser) {
+            warn(TopologyKeys.REPLICATION_USER, "is not set, so ReplicationPassword is not used");
+        }
     }
 
     private void checkPaths() {

@@ -123,7 +123,7 @@ final class FailoverRules {
                                 "MariaDB does not reveal its replication account, so a takeover is refused, and a former primary cannot rejoin",
                                 Actions.instruction(
                                         Kind.NONE,
-                                        "Set ReplicationCredentialsQuery on every node, and reload the nodes."))
+                                        "Set ReplicationUser and ReplicationPassword, or ReplicationCredentialsQuery, on every node, and reload the nodes."))
                         .asInfoIf(!facts.forecasts().isFailoverOn()));
     }
 

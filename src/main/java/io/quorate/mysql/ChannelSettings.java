@@ -22,7 +22,7 @@ public interface ChannelSettings {
 
     /**
      * Reads the channel's account with {@code ReplicationCredentialsQuery}, falling back to MySQL's
-     * {@code mysql.slave_master_info}. Empty if neither returns an account.
+     * {@code mysql.slave_master_info} and then to {@code ReplicationUser}. Empty if none gives an account.
      */
     Optional<ReplicationCredentials> readCredentials(String channel) throws ServerException;
 

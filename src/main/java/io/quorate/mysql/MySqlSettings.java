@@ -133,6 +133,8 @@ public record MySqlSettings(
      * @param dataCenter {@code DataCenterPattern}
      * @param region {@code RegionPattern}
      * @param environment {@code PhysicalEnvironmentPattern}
+     * @param replicationAccount {@code ReplicationUser} and {@code ReplicationPassword}: the fallback for a server
+     *     that reveals no replication account
      */
     public record Probing(
             Map<UserQuery, String> queries,
@@ -140,13 +142,23 @@ public record MySqlSettings(
             boolean skipMaxScaleCheck,
             Optional<UserPattern> dataCenter,
             Optional<UserPattern> region,
-            Optional<UserPattern> environment) {
+            Optional<UserPattern> environment,
+            Optional<ReplicationCredentials> replicationAccount) {
 
         public static final Probing DEFAULT =
                 new Probing(Map.of(), true, Optional.empty(), Optional.empty(), Optional.empty());
 
         public Probing {
             queries = Map.copyOf(queries);
+        }
+
+        public Probing(
+                Map<UserQuery, String> queries,
+                boolean skipMaxScaleCheck,
+                Optional<UserPattern> dataCenter,
+                Optional<UserPattern> region,
+                Optional<UserPattern> environment) {
+            this(queries, skipMaxScaleCheck, dataCenter, region, environment, Optional.empty());
         }
     }
 

@@ -63,6 +63,13 @@ public final class TopologyKeys {
     public static final Key<String> REPLICATION_CREDENTIALS_QUERY = AREA.text("ReplicationCredentialsQuery")
             .doc("Query that returns the replication user and password. Optional further columns give the"
                     + " paths of the CA, certificate and key files on the queried server.");
+    public static final Key<String> REPLICATION_USER = AREA.text("ReplicationUser")
+            .from(Origin.QUORATE)
+            .doc("Replication account that `quorate prepare` creates. A former primary replicates with it if"
+                    + " neither `ReplicationCredentialsQuery` nor a replica reveals an account, as on MariaDB.");
+    public static final Key<Secret> REPLICATION_PASSWORD = AREA.secret("ReplicationPassword")
+            .from(Origin.QUORATE)
+            .doc("Password of `ReplicationUser`. MySQL accepts at most 32 bytes, and MariaDB 96.");
     public static final Key<Integer> MAX_CONCURRENT_REPLICA_OPERATIONS = AREA.nonNegativeInteger(
                     "MaxConcurrentReplicaOperations", 5)
             .atLeast(1)

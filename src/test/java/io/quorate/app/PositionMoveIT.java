@@ -92,7 +92,7 @@ class PositionMoveIT {
                 Map.of("ReplicationCredentialsQuery", ""),
                 builder -> builder.replicas(1))) {
             assertThat(fixture.expectRefusal("make-co-master/%s", "replica1"))
-                    .contains("set ReplicationCredentialsQuery");
+                    .contains("set ReplicationUser and ReplicationPassword, or ReplicationCredentialsQuery");
             assertThat(fixture.server("primary").replication().source()).isEmpty();
         }
     }

@@ -149,6 +149,8 @@ class CatalogueTest {
                         "HTTPMutationsByGet=true",
                         "HTTPAllowedOrigins=[]",
                         "MySQLTopologyBindAddress=",
+                        "ReplicationUser=",
+                        "ReplicationPassword=",
                         "Users={}",
                         "UserRoles={}",
                         "GroupRoles={}",
@@ -230,7 +232,7 @@ class CatalogueTest {
     void everyPasswordAndTokenIsASecret() {
         assertThat(Catalogue.keys())
                 .filteredOn(key -> key.name().matches(".*(Password|AclToken|Secret)$"))
-                .hasSize(13)
+                .hasSize(14)
                 .allMatch(Key::isSecret);
     }
 

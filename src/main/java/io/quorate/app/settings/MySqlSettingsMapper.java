@@ -2,6 +2,7 @@ package io.quorate.app.settings;
 
 import io.quorate.config.Configuration;
 import io.quorate.mysql.MySqlSettings;
+import io.quorate.mysql.ReplicationCredentials;
 import io.quorate.mysql.UserQuery;
 import io.quorate.settings.BackendKeys;
 import io.quorate.settings.ClassificationKeys;
@@ -98,7 +99,9 @@ public final class MySqlSettingsMapper {
                 config.get(TopologyKeys.SKIP_MAXSCALE_CHECK),
                 config.pattern(ClassificationKeys.DATA_CENTER_PATTERN),
                 config.pattern(ClassificationKeys.REGION_PATTERN),
-                config.pattern(ClassificationKeys.PHYSICAL_ENVIRONMENT_PATTERN));
+                config.pattern(ClassificationKeys.PHYSICAL_ENVIRONMENT_PATTERN),
+                config.optionalText(TopologyKeys.REPLICATION_USER)
+                        .map(user -> ReplicationCredentials.of(user, config.get(TopologyKeys.REPLICATION_PASSWORD))));
     }
 
     private static MySqlSettings.NameResolution nameSettings(Configuration config) {

@@ -41,9 +41,18 @@ final class JdbcChannelSettings implements ChannelSettings {
     private final SessionRunner calls;
     private final ReplicationCommands commands;
     private final String credentialsQuery;
+    private final Optional<ReplicationCredentials> fallbackAccount;
 
-    /** @param credentialsQuery {@code ReplicationCredentialsQuery}; empty when not configured */
-    JdbcChannelSettings(SessionRunner calls, ReplicationCommands commands, String credentialsQuery) {
+    /**
+     * @param credentialsQuery {@code ReplicationCredentialsQuery}; empty when not configured
+     * @param fallbackAccount {@code ReplicationUser} and {@code ReplicationPassword}
+     */
+    JdbcChannelSettings(
+            SessionRunner calls,
+            ReplicationCommands commands,
+            String credentialsQuery,
+            Optional<ReplicationCredentials> fallbackAccount) {
+        this.fallbackAccount = fallbackAccount;
         this.calls = calls;
         this.commands = commands;
         this.credentialsQuery = SqlText.withoutTerminator(credentialsQuery);
@@ -56,7 +65,7 @@ final class JdbcChannelSettings implements ChannelSettings {
 
     @Override
     public Optional<ReplicationCredentials> readCredentials(String channel) throws ServerException {
-        return calls.call(session -> readCredentials(session, channel));
+        return calls.call(session -> readCredentials(session, channel)).or(() -> fallbackAccount);
     }
 
     private Optional<ReplicationCredentials> readCredentials(Session session, String channel) throws SQLException {

@@ -107,7 +107,8 @@ final class JdbcServerGateway implements ServerGateway {
         this.history = new JdbcTransactionHistory(calls, commands, this::readStatus);
         this.clients = new JdbcClients(calls, new BlockageReader(calls, script, guard::close), peers::isSameHost);
         this.cloning = new JdbcCloning(calls, new NonRetryingCalls(), accounts);
-        this.channelSettings = new JdbcChannelSettings(calls, commands, credentialsQuery);
+        this.channelSettings = new JdbcChannelSettings(
+                calls, commands, credentialsQuery, settings.probing().replicationAccount());
     }
 
     /** @param condition tested before each probe */

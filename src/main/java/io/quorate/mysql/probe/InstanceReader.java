@@ -302,7 +302,8 @@ public final class InstanceReader {
                 return true;
             }
         }
-        return settings.queries().containsKey(UserQuery.REPLICATION_CREDENTIALS);
+        return settings.queries().containsKey(UserQuery.REPLICATION_CREDENTIALS)
+                || settings.replicationAccount().isPresent();
     }
 
     private static String binlogFilter(Row status) {

@@ -140,7 +140,7 @@ final class RestartOrder {
                             .filter(Instance::replicationCredentialsAvailable)
                             .isEmpty()) {
                 obstacles.add("the replication account for " + primary.key() + " cannot be read from " + target
-                        + "; set ReplicationCredentialsQuery");
+                        + "; set ReplicationUser and ReplicationPassword, or ReplicationCredentialsQuery");
             }
         }
         addRestart(primary.key(), risks);

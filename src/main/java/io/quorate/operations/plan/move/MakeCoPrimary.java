@@ -102,7 +102,7 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
                         RefusalCode.WRONG_STATE,
                         "the replication account for " + pair.primary().key() + " is unknown: it cannot be read from "
                                 + replica,
-                        "set ReplicationCredentialsQuery"));
+                        "set ReplicationUser and ReplicationPassword, or ReplicationCredentialsQuery"));
     }
 
     /** The source must be the primary, or a co-primary whose partner is read-only. */

@@ -261,7 +261,7 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
                         RefusalCode.NO_SUITABLE_SERVER,
                         "the replication account for " + server
                                 + " is unknown: it cannot be read from any running replica of " + below,
-                        "set ReplicationCredentialsQuery"));
+                        "set ReplicationUser and ReplicationPassword, or ReplicationCredentialsQuery"));
     }
 
     private PlanningResult buildPlan(RejoinServers pair, PlanContext planContext) {

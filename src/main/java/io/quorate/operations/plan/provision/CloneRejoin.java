@@ -149,7 +149,7 @@ record CloneRejoin(Rejoin rejoin) {
                         RefusalCode.NO_SUITABLE_SERVER,
                         rejoin.below() + " has no running replica whose replication account " + rejoin.server()
                                 + " could use afterwards",
-                        "set ReplicationCredentialsQuery"));
+                        "set ReplicationUser and ReplicationPassword, or ReplicationCredentialsQuery"));
     }
 
     private PlanningResult buildPlan(RejoinServers pair, Instance donor, boolean usesHooks, PlanContext planContext) {

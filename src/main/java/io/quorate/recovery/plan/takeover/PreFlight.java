@@ -245,7 +245,7 @@ final class PreFlight {
                 addObstacle(
                         RefusalCode.WRONG_STATE,
                         message,
-                        "set ReplicationCredentialsQuery, or use graceful-master-takeover, which leaves "
+                        "set ReplicationUser and ReplicationPassword, or ReplicationCredentialsQuery, or use graceful-master-takeover, which leaves "
                                 + primary.key() + " stopped");
             } else {
                 notes.add(message + "; configure the account manually after the takeover");
