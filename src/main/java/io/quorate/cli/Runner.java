@@ -397,11 +397,21 @@ final class Runner {
         return switch (command.name()) {
             case "api" -> QuorateClient.await(client.call(rawApiCall()));
             case "raft-leader-hostname" -> leaderHostname(client);
+            case "discover" -> withClusterAlias(change(command, path, client), client);
             case "policy" ->
                 QuorateClient.await(client.call(PolicyArguments.call(
                         path, commandArguments.remainingArguments(), commandArguments.has(Option.DRY_RUN))));
             default -> change(command, path, client);
         };
+    }
+
+    /** With {@code --name}, gives the cluster of the discovered server that alias. */
+    private Answer withClusterAlias(Answer discovery, QuorateClient client) {
+        commandArguments
+                .get(Option.NAME)
+                .ifPresent(alias -> QuorateClient.await(client.clusters()
+                        .setAlias(discovery.value().path("ClusterName").asText(), alias)));
+        return discovery;
     }
 
     private Answer read(Command command, String path, QuorateClient client) {
