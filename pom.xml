@@ -475,12 +475,13 @@
       <resource>
         <directory>src/main/resources</directory>
       </resource>
-      <!-- The demo and the tests run HAProxy with the script that is shipped. -->
+      <!-- The set-up commands and the demo use the files that are shipped. -->
       <resource>
         <directory>conf</directory>
-        <targetPath>io/quorate/sandbox</targetPath>
+        <targetPath>io/quorate/setup</targetPath>
         <includes>
           <include>haproxy-hold.lua</include>
+          <include>quorate-recommended.conf.json</include>
         </includes>
       </resource>
     </resources>

@@ -6,9 +6,11 @@ import io.quorate.app.command.CheckConfigCommand;
 import io.quorate.app.command.HashPasswordCommand;
 import io.quorate.app.command.HooksCommand;
 import io.quorate.app.command.ImportCommand;
+import io.quorate.app.command.InitCommand;
 import io.quorate.app.command.KvCommand;
 import io.quorate.app.command.LegacyArguments;
 import io.quorate.app.command.LocalCommand;
+import io.quorate.app.command.ProxyConfigCommand;
 import io.quorate.app.command.RaftCommand;
 import io.quorate.app.command.RestoreCommand;
 import io.quorate.app.command.ServerCommand;
@@ -32,6 +34,8 @@ import picocli.CommandLine.Command;
         versionProvider = Version.class,
         description = "Monitors MySQL replication topologies and fails them over.",
         subcommands = {
+            InitCommand.class,
+            ProxyConfigCommand.class,
             ServerCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
@@ -45,11 +49,7 @@ import picocli.CommandLine.Command;
             WarmUpCommand.class,
             CommandLine.HelpCommand.class
         },
-        footer = {
-            "",
-            "To run a demo: quorate demo --failover",
-            "To monitor your own servers: quorate server --config conf/quorate-sqlite.conf.json"
-        })
+        footer = {"", "To run a demo: quorate demo --failover", "To set up your own nodes: quorate init"})
 public final class Main implements Runnable {
 
     private static final Set<String> NODE_COMMANDS = Set.of("server", "http", "kv", "hraftd");

@@ -20,7 +20,7 @@ public final class FileErrors {
     }
 
     /** Reads the file as UTF-8, and removes the byte order mark that Windows editors add. */
-    static String readText(Path file) throws IOException {
+    public static String readText(Path file) throws IOException {
         String text = Files.readString(file);
         return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }

@@ -48,7 +48,9 @@ final class NodeChecks {
                     key + " is \"" + config.get(key) + "\", a wildcard address; RaftAdvertise must name"
                             + " the address that other nodes connect to",
                     RaftKeys.RAFT_BIND);
-        } else if (!nodes.isEmpty() && !nodes.contains(ownAddress)) {
+        } else if (!nodes.isEmpty()
+                && !nodes.contains(ownAddress)
+                && config.get(RaftKeys.RAFT_JOIN).isEmpty()) {
             checks.warn(
                     RaftKeys.RAFT_NODES,
                     "RaftNodes does not list this node, " + ownAddress

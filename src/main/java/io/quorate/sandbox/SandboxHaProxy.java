@@ -69,7 +69,7 @@ public final class SandboxHaProxy implements AutoCloseable {
     /** As {@link #start(Path, String, List)}, with another build of HAProxy than the installed one. */
     public static SandboxHaProxy start(Path program, Path folder, String alias, List<InstanceKey> servers) {
         SandboxHaProxy proxy = new SandboxHaProxy(program, folder, alias);
-        try (InputStream script = SandboxHaProxy.class.getResourceAsStream(SCRIPT)) {
+        try (InputStream script = SandboxHaProxy.class.getResourceAsStream("/io/quorate/setup/" + SCRIPT)) {
             Files.createDirectories(folder);
             Files.write(folder.resolve(SCRIPT), Objects.requireNonNull(script).readAllBytes());
             Files.writeString(folder.resolve("haproxy.cfg"), proxy.configuration(servers));

@@ -1,13 +1,16 @@
 package io.quorate.setup;
 
 import io.quorate.config.ConfigEnvironment;
+import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
+import io.quorate.config.Finding;
 import io.quorate.config.LoadResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The layout of the folder that {@code quorate init} writes. A node's folder mirrors that node's {@code /etc}. */
@@ -83,6 +86,15 @@ public record SetupFolder(Path root) {
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot read " + root, e);
         }
+    }
+
+    /** @throws IllegalArgumentException with the errors, if the node could not load its configuration */
+    Configuration requireValid(String node) {
+        LoadResult result = load(node);
+        return result.configuration()
+                .orElseThrow(() -> new IllegalArgumentException("nothing was written, because the configuration of "
+                        + node + " is invalid: "
+                        + result.errors().stream().map(Finding::message).collect(Collectors.joining("; "))));
     }
 
     /** Loads the configuration as the node would after its folder has been copied to {@code /etc}. */

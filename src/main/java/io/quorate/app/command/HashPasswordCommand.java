@@ -28,7 +28,7 @@ public final class HashPasswordCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Optional<Console> terminal = terminal();
+        Optional<Console> terminal = Terminals.console();
         String password = terminal.isPresent()
                 ? promptTwice(terminal.get())
                 : new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
@@ -37,17 +37,6 @@ public final class HashPasswordCommand implements Callable<Integer> {
                 .println(PasswordHashes.hash(Objects.requireNonNullElse(password, ""), PasswordHashes.DEFAULT_COST));
         spec.commandLine().getOut().flush();
         return 0;
-    }
-
-    /** Empty if the input or the output is redirected. From JDK 22 on, a console can exist in that case too. */
-    private static Optional<Console> terminal() {
-        return Optional.ofNullable(System.console()).filter(console -> {
-            try {
-                return (Boolean) Console.class.getMethod("isTerminal").invoke(console);
-            } catch (ReflectiveOperationException beforeJdk22) {
-                return true;
-            }
-        });
     }
 
     private static String promptTwice(Console console) {

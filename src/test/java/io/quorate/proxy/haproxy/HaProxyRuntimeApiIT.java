@@ -316,11 +316,15 @@ class HaProxyRuntimeApiIT {
     void controlsTheSampleConfigurationThroughAUnixSocket() throws Exception {
         Path admin = folder.resolve("admin");
         Path operator = folder.resolve("operator");
+        String guardedAddress = "127.0.0.1:" + FreePort.allocate();
         String sample = Files.readString(Path.of("conf/haproxy-managed.cfg"))
-                .replace("ipv4@127.0.0.1:9999", operator + " level operator\n  stats socket " + admin)
+                .replaceAll(" (user|group) haproxy", "")
+                .replace("stats socket", "stats socket " + operator + " level operator\n  stats socket")
+                .replace("/run/haproxy/admin.sock", admin.toString())
+                .replace("0.0.0.0:9999", guardedAddress)
                 .replace("/etc/haproxy", folder.toString())
                 .replace("/run/haproxy/quorate", folder + "/sample")
-                .replace("maxconn 8000", "maxconn 200")
+                .replace("maxconn 8200", "maxconn 200")
                 .replace("maxconn 4000", "maxconn 100")
                 .replace("0.0.0.0:3306", "127.0.0.1:" + FreePort.allocate())
                 .replace("0.0.0.0:3307", "127.0.0.1:" + FreePort.allocate())
@@ -344,6 +348,9 @@ class HaProxyRuntimeApiIT {
             assertThat(sampleProxy.read()).isEqualTo(state(first, second, false));
             assertThatThrownBy(open(operator.toString(), "shop", Map.of())::read)
                     .hasMessageContaining("level admin");
+            assertThatThrownBy(open(guardedAddress, "shop", Map.of())::read)
+                    .as("this host is not among the sample's nodes")
+                    .isInstanceOf(ProxyException.class);
         } finally {
             process.destroyForcibly().waitFor();
         }

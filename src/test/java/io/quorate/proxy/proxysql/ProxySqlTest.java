@@ -10,6 +10,7 @@ import io.quorate.model.proxies.ProxyRoute;
 import io.quorate.model.proxies.ProxyState;
 import io.quorate.proxy.Proxy;
 import io.quorate.proxy.ProxyException;
+import io.quorate.setup.ProxySetup;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -88,6 +89,23 @@ class ProxySqlTest {
 
         assertThat(proxy.read().readers()).containsExactly(DB1, DB3);
         assertThat(settings(9020, DB1)).containsExactly("7", "70", "1", "it's one");
+    }
+
+    @Test
+    void theGeneratedStatementsRouteNothingUntilQuorateDoesAndCanBeRepeated() throws Exception {
+        removeTestRows();
+        String[] statements = ProxySetup.proxySql(
+                        "shop", List.of(DB1, DB2, DB3), List.of(login.address()), login.user(), 9010)
+                .configuration()
+                .split(";\n");
+        Proxy generated = open(Map.of("readerHostgroup", "9011"), "shop");
+
+        run(statements);
+        assertThat(generated.read()).isEqualTo(new ProxyState(List.of(), List.of(), false));
+        generated.route(route(DB2, DB1, DB3), LEADER);
+        run(statements);
+
+        assertThat(generated.read()).isEqualTo(new ProxyState(List.of(DB2), List.of(DB1, DB3), false));
     }
 
     @Test

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.setup;
+
+import org.jspecify.annotations.NullMarked;
