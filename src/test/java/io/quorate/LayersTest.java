@@ -78,6 +78,7 @@ class LayersTest {
             alerts.plan: statemachine
             alerts: alerts.plan service statemachine log
             setup: config service
+            prepare: mysql
             cli: client
             """.lines()
             .map(line -> List.of(line.split("[: ]+")))

@@ -10,6 +10,7 @@ import io.quorate.app.command.InitCommand;
 import io.quorate.app.command.KvCommand;
 import io.quorate.app.command.LegacyArguments;
 import io.quorate.app.command.LocalCommand;
+import io.quorate.app.command.PrepareCommand;
 import io.quorate.app.command.ProxyConfigCommand;
 import io.quorate.app.command.RaftCommand;
 import io.quorate.app.command.RestoreCommand;
@@ -42,6 +43,7 @@ import picocli.CommandLine.Command;
             KvCommand.class,
             RaftCommand.class,
             AccessTokenCommand.class,
+            PrepareCommand.class,
             CheckConfigCommand.class,
             HashPasswordCommand.class,
             ImportCommand.class,

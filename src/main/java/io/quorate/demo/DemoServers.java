@@ -1,6 +1,7 @@
 package io.quorate.demo;
 
 import io.quorate.model.Acknowledgers;
+import io.quorate.model.Grant;
 import io.quorate.model.InstanceKey;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxServer;
@@ -18,7 +19,7 @@ final class DemoServers {
                 .primary(spec -> spec.with("read-only=ON"))
                 .replicas(replicaCount)
                 .start();
-        servers.primary().execute("SET GLOBAL read_only = OFF", "GRANT INSERT ON mysql.plugin TO quorate@'%'");
+        servers.primary().execute("SET GLOBAL read_only = OFF", Grant.SEMI_SYNC_PLUGINS.advice() + " TO quorate@'%'");
         return servers;
     }
 

@@ -4,6 +4,7 @@ import io.quorate.analysis.DiagnosisCode;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.ApplierSettings;
 import io.quorate.model.DurabilityPolicy;
+import io.quorate.model.Grant;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.SemiSync;
@@ -155,12 +156,11 @@ final class DurabilityFindings {
         if (ready < wanted) {
             if (!cluster.primary().semiSync().isAvailable()
                     && !cluster.directReplicas().isEmpty()) {
-                return Optional.of(
-                        degraded(
-                                facts,
-                                "The semi-sync plugins are not loaded on " + primary.key()
-                                        + ", so a failover can lose commits",
-                                "Check that the plugin files are in plugin_dir, and grant Quorate INSERT on mysql.plugin. The audit log has the server's error."));
+                return Optional.of(degraded(
+                        facts,
+                        "The semi-sync plugins are not loaded on " + primary.key() + ", so a failover can lose commits",
+                        "Check that the plugin files are in plugin_dir, and " + Grant.SEMI_SYNC_PLUGINS.advice()
+                                + " to Quorate's account. The audit log has the server's error."));
             }
             // A replica that Quorate cannot reach may still be acknowledging.
             boolean isBlocked = cluster.acknowledging().size() < cluster.awaitedCount();

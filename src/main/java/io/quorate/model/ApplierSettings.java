@@ -12,15 +12,10 @@ public final class ApplierSettings {
      * its GTID as executed; empty if there is no such setting.
      */
     public static Optional<String> errorSkippingSetting(Instance replica) {
-        ServerSettings settings = replica.settings();
-        return settings.value("replica_skip_errors")
-                .filter(errors -> !errors.isEmpty() && !errors.equalsIgnoreCase("OFF"))
-                .map(errors -> "replica_skip_errors=" + errors)
-                // IDEMPOTENT is not reported on NDB, whose replication requires that mode and sets it automatically.
-                .or(() -> settings.value("replica_exec_mode")
-                        .filter(mode -> mode.equalsIgnoreCase("IDEMPOTENT")
-                                && !replica.version().isNdb())
-                        .map(mode -> "replica_exec_mode=" + mode));
+        return SettingRule.STRICT_APPLIER.stream()
+                .flatMap(rule -> rule.wrongValue(replica.settings(), replica.version()).stream()
+                        .map(value -> rule.variable() + "=" + value))
+                .findFirst();
     }
 
     /** Why a restart deletes the relay logs that are not applied yet; empty if it keeps them. */

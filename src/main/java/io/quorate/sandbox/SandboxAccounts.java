@@ -1,7 +1,12 @@
 package io.quorate.sandbox;
 
+import io.quorate.model.Grant;
+import io.quorate.model.Grant.Feature;
+import io.quorate.model.Grant.Privilege;
+import io.quorate.model.ServerVersion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The accounts of each sandbox server. They are part of the data directory template, so they appear in no binary log or
@@ -9,7 +14,7 @@ import java.util.List;
  *
  * <ul>
  *   <li>{@code root}, no password: for tests and for the sandbox itself.
- *   <li>{@code quorate}/{@code quorate}: for the nodes, with exactly the grants that the manual prescribes.
+ *   <li>{@code quorate}/{@code quorate}: for the nodes, with exactly the {@link Grant}s for failovers and scheduled events.
  *   <li>{@code repl}/{@code repl}: {@code REPLICATION SLAVE}, for replicas.
  * </ul>
  *
@@ -30,7 +35,7 @@ final class SandboxAccounts {
         sqlStatements.add("CREATE USER root@'%' IDENTIFIED BY ''");
         sqlStatements.add("GRANT ALL PRIVILEGES ON *.* TO root@'%' WITH GRANT OPTION");
         sqlStatements.add("CREATE USER " + MONITOR + "@'%' IDENTIFIED BY '" + MONITOR_PASSWORD + "'");
-        sqlStatements.addAll(monitorGrants(installation.isMariaDb(), installation.version()));
+        sqlStatements.addAll(monitorGrants(installation));
         sqlStatements.addAll(replicationAccount(REPLICATION));
         return sqlStatements;
     }
@@ -42,35 +47,17 @@ final class SandboxAccounts {
                 "GRANT REPLICATION SLAVE ON *.* TO '" + user + "'@'%'");
     }
 
-    /** @param version as in version comments: 80031 for 8.0.31 */
-    static List<String> monitorGrants(boolean isMariaDb, int version) {
-        List<String> grants = new ArrayList<>();
-        if (isMariaDb) {
-            grants.add(
-                    "PROCESS, RELOAD, BINLOG MONITOR, REPLICA MONITOR, REPLICATION MASTER ADMIN,"
-                            + " REPLICATION SLAVE ADMIN, BINLOG ADMIN, READ_ONLY ADMIN, CONNECTION ADMIN, REPLICATION SLAVE ON *.*");
-            grants.add("SET USER ON *.*");
-        } else {
-            grants.add("PROCESS, REPLICATION SLAVE, REPLICATION CLIENT, RELOAD ON *.*");
-            grants.add("SELECT ON mysql.slave_master_info");
-            grants.add(
-                    version < 80_000
-                            ? "SUPER ON *.*"
-                            : "REPLICATION_SLAVE_ADMIN, SYSTEM_VARIABLES_ADMIN, BINLOG_ADMIN, CONNECTION_ADMIN ON *.*");
-            if (version >= 80_000) {
-                grants.add(version < 80_200 ? "SET_USER_ID ON *.*" : "SET_ANY_DEFINER ON *.*");
-            }
-            if (version >= 80_016) {
-                grants.add("SYSTEM_USER ON *.*");
-            }
-            if (version >= 80_400) {
-                grants.add("TRANSACTION_GTID_TAG ON *.*");
-            }
-        }
-        grants.add("EVENT ON *.*");
-        grants.add("SELECT ON performance_schema.*");
-        return grants.stream()
-                .map(privileges -> "GRANT " + privileges + " TO " + MONITOR + "@'%'")
+    private static List<String> monitorGrants(Installation installation) {
+        int number = installation.version();
+        ServerVersion version = ServerVersion.parse(
+                number / 10_000 + "." + number / 100 % 100 + "." + number % 100
+                        + (installation.isMariaDb() ? "-MariaDB" : ""),
+                "");
+        List<Privilege> privileges = Grant.of(Set.of(Feature.CORE, Feature.EVENTS)).stream()
+                .flatMap(grant -> grant.privileges(version, grant.scope()).stream())
+                .toList();
+        return Privilege.clauses(privileges).stream()
+                .map(clause -> "GRANT " + clause + " TO " + MONITOR + "@'%'")
                 .toList();
     }
 }

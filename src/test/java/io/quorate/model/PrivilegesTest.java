@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PrivilegesTest {
 
@@ -47,8 +48,36 @@ class PrivilegesTest {
             mariadb version=11.4.5 | SUPER                    | SEMI_SYNC_SOURCE | REPLICATION MASTER ADMIN
             mariadb version=11.4.5 | REPLICATION MASTER ADMIN | SEMI_SYNC_SOURCE |
             """)
-    void namesThePrivilegeThatAStatementLacks(String server, String granted, Privileges.Need need, String missing) {
+    void namesThePrivilegeThatAStatementLacks(String server, String granted, Grant need, String missing) {
         assertThat(Privileges.missingFor(need, List.of("GRANT " + granted + " ON *.* TO `q`@`%`"), version(server)))
                 .isEqualTo(Optional.ofNullable(missing));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "GRANT ALL PRIVILEGES ON *.* TO `q`@`%` WITH GRANT OPTION",
+                "GRANT SELECT, INSERT, DROP, RELOAD ON *.* TO `q`@`%`",
+                "GRANT DROP ON `_pseudo_gtid_`.* TO 'q'@'%'",
+                "GRANT DROP ON `\\_pseudo\\_gtid\\_`.* TO 'q'@'%'",
+                "GRANT ALL PRIVILEGES ON \"_pseudo_gtid_\".* TO \"q\"@\"%\"",
+                "GRANT DROP ON `%`.* TO 'q'@'%'"
+            })
+    void acceptsGrantsThatIncludeDropOnThePseudoGtidSchema(String grant) {
+        assertThat(Privileges.includes(List.of("GRANT USAGE ON *.* TO 'q'@'%'", grant), Grant.PSEUDO_GTID))
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "GRANT USAGE ON *.* TO `q`@`%`",
+                "GRANT SELECT, RELOAD, DROP ROLE ON *.* TO `q`@`%`",
+                "GRANT DROP ON `other`.* TO 'q'@'%'",
+                "GRANT DROP ON `_pseudo_gtid_`.`v` TO 'q'@'%'",
+                "GRANT `admin`@`%` TO `q`@`%`"
+            })
+    void rejectsOtherGrants(String grant) {
+        assertThat(Privileges.includes(List.of(grant), Grant.PSEUDO_GTID)).isFalse();
     }
 }

@@ -10,6 +10,7 @@ import io.quorate.jobs.plan.SpareServerCheck.Risk;
 import io.quorate.jobs.plan.rolling.RollingOptions;
 import io.quorate.jobs.plan.rolling.RollingPlanner;
 import io.quorate.jobs.plan.rolling.RollingSteps;
+import io.quorate.model.Grant;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -82,8 +83,8 @@ public final class RollingRestart implements JobDefinition {
         try (ServerGateway gateway = gateways.forOperations(server)) {
             return gateway.lifecycle().mayRestart()
                     ? Optional.empty()
-                    : Optional.of("Quorate's account may not restart " + server
-                            + "; GRANT SHUTDOWN ON *.* to the account, or set RestartProcesses");
+                    : Optional.of("Quorate's account may not restart " + server + "; " + Grant.SHUTDOWN.advice()
+                            + " to the account, or set RestartProcesses");
         } catch (ServerException e) {
             return Optional.of("the privileges on " + server + " cannot be read: " + e.getMessage());
         }

@@ -62,6 +62,9 @@ public sealed interface Dialect permits MySqlDialect, MariaDbDialect {
 
     String changeSource(String channel, SourceChange change);
 
+    /** Switches a stopped channel to GTID positioning, and keeps its source and heartbeat period. */
+    String useGtids(String channel);
+
     /** One row for each channel, with its name and its heartbeat period in seconds. */
     String heartbeats();
 

@@ -72,6 +72,11 @@ public record MariaDbDialect() implements Dialect {
     }
 
     @Override
+    public String useGtids(String channel) {
+        return "CHANGE MASTER " + SqlText.quote(channel) + " TO MASTER_USE_GTID = slave_pos";
+    }
+
+    @Override
     public String heartbeats() {
         return "SHOW ALL SLAVES STATUS";
     }

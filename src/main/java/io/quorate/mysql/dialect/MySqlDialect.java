@@ -104,6 +104,11 @@ public record MySqlDialect(
     }
 
     @Override
+    public String useGtids(String channel) {
+        return changeSourceClause() + prefix() + "AUTO_POSITION = 1" + forChannel(channel);
+    }
+
+    @Override
     public String heartbeats() {
         return "SELECT channel_name, heartbeat_interval FROM performance_schema.replication_connection_configuration";
     }

@@ -1,5 +1,6 @@
 package io.quorate.mysql.jdbc;
 
+import io.quorate.model.Grant;
 import io.quorate.mysql.CanaryConnection;
 import io.quorate.mysql.TableName;
 import io.quorate.mysql.connection.ConnectionGuard;
@@ -67,7 +68,7 @@ final class JdbcCanaryConnection implements CanaryConnection {
             String account = server.textOrEmpty("account");
             int at = account.lastIndexOf('@');
             return Optional.of("Quorate's account may not use the canary's table " + table
-                    + "; run on the primary: GRANT CREATE, SELECT, INSERT, DELETE ON `" + table.schema() + "`.* TO "
+                    + "; run on the primary: " + Grant.DRILL.advice(Grant.Scope.ofSchema(table.schema())) + " TO "
                     + SqlText.quoteWithEscapes(account.substring(0, Math.max(0, at))) + "@"
                     + SqlText.quoteWithEscapes(account.substring(at + 1)));
         }

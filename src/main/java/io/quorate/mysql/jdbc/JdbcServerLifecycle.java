@@ -1,5 +1,6 @@
 package io.quorate.mysql.jdbc;
 
+import io.quorate.model.Grant;
 import io.quorate.model.Privileges;
 import io.quorate.mysql.ServerLifecycle;
 import io.quorate.mysql.sql.Row;
@@ -49,9 +50,11 @@ final class JdbcServerLifecycle implements ServerLifecycle {
 
     @Override
     public boolean mayRestart() throws ServerException {
-        return calls.call(session -> Privileges.allowsShutdown(session.query("SHOW GRANTS").stream()
-                .flatMap(row -> row.first().stream())
-                .toList()));
+        return calls.call(session -> Privileges.includes(
+                session.query("SHOW GRANTS").stream()
+                        .flatMap(row -> row.first().stream())
+                        .toList(),
+                Grant.SHUTDOWN));
     }
 
     /** Both statements use one connection, which ends with the process. */

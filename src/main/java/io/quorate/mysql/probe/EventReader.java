@@ -1,16 +1,16 @@
 package io.quorate.mysql.probe;
 
+import io.quorate.model.Grant;
+import io.quorate.model.Privileges;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.ScheduledEvents.Access;
 import io.quorate.model.ScheduledEvents.Event;
 import io.quorate.model.ScheduledEvents.Name;
 import io.quorate.model.ScheduledEvents.Scheduler;
 import io.quorate.model.ScheduledEvents.Status;
+import io.quorate.model.ServerVersion;
 import io.quorate.mysql.sql.Row;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Reads scheduled events from a probe. */
 public final class EventReader {
@@ -31,9 +31,10 @@ public final class EventReader {
     }
 
     static ScheduledEvents read(ProbeRows probe) {
-        Set<String> privileges = globalPrivileges(probe);
-        boolean canStartScheduler =
-                !probe.version().isMariaDb() || privileges.contains("SUPER") || privileges.contains("ALL PRIVILEGES");
+        Privileges privileges = new Privileges(probe.rows(ProbeQuery.GRANTS).stream()
+                .flatMap(row -> row.first().stream())
+                .toList());
+        boolean canStartScheduler = !probe.version().isMariaDb() || privileges.has("SUPER", Grant.Scope.GLOBAL);
         Scheduler scheduler = switch (probe.variables().textOrEmpty("event_scheduler")) {
             case "ON" -> Scheduler.ON;
             case "DISABLED" -> Scheduler.DISABLED;
@@ -42,7 +43,7 @@ public final class EventReader {
         long serverId = probe.variables().numberOrZero("server_id");
         return new ScheduledEvents(
                 scheduler,
-                probe.hasResult(ProbeQuery.EVENTS) ? access(probe, privileges) : Access.HIDDEN,
+                probe.hasResult(ProbeQuery.EVENTS) ? access(privileges, probe.version()) : Access.HIDDEN,
                 probe.rows(ProbeQuery.EVENTS).stream()
                         .map(row -> new Event(name(row), status(row, serverId)))
                         .toList());
@@ -60,29 +61,10 @@ public final class EventReader {
         };
     }
 
-    /** {@code SHOW GRANTS} includes the privileges of the session's active roles. */
-    private static Set<String> globalPrivileges(ProbeRows probe) {
-        return probe.rows(ProbeQuery.GRANTS).stream()
-                .flatMap(row -> row.first().stream())
-                .filter(grant -> grant.startsWith("GRANT ") && grant.contains(" ON *.* TO "))
-                .flatMap(grant -> Stream.of(grant.substring("GRANT ".length(), grant.indexOf(" ON *.* TO "))
-                        .split(",")))
-                .map(String::strip)
-                .collect(Collectors.toSet());
-    }
-
-    private static Access access(ProbeRows probe, Set<String> privileges) {
-        if (privileges.contains("ALL PRIVILEGES")) {
-            return Access.FULL;
-        }
-        if (!privileges.contains("EVENT")) {
+    private static Access access(Privileges privileges, ServerVersion version) {
+        if (!privileges.allows(Grant.EVENTS, version)) {
             return Access.HIDDEN;
         }
-        boolean superAllowsSettingDefiner =
-                !probe.version().isMariaDb() || !probe.version().isAtLeast(11, 0, 1);
-        boolean canPreserveDefiner =
-                Stream.of("SET_USER_ID", "SET_ANY_DEFINER", "SET USER").anyMatch(privileges::contains)
-                        || (superAllowsSettingDefiner && privileges.contains("SUPER"));
-        return canPreserveDefiner ? Access.FULL : Access.READ;
+        return privileges.allows(Grant.DEFINER, version) ? Access.FULL : Access.READ;
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.operations.executor;
 
 import io.quorate.concurrent.Deadline;
 import io.quorate.concurrent.Tasks;
+import io.quorate.model.Grant;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.Cloning;
@@ -63,7 +64,7 @@ final class CloneRunner {
                 + switch (e.errorNumber()) {
                     case 1227 -> "; GRANT that privilege to the topology account on that server";
                     case 1142 ->
-                        "; INSTALL PLUGIN clone SONAME 'mysql_clone.so' there, or GRANT INSERT ON mysql.plugin";
+                        "; INSTALL PLUGIN clone SONAME 'mysql_clone.so' there, or " + Grant.CLONE_PLUGIN.advice();
                     case 1126 -> "; this installation of MySQL lacks the clone plugin";
                     default -> "";
                 };

@@ -1,6 +1,7 @@
 package io.quorate.operations.run;
 
 import io.quorate.concurrent.Tasks;
+import io.quorate.model.Grant;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -94,7 +95,7 @@ final class DataChecks {
             return Optional.of(new Refusal(
                     RefusalCode.WRONG_STATE,
                     "a clone copies only InnoDB tables, and the topology account cannot list all tables on " + donor,
-                    "GRANT REFERENCES ON *.* to the topology account, which gives no access to rows"));
+                    Grant.LIST_TABLES.advice() + " to the topology account, which gives no access to rows"));
         }
         return tables.filter(tableNames -> !tableNames.isEmpty())
                 .map(tableNames -> new Refusal(

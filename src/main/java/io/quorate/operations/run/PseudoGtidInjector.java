@@ -1,12 +1,13 @@
 package io.quorate.operations.run;
 
+import io.quorate.model.Grant;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Privileges;
 import io.quorate.model.Topology;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.pseudogtid.PseudoGtidPattern;
-import io.quorate.operations.plan.pseudogtid.PseudoGtidPrivilege;
 import io.quorate.operations.plan.pseudogtid.PseudoGtidTarget;
 import io.quorate.statemachine.RegistrationChange.RecordInjectedPseudoGtid;
 import java.time.Duration;
@@ -106,9 +107,9 @@ public final class PseudoGtidInjector {
         private void write(Instance primary, String clusterName) throws ServerException {
             Instant now = services.tasks().instant();
             if (isDue(privilegeCheckedAt, now)) {
-                if (!PseudoGtidPrivilege.isGrantedBy(connection.binaryLogs().grants())) {
-                    warn("the account has no DROP privilege ON _pseudo_gtid_.*: GRANT it, or set AutoPseudoGTID to"
-                            + " false");
+                if (!Privileges.includes(connection.binaryLogs().grants(), Grant.PSEUDO_GTID)) {
+                    warn("the account may not inject entries: " + Grant.PSEUDO_GTID.advice()
+                            + " to it, or set AutoPseudoGTID to false");
                     return;
                 }
                 privilegeCheckedAt = Optional.of(now);

@@ -1,5 +1,6 @@
 package io.quorate.operations.plan.erase;
 
+import io.quorate.model.Grant;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.ThreadState;
@@ -74,7 +75,7 @@ record PermitRules(
             return Optional.of(new Refusal(
                     RefusalCode.WRONG_STATE,
                     erasure.server() + " may hold data: the topology account cannot list all its databases",
-                    "GRANT REFERENCES ON *.* to the topology account there, or confirm with --erase"));
+                    Grant.LIST_TABLES.advice() + " to the topology account there, or confirm with --erase"));
         }
         return databases.get().stream()
                 .findFirst()

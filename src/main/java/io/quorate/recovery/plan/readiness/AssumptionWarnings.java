@@ -7,6 +7,7 @@ import io.quorate.model.Member;
 import io.quorate.model.PersistedConflicts;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
+import io.quorate.model.SettingRule;
 import io.quorate.model.Topology;
 import io.quorate.recovery.plan.readiness.Warning.Kind;
 import io.quorate.text.ShellWord;
@@ -89,15 +90,13 @@ final class AssumptionWarnings {
                     "sessions on " + primary.key() + " can read commits that no replica has yet, and a failover can"
                             + " lose those; set the semi-sync wait point to AFTER_SYNC");
         }
-        for (String name : List.of("sync_binlog", "innodb_flush_log_at_trx_commit")) {
-            primary.settings()
-                    .value(name)
-                    // 3 is MariaDB's value for flushing at both prepare and commit.
-                    .filter(value -> !value.equals("1") && !(name.startsWith("innodb") && value.equals("3")))
+        for (SettingRule rule : SettingRule.DURABILITY) {
+            rule.wrongValue(primary.settings(), primary.version())
                     .ifPresent(value -> addWarning(
                             Kind.UNSAFE_SETTING,
-                            primary.key() + " has " + name + "=" + value + ": after a power loss it can restart"
-                                    + " without acknowledged commits; set it to 1"));
+                            primary.key() + " has " + rule.variable() + "=" + value
+                                    + ": after a power loss it can restart"
+                                    + " without acknowledged commits; set it to " + rule.wantedValue()));
         }
     }
 

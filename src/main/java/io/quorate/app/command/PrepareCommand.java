@@ -1,0 +1,279 @@
+package io.quorate.app.command;
+
+import io.quorate.app.settings.MySqlSettingsMapper;
+import io.quorate.config.Configuration;
+import io.quorate.model.Grant;
+import io.quorate.model.Grant.Feature;
+import io.quorate.model.Grant.Scope;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Secret;
+import io.quorate.mysql.Accounts;
+import io.quorate.mysql.MySqlSettings;
+import io.quorate.mysql.TableName;
+import io.quorate.prepare.Goal;
+import io.quorate.prepare.Preparation;
+import io.quorate.settings.DrillKeys;
+import io.quorate.settings.DurabilityKeys;
+import io.quorate.settings.Key;
+import io.quorate.settings.PseudoGtidKeys;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.settings.TopologyKeys;
+import java.io.Console;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate prepare}: turns the command line and the configuration into a {@link Goal}, and runs it. */
+@Command(
+        name = "prepare",
+        mixinStandardHelpOptions = true,
+        description = "Gives MySQL servers the accounts, grants and settings that Quorate needs.",
+        footer = {
+            "",
+            "The administrator's password comes from " + PrepareCommand.PASSWORD_VARIABLE + " or a prompt.",
+            "Exit codes: 0 prepared, 1 failed, 2 wrong usage, 3 something remains to do."
+        })
+public final class PrepareCommand implements Callable<Integer> {
+
+    static final String PASSWORD_VARIABLE = "QUORATE_MYSQL_ADMIN_PASSWORD";
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before call()
+    private CommandSpec spec;
+
+    @Mixin
+    private SetupOptions setup = new SetupOptions();
+
+    @Parameters(
+            paramLabel = "HOST[:PORT]",
+            arity = "1..*",
+            description = "The servers, as the nodes and the other servers reach them.")
+    private List<String> hosts = List.of();
+
+    @Option(names = "--admin-user", paramLabel = "USER", description = "The administrator's account. Default: root.")
+    private String adminUser = "root";
+
+    @Option(names = "--replicate", description = "Make empty servers replicas of the first one.")
+    private boolean replicates;
+
+    @Option(names = "--enable-gtids", description = "Enable GTIDs on servers that are in use.")
+    private boolean enablesGtids;
+
+    @Option(
+            names = "--with",
+            paramLabel = "FEATURE",
+            split = ",",
+            completionCandidates = FeatureLabels.class,
+            description = "Also grant what these features need: ${COMPLETION-CANDIDATES}.")
+    private List<String> addedFeatures = List.of();
+
+    @Option(names = "--without", paramLabel = "FEATURE", split = ",", description = "Grant nothing for these features.")
+    private List<String> omittedFeatures = List.of();
+
+    @Option(
+            names = "--account-host",
+            paramLabel = "PATTERN",
+            split = ",",
+            description =
+                    "The hosts of Quorate's account: the nodes and the proxies. Default: those of the existing account, or %%.")
+    private List<String> accountHosts = List.of();
+
+    @Option(
+            names = "--replication-host",
+            paramLabel = "PATTERN",
+            split = ",",
+            description = "The hosts of the replication account: the servers. Default: as for --account-host.")
+    private List<String> replicationHosts = List.of();
+
+    @Option(
+            names = "--option-files",
+            paramLabel = "DIR",
+            description =
+                    "The folder for the servers' option files. Default: in the set-up folder, or ./quorate-servers.")
+    private Optional<Path> optionFiles = Optional.empty();
+
+    @Option(names = "--dry-run", description = "Show the SQL and the option files, and change nothing.")
+    private boolean isDryRun;
+
+    @Option(names = "--yes", description = "Apply the changes without asking.")
+    private boolean isConfirmed;
+
+    private final Map<String, String> environment;
+    private final Optional<Console> terminal;
+
+    public PrepareCommand() {
+        this(System.getenv(), Terminals.console());
+    }
+
+    public PrepareCommand(Map<String, String> environment, Optional<Console> terminal) {
+        this.environment = environment;
+        this.terminal = terminal;
+    }
+
+    /** The names that {@code --with} and {@code --without} accept. */
+    static final class FeatureLabels implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Arrays.stream(Feature.values()).skip(1).map(Feature::label).iterator();
+        }
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        PrintWriter err = spec.commandLine().getErr();
+        Optional<Configuration> config = setup.load(err);
+        if (config.isEmpty()) {
+            return Preparation.Outcome.FAILED.exitCode;
+        }
+        MySqlSettings settings = MySqlSettingsMapper.settings(config.get());
+        Goal goal = goal(config.get(), settings);
+        return new Preparation(
+                        goal,
+                        optionFiles.orElseGet(setup::optionFiles),
+                        spec.commandLine().getOut(),
+                        err)
+                .run(settings, new Accounts.Account(adminUser, adminPassword()), this::confirm)
+                .exitCode;
+    }
+
+    private ParameterException usage(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+
+    private Goal goal(Configuration config, MySqlSettings settings) {
+        List<InstanceKey> servers = hosts.stream()
+                .map(host -> InstanceKey.parse(host, settings.nameResolution().defaultPort())
+                        .filter(key -> key.host().matches("[\\w:][\\w.:-]*") && key.port() > 0 && key.port() < 65_536)
+                        .orElseThrow(() -> usage("'" + host + "' is not of the form HOST or HOST:PORT")))
+                .toList();
+        if (Set.copyOf(servers).size() < servers.size()) {
+            throw usage("a server is named twice");
+        }
+        if (replicates && servers.size() < 2) {
+            throw usage("--replicate needs the primary and at least one replica");
+        }
+        Set<Feature> features = features(config);
+        Map<Grant, Scope> grants = new EnumMap<>(Grant.class);
+        Grant.of(features).forEach(grant -> grants.put(grant, grant.scope()));
+        grants.replace(Grant.DRILL, schemaOf(config.get(DrillKeys.TABLE)));
+        grants.replace(Grant.WRITE_PROBE, schemaOf(config.get(TopologyKeys.WRITE_PROBE_TABLE)));
+        Optional<Goal.Account> replicationAccount =
+                replicates || !config.get(TopologyKeys.REPLICATION_USER).isEmpty()
+                        ? Optional.of(account(
+                                config,
+                                TopologyKeys.REPLICATION_USER,
+                                TopologyKeys.REPLICATION_PASSWORD,
+                                replicationHosts,
+                                Map.of(Grant.REPLICATE, Scope.GLOBAL)))
+                        : Optional.empty();
+        boolean usesPseudoGtid = features.contains(Feature.PSEUDO_GTID)
+                || !config.get(PseudoGtidKeys.PSEUDO_GTID_PATTERN).isEmpty();
+        Goal.Gtids withoutFlag = usesPseudoGtid ? Goal.Gtids.LEAVE : Goal.Gtids.REPORT;
+        return new Goal(
+                servers,
+                account(
+                        config,
+                        TopologyKeys.MYSQL_TOPOLOGY_USER,
+                        TopologyKeys.MYSQL_TOPOLOGY_PASSWORD,
+                        accountHosts,
+                        grants),
+                replicationAccount,
+                settings.nameResolution().ownName() == MySqlSettings.NameResolution.OwnNameSource.REPORT_HOST,
+                features.contains(Feature.DURABILITY)
+                        && !config.get(DurabilityKeys.DURABILITY).equals("async"),
+                enablesGtids ? Goal.Gtids.ENABLE : withoutFlag,
+                replicates);
+    }
+
+    private static Scope schemaOf(String table) {
+        return Scope.ofSchema(TableName.parse(table).orElseThrow().schema());
+    }
+
+    private Goal.Account account(
+            Configuration config,
+            Key<String> user,
+            Key<Secret> password,
+            List<String> patterns,
+            Map<Grant, Scope> grants) {
+        if (config.get(user).isEmpty() || config.get(password).isEmpty()) {
+            throw usage("the configuration must set " + user.name() + " and " + password.name()
+                    + "; name it with --setup or --config");
+        }
+        if (!patterns.stream().allMatch(pattern -> pattern.matches("[\\w.:%/-]+"))) {
+            throw usage("'" + String.join(",", patterns) + "' is not a list of hosts such as 10.0.0.%,db1.example.com");
+        }
+        // The server stores host names in lower case.
+        List<String> lowerCasePatterns = patterns.stream()
+                .map(pattern -> pattern.toLowerCase(Locale.ROOT))
+                .toList();
+        return new Goal.Account(config.get(user), config.get(password), password.name(), lowerCasePatterns, grants);
+    }
+
+    private Set<Feature> features(Configuration config) {
+        Set<Feature> features = EnumSet.noneOf(Feature.class);
+        for (Feature feature : Feature.values()) {
+            boolean isConfigured = switch (feature) {
+                case CORE, DRILLS, RESTARTS -> true;
+                case EVENTS -> config.get(RecoveryKeys.MOVE_SCHEDULED_EVENTS);
+                case DURABILITY -> !config.get(DurabilityKeys.DURABILITY).equals("unmanaged");
+                case WRITE_PROBE -> config.get(TopologyKeys.WRITE_PROBE_SECONDS) > 0;
+                case PSEUDO_GTID -> config.get(PseudoGtidKeys.AUTO_PSEUDO_GTID);
+                case CLONE -> Set.of("clone", "rebuild").contains(config.get(RecoveryKeys.AUTOMATIC_REJOIN));
+                case ADMIN_INTERFACE -> false;
+            };
+            if (isConfigured) {
+                features.add(feature);
+            }
+        }
+        addedFeatures.forEach(label -> features.add(feature(label)));
+        omittedFeatures.forEach(label -> features.remove(feature(label)));
+        return features;
+    }
+
+    private Feature feature(String label) {
+        return Arrays.stream(Feature.values())
+                .filter(feature -> feature != Feature.CORE && feature.label().equals(label))
+                .findFirst()
+                .orElseThrow(() -> usage(
+                        "'" + label + "' is not a feature; choose from " + String.join(", ", new FeatureLabels())));
+    }
+
+    private Secret adminPassword() {
+        return Optional.ofNullable(environment.get(PASSWORD_VARIABLE))
+                .or(() -> terminal.map(console -> console.readPassword("MySQL password of %s: ", adminUser))
+                        .map(String::new))
+                .map(Secret::of)
+                .orElseThrow(() -> usage("set " + PASSWORD_VARIABLE + " to the password of " + adminUser
+                        + ", or run the command on a terminal"));
+    }
+
+    private boolean confirm() {
+        boolean isAccepted = !isDryRun
+                && (isConfirmed
+                        || terminal.map(console -> console.readLine("%nApply these changes? [y/N] "))
+                                .filter(answer -> answer.strip().matches("(?i)y|yes"))
+                                .isPresent());
+        if (!isAccepted) {
+            String hint =
+                    terminal.isPresent() ? "" : " There is no terminal to ask on; add --yes to apply the changes.";
+            spec.commandLine().getOut().println("\nNothing was changed." + (isDryRun ? " This was a dry run." : hint));
+        }
+        return isAccepted;
+    }
+}

@@ -1,0 +1,46 @@
+package io.quorate.prepare;
+
+import io.quorate.model.Grant;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Secret;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What the servers should have.
+ *
+ * @param servers in the order of the command line
+ * @param needsReportHost whether Quorate identifies servers by {@code report_host}
+ * @param needsDurability whether the configuration asks for lossless clusters
+ */
+public record Goal(
+        List<InstanceKey> servers,
+        Account topologyAccount,
+        Optional<Account> replicationAccount,
+        boolean needsReportHost,
+        boolean needsDurability,
+        Gtids gtids,
+        boolean replicates) {
+
+    /**
+     * @param passwordKey the configuration key that holds the password
+     * @param hosts empty for the hosts at which the account exists already, or else {@code %}
+     */
+    public record Account(
+            String user, Secret password, String passwordKey, List<String> hosts, Map<Grant, Grant.Scope> grants) {}
+
+    /** What to do about a server that is in use and has no GTIDs. */
+    public enum Gtids {
+        REPORT,
+        ENABLE,
+        /** The configuration uses Pseudo-GTID. */
+        LEAVE
+    }
+
+    List<Account> accounts() {
+        return Stream.concat(Stream.of(topologyAccount), replicationAccount.stream())
+                .toList();
+    }
+}

@@ -1,0 +1,235 @@
+package io.quorate.prepare;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.mysql.Accounts;
+import io.quorate.mysql.MySqlSettings;
+import io.quorate.mysql.sql.SqlErrors;
+import io.quorate.prepare.Plan.Lack;
+import io.quorate.prepare.Plan.Remedy;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** One run of {@code quorate prepare}: read, plan, ask, apply, and read back. */
+public final class Preparation {
+
+    /** The result of a run, with its exit code. */
+    public enum Outcome {
+        /** Every server was read, and lacks nothing. */
+        READY(0),
+        FAILED(1),
+        /** An option file, a restart, a decision or an unapplied plan remains. */
+        INCOMPLETE(3);
+
+        public final int exitCode;
+
+        Outcome(int exitCode) {
+            this.exitCode = exitCode;
+        }
+    }
+
+    /** Ends the run with these messages. */
+    private static final class Failure extends Exception {
+        private static final long serialVersionUID = 1;
+
+        Failure(List<String> problems, String consequence) {
+            super("quorate: " + String.join("\nquorate: ", problems) + "\n" + consequence);
+        }
+    }
+
+    private static final String UNCHANGED = "Nothing was changed.";
+    private static final String REPEAT =
+            "The earlier steps were applied. Remove the cause, and run the same command again.";
+
+    private final Goal goal;
+    private final OptionFiles optionFiles;
+    private final PrintWriter out;
+    private final PrintWriter err;
+
+    public Preparation(Goal goal, Path optionFolder, PrintWriter out, PrintWriter err) {
+        this.goal = goal;
+        this.optionFiles = new OptionFiles(optionFolder, goal.servers());
+        this.out = out;
+        this.err = err;
+    }
+
+    /** @param consent asked once the plan is shown, if there is something to apply or to write */
+    public Outcome run(MySqlSettings settings, Accounts.Account administrator, BooleanSupplier consent)
+            throws InterruptedException {
+        try (AdminSessions sessions = new AdminSessions(settings, administrator)) {
+            failIfAny(
+                    goal.servers().stream()
+                            .flatMap(key -> sessions.open(key).stream())
+                            .toList(),
+                    UNCHANGED);
+            return run(sessions, consent);
+        } catch (Failure failure) {
+            out.flush();
+            err.println(failure.getMessage());
+            return Outcome.FAILED;
+        } finally {
+            out.flush();
+            err.flush();
+        }
+    }
+
+    private Outcome run(AdminSessions sessions, BooleanSupplier consent) throws Failure, InterruptedException {
+        Fleet fleet = read(sessions, UNCHANGED);
+        Plan plan = Plan.of(goal, fleet);
+        failIfAny(plan.refusals, UNCHANGED);
+        printLacks(fleet, plan);
+        printSteps(plan.steps);
+        printOptions(plan);
+        out.flush();
+        if (plan.steps.isEmpty() && !plan.needs(Remedy.OPTION_FILE)) {
+            return conclude(plan);
+        }
+        if (!consent.getAsBoolean()) {
+            printNotes(plan);
+            return Outcome.INCOMPLETE;
+        }
+        if (plan.steps.isEmpty()) {
+            return conclude(plan);
+        }
+        // The question may have been open for long.
+        Plan current = Plan.of(goal, read(sessions, UNCHANGED));
+        failIfAny(current.refusals, UNCHANGED);
+        if (!current.steps.equals(plan.steps)) {
+            throw new Failure(
+                    List.of("the servers have changed since the plan was shown; run the command again"), UNCHANGED);
+        }
+        apply(plan.steps, new StepRunner(sessions, fleet));
+        return conclude(readBack(sessions, plan));
+    }
+
+    private static void failIfAny(List<String> problems, String consequence) throws Failure {
+        if (!problems.isEmpty()) {
+            throw new Failure(problems, consequence);
+        }
+    }
+
+    private Fleet read(AdminSessions sessions, String consequence) throws Failure {
+        List<Server> servers = new ArrayList<>();
+        for (InstanceKey key : goal.servers()) {
+            try {
+                servers.add(new ServerReader(goal, sessions, key).read());
+            } catch (SQLException | IOException e) {
+                throw new Failure(List.of(AdminSessions.describe(key, e)), consequence);
+            }
+        }
+        return new Fleet(servers);
+    }
+
+    private void apply(List<Step> steps, StepRunner runner) throws Failure, InterruptedException {
+        for (Step step : steps) {
+            try {
+                runner.run(step);
+            } catch (SQLException e) {
+                String hint = SqlErrors.isAccessDenied(e)
+                        ? ". The administrator needs ALL PRIVILEGES ON *.* WITH GRANT OPTION"
+                        : "";
+                throw new Failure(
+                        List.of(step.server() + " failed at: " + step.text() + "\n  " + e.getMessage() + hint), REPEAT);
+            }
+        }
+        out.println("\nApplied the SQL.");
+    }
+
+    private Plan readBack(AdminSessions sessions, Plan applied) throws Failure {
+        Plan result = Plan.of(goal, read(sessions, REPEAT));
+        failIfAny(result.refusals, REPEAT);
+        failIfAny(
+                result.lacks.stream()
+                        .filter(lack -> lack.remedy() == Remedy.STEPS)
+                        .map(lack -> lack.server() + " still lacks " + lack.text())
+                        .toList(),
+                REPEAT);
+        // SET GLOBAL hides from the second reading that the option file lacks a value.
+        applied.lacks.stream()
+                .filter(lack -> lack.remedy() == Remedy.OPTION_FILE && !result.lacks.contains(lack))
+                .forEach(result.lacks::add);
+        return result;
+    }
+
+    private Outcome conclude(Plan plan) throws Failure {
+        printNotes(plan);
+        if (plan.lacks.isEmpty()) {
+            out.println("\nEvery server is prepared.");
+            return Outcome.READY;
+        }
+        out.println("\nStill to do:");
+        for (InstanceKey key : serversWithOptionFile(plan)) {
+            try {
+                optionFiles.write(key, plan.options.getOrDefault(key, Map.of()));
+            } catch (IOException e) {
+                throw new Failure(
+                        List.of("cannot write " + optionFiles.pathOf(key) + ": " + e + "; check --option-files"),
+                        REPEAT);
+            }
+            out.println("  " + key + ": copy " + optionFiles.pathOf(key)
+                    + " to the server's conf.d folder, and restart it");
+        }
+        plan.lacks.stream()
+                .filter(lack -> lack.remedy() == Remedy.OPERATOR)
+                .forEach(lack -> out.println("  " + lack.server() + ": " + lack.text()));
+        out.println("Then run the same command again.");
+        if (plan.needs(Remedy.OPTION_FILE) && !goal.replicates()) {
+            out.println("A restarted server is read-only. In a running cluster, restart the replicas first, and the"
+                    + " primary after a takeover.");
+        }
+        return Outcome.INCOMPLETE;
+    }
+
+    private static List<InstanceKey> serversWithOptionFile(Plan plan) {
+        return plan.lacks.stream()
+                .filter(lack -> lack.remedy() == Remedy.OPTION_FILE)
+                .map(Lack::server)
+                .distinct()
+                .toList();
+    }
+
+    private void printLacks(Fleet fleet, Plan plan) {
+        for (Server server : fleet.servers()) {
+            List<Lack> lacks = plan.lacks.stream()
+                    .filter(lack -> lack.server().equals(server.key()))
+                    .toList();
+            out.println(server.key() + " (" + server.version() + ") lacks" + (lacks.isEmpty() ? " nothing" : ":"));
+            lacks.forEach(lack -> out.println("  " + lack.text()
+                    + switch (lack.remedy()) {
+                        case OPTION_FILE -> " [option file and restart]";
+                        case LATER_RUN -> " [in a later run]";
+                        case STEPS, OPERATOR -> "";
+                    }));
+        }
+    }
+
+    private void printSteps(List<Step> steps) {
+        Optional<InstanceKey> server = Optional.empty();
+        for (Step step : steps) {
+            if (!server.equals(Optional.of(step.server()))) {
+                server = Optional.of(step.server());
+                out.println("\n-- on " + step.server());
+            }
+            out.println(step.text() + (step instanceof Step.Statement ? ";" : ""));
+        }
+    }
+
+    private void printOptions(Plan plan) {
+        serversWithOptionFile(plan)
+                .forEach(key -> out.print("\n# " + optionFiles.pathOf(key) + "\n"
+                        + OptionFiles.text(plan.options.getOrDefault(key, Map.of()))));
+    }
+
+    private void printNotes(Plan plan) {
+        if (!plan.notes.isEmpty()) {
+            out.println();
+            plan.notes.forEach(note -> out.println("Note: " + note));
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.quorate.prepare;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Privileges;
+import io.quorate.model.ServerSettings;
+import io.quorate.model.ServerVersion;
+import io.quorate.mysql.dialect.Dialect;
+import io.quorate.mysql.sql.SqlText;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A server as its administrator sees it.
+ *
+ * @param canPersist whether the server has {@code SET PERSIST}, and loads those values when it starts
+ * @param startsReadOnly empty if the server does not tell
+ * @param replicaCount the connected readers of the binary log
+ * @param grants the privileges of each existing account that has one of the goal's user names
+ * @param loginErrors why a login with the configured password failed, for each such account that this host may use
+ */
+record Server(
+        InstanceKey key,
+        ServerVersion version,
+        ServerSettings settings,
+        boolean canPersist,
+        Optional<Boolean> startsReadOnly,
+        List<Channel> channels,
+        int replicaCount,
+        Map<AccountName, Privileges> grants,
+        Map<AccountName, String> loginErrors,
+        Set<AccountName> unverifiedAccounts,
+        Contents contents) {
+
+    record AccountName(String user, String host) {
+        /** As written in a statement. */
+        @Override
+        public String toString() {
+            return SqlText.quoteWithEscapes(user) + "@" + SqlText.quoteWithEscapes(host);
+        }
+    }
+
+    /** @param isRestartable false if the password was only given to {@code START REPLICA} */
+    record Channel(
+            String name,
+            InstanceKey source,
+            long sourceId,
+            boolean usesGtids,
+            boolean isRunning,
+            boolean isRestartable) {}
+
+    /**
+     * @param userData the first table, routine or event outside the system schemas
+     * @param otherAccounts without the goal's accounts, and those that the installation creates for its own host
+     * @param loggedChange a logged transaction that does more than manage accounts; read only for an empty server
+     */
+    record Contents(
+            Optional<String> userData,
+            Set<String> schemas,
+            Set<String> otherAccounts,
+            boolean hasGtids,
+            Optional<String> loggedChange) {}
+
+    String value(String variable) {
+        return settings.value(variable).orElse("");
+    }
+
+    /** MariaDB 12 has further values that mean ON. */
+    boolean isWritable() {
+        return value("read_only").equals("OFF");
+    }
+
+    /** Whether applications or replicas may depend on the server. */
+    boolean isInUse() {
+        return contents.userData().isPresent() || !channels.isEmpty() || replicaCount > 0;
+    }
+
+    /** The address that replicas use. */
+    InstanceKey publicKey() {
+        return value("report_host").isEmpty() ? key : new InstanceKey(value("report_host"), key.port());
+    }
+
+    Dialect dialect() {
+        return Dialect.of(version);
+    }
+
+    /** The name under which this version knows a variable of {@link ServerSettings}. */
+    String nameOf(String variable) {
+        boolean hasNewNames = !version.isMariaDb() && version.isAtLeast(8, 0, 26);
+        return (hasNewNames ? variable : variable.replace("replica", "slave")).replace("source_info", "master_info");
+    }
+}
