@@ -37,6 +37,8 @@ public record Setting(
         Function<String, Optional<Map<Key<?>, Object>>> parser,
         BiFunction<ClusterPolicy, Cluster, Object> getter) {
 
+    private static final String FLAG_EXPECTATION = "true or false";
+
     public static final Setting NEVER_PROMOTE =
             hostPatternSetting("neverPromote", RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS);
     static final Setting HOOK_SET = mapEntrySelectorSetting(
@@ -95,6 +97,11 @@ public record Setting(
         return ALL.stream().filter(setting -> setting.label.equals(label)).findFirst();
     }
 
+    /** Whether the values are {@code true} and {@code false}. */
+    public boolean isFlag() {
+        return expectation.equals(FLAG_EXPECTATION);
+    }
+
     /** The effective value, as text. */
     public String valueIn(ClusterPolicy policy, Cluster cluster) {
         return getter.apply(policy, cluster).toString();
@@ -110,7 +117,7 @@ public record Setting(
 
     private static Setting of(Key<?> key) {
         return switch (key.type()) {
-            case FLAG -> of(key, "true or false", Setting::parseFlag);
+            case FLAG -> of(key, FLAG_EXPECTATION, Setting::parseFlag);
             case WORD ->
                 of(
                         key,
@@ -159,7 +166,7 @@ public record Setting(
                 label,
                 description,
                 List.of(key),
-                "true or false",
+                FLAG_EXPECTATION,
                 text -> parseFlag(text).map(isOn -> Map.of(key, isOn ? List.of("*") : List.of())),
                 (policy, cluster) -> policy.values().clusterFilter(key).matches(cluster.name(), cluster.alias()));
     }

@@ -373,4 +373,16 @@ class DeclarationsOverHttpTest {
             assertThat(changedFields(apply(example))).as(page).isNotEmpty();
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"yes, true", "On, true", "YES, true", "no, false", "off, false", "\"No\", false"})
+    void aBooleanSettingAcceptsTheWordsOfAnsibleButATagKeepsThem(String word, String expected) {
+        String file = FILE.replace("True", word).replace("reports", word);
+
+        apply(file);
+
+        assertThat(shopPolicy()).containsEntry("recoverPrimary", expected);
+        assertThat(tagsOf("db2")).containsEntry("role", word.replace("\"", ""));
+        assertThat(changedFields(apply(file))).isEmpty();
+    }
 }

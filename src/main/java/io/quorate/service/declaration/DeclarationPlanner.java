@@ -43,6 +43,8 @@ final class DeclarationPlanner {
 
     private static final Pattern LEADING_ZERO = Pattern.compile("0\\d+");
     private static final Set<String> CAPITALIZED_FLAGS = Set.of("True", "TRUE", "False", "FALSE");
+    private static final Map<String, Boolean> YAML_1_1_FLAGS =
+            Map.of("yes", true, "on", true, "no", false, "off", false);
 
     /** @param line where the cluster's entry starts */
     record Plan(int line, ClusterEdit edit, List<DeclaredChange> changes) {}
@@ -117,7 +119,7 @@ final class DeclarationPlanner {
     private void planPolicy(Values policy) {
         policy.byName().forEach((name, value) -> {
             Optional<String> before = Optional.ofNullable(cluster.settings().get(name));
-            changedText(withLowerCaseFlag(name, value), before).ifPresent(text -> {
+            changedText(withStandardFlag(name, value), before).ifPresent(text -> {
                 settingError(name, text).ifPresent(error -> messages.mistake(value.line(), error));
                 settings.put(name, text);
                 record(Optional.empty(), POLICY + "." + name, before, Optional.of(text));
@@ -150,8 +152,15 @@ final class DeclarationPlanner {
                 .durability();
     }
 
-    /** YAML also spells a boolean {@code True} or {@code TRUE}. */
-    private static Value withLowerCaseFlag(String name, Value value) {
+    /**
+     * YAML also spells a boolean {@code True} or {@code TRUE}. The words of YAML 1.1, which Ansible uses, count only for
+     * a Boolean setting, because {@code off} can be the value of another setting.
+     */
+    private static Value withStandardFlag(String name, Value value) {
+        Boolean flag = YAML_1_1_FLAGS.get(value.text().toLowerCase(Locale.ROOT));
+        if (flag != null && Setting.byLabel(name).filter(Setting::isFlag).isPresent()) {
+            return new Value(value.line(), flag.toString(), true);
+        }
         return value.isPlain() && CAPITALIZED_FLAGS.contains(value.text()) && !isPattern(name)
                 ? new Value(value.line(), value.text().toLowerCase(Locale.ROOT), true)
                 : value;

@@ -48,17 +48,22 @@ final class YamlReader {
     private int line = 1;
 
     private YamlReader(String text, Messages messages) {
+        this.events = events(text).iterator();
+        this.messages = messages;
+    }
+
+    static Iterable<Event> events(String text) {
         LoadSettings settings = LoadSettings.builder()
                 .setCodePointLimit(Integer.MAX_VALUE)
                 // With a smaller buffer, a long line takes quadratic time, and an invalid character's position is lost.
                 .setBufferSize(text.length() + 1)
                 .build();
-        this.events = new Parse(settings).parseString(text).iterator();
-        this.messages = messages;
+        return new Parse(settings).parseString(text);
     }
 
     /** @throws Rejected if the text is not valid YAML */
-    static Node read(String text, Messages messages) {
+    static Node read(String content, Messages messages) {
+        String text = YamlTabs.withSpacesAsSeparators(content);
         YamlReader reader = new YamlReader(text, messages);
         try {
             return reader.document();
@@ -87,6 +92,9 @@ final class YamlReader {
         }
         if (problem.startsWith("found character '`'")) {
             return messages.fatal(problemLine, "invalid YAML: remove the backticks, or put the value in quotes");
+        }
+        if (problem.startsWith("found character '\\t")) {
+            return messages.fatal(problemLine, "invalid YAML: a tab cannot indent a line; replace it with spaces");
         }
         // The parser notices these two mistakes only on a later line.
         if (problem.startsWith("could not find expected ':'")) {
@@ -181,7 +189,9 @@ final class YamlReader {
 
     private void checkTag(Optional<String> tag) {
         if (tag.isPresent() && !ALLOWED_TAGS.contains(tag.get())) {
-            messages.mistake(line, "YAML type tags are not supported; put a value that starts with ! in quotes");
+            messages.mistake(
+                    line,
+                    "the only type tags are !!str, !!map and !!seq; remove the tag, or put a value that starts with ! in quotes");
         }
     }
 

@@ -75,6 +75,11 @@ class DeclarationParserTest {
                 JSON.replace("\n", "\r\n"),
                 YAML.replace("\n", "  \n"),
                 YAML.strip(),
+                YAML.replace(": ", ":\t"),
+                YAML.replace("\n", "\t\n"),
+                YAML.replace("\n", "\t# \uD83D\uDC2C\r\n\t\r\n"),
+                YAML.replace("\n", "\n\t\n \t\n\t# note\n"),
+                YAML.replace(": 30", ": !!str 30").replace("tags:", "tags: !!map"),
                 "# fleet\n---\n" + YAML + "...\n",
                 YAML + "---\n",
                 "// fleet\n" + JSON.replace("30}", "30,}"),
@@ -108,6 +113,18 @@ class DeclarationParserTest {
                 .isEqualTo(Map.of("role", value));
     }
 
+    @Test
+    void aTabInsideAValueIsKept() {
+        String tags = "{a:\t'\uD83D\uDC2C\t1',\tb:\t\"x\t2\", c:\tx\t3\t}";
+
+        assertThat(texts(parse(YAML.replace("{role: reports}", tags))
+                        .get(0)
+                        .servers()
+                        .get(0)
+                        .tags()))
+                .isEqualTo(Map.of("a", "\uD83D\uDC2C\t1", "b", "x\t2", "c", "x\t3"));
+    }
+
     static Stream<Arguments> mistakes() {
         return Stream.of(
                 arguments("", 1),
@@ -120,6 +137,8 @@ class DeclarationParserTest {
                 arguments(YAML.replace("alias: shop", "alias: *shop"), 2),
                 arguments(YAML.replace("alias: shop", "alias: !shop x"), 2),
                 arguments(YAML.replace("alias: ", "alias:\u00A0"), 2),
+                arguments(YAML.replace(": 30", ": !!int 30"), 4),
+                arguments(YAML.replace(": ", ":\t").replace("    servers:", "   servers:"), 5),
                 arguments("```yaml\n" + YAML + "```", 1),
                 arguments(JSON.replace(": 30", ": NaN"), 4),
                 arguments(YAML.replace("policy", "polcy"), 3),
