@@ -10,6 +10,7 @@ import io.quorate.http.OidcSettings;
 import io.quorate.http.auth.SignIn;
 import io.quorate.http.oidc.SignInFailure.Reason;
 import io.quorate.model.users.NamedUser;
+import io.quorate.model.users.UserDirectory;
 import io.quorate.service.Failures;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -97,14 +98,16 @@ public final class OidcRoutes {
         }
         LoginAttempt attempt = found.get();
         return identify(request, attempt)
-                .thenCompose(user -> startSession(user, request))
+                .thenCompose(identified -> startSession(identified, request))
                 .thenApply(sessionCookie -> redirectToWebUi("", attempt.fragment())
                         .addHeader(RawHeader.create("Set-Cookie", sessionCookie)))
                 .exceptionally(failure -> failed(failure, attempt.fragment()))
                 .thenApply(response -> response.addHeader(cookies.delete(attempt)));
     }
 
-    private CompletionStage<NamedUser> identify(HttpRequest request, LoginAttempt attempt) {
+    private record Identified(NamedUser user, boolean areGroupsOmitted) {}
+
+    private CompletionStage<Identified> identify(HttpRequest request, LoginAttempt attempt) {
         Optional<String> error = parameter(request, "error");
         Optional<String> code = parameter(request, "code");
         if (error.isPresent() || code.isEmpty()) {
@@ -112,29 +115,39 @@ public final class OidcRoutes {
         }
         return provider.call(oidc -> {
             UserClaims claims = oidc.authenticate(attempt, code.get(), parameter(request, "iss"));
-            return new NamedUser(
+            NamedUser user = new NamedUser(
                     settings.issuer(),
                     claims.subject(),
                     claims.name(settings.nameClaim()),
                     claims.groups(settings.groupsClaim()));
+            return new Identified(user, claims.omitsGroups(settings.groupsClaim()));
         });
     }
 
-    private CompletionStage<String> startSession(NamedUser user, HttpRequest request) {
+    private CompletionStage<String> startSession(Identified identified, HttpRequest request) {
+        NamedUser user = identified.user();
         return signIn.startSession(user, request)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new SignInFailure(
                         Reason.UNAVAILABLE,
                         "the session of " + user.name() + " cannot be stored: " + Failures.messageOf(failure))))
                 .thenCompose(sessionCookie -> sessionCookie
                         .map(CompletableFuture::completedFuture)
-                        .orElseGet(() -> CompletableFuture.failedFuture(noRole(user))));
+                        .orElseGet(() -> CompletableFuture.failedFuture(noRole(identified))));
     }
 
-    private SignInFailure noRole(NamedUser user) {
-        String remedy = user.groups().isEmpty()
-                ? "the provider sent no groups in the claim " + settings.groupsClaim()
-                        + "; check OIDCGroupsClaim and OIDCScopes"
-                : "give a role to one of the groups " + user.groups();
+    private SignInFailure noRole(Identified identified) {
+        NamedUser user = identified.user();
+        String remedy;
+        if (identified.areGroupsOmitted()) {
+            remedy = "the provider left the groups out of the token, as Entra ID does for a user with more than 200;"
+                    + " let it send only the groups that are assigned to the application, or add "
+                    + UserDirectory.PROVIDER_PREFIX + user.subject() + " to UserRoles";
+        } else if (user.groups().isEmpty()) {
+            remedy = "the provider sent no groups in the claim " + settings.groupsClaim()
+                    + "; check OIDCGroupsClaim and OIDCScopes";
+        } else {
+            remedy = "give a role to one of the groups " + user.groups();
+        }
         return new SignInFailure(
                 Reason.NO_ROLE, user.name() + " (subject " + user.subject() + ") has no role: " + remedy);
     }

@@ -56,6 +56,17 @@ record UserClaims(String subject, Map<String, Object> claims) {
                 .toList();
     }
 
+    /**
+     * Whether the provider says that it left the groups out. Entra ID does so for a user with more than 200 groups,
+     * with a distributed claim (OpenID Connect Core, section 5.6.2) or with {@code hasgroups}.
+     */
+    boolean omitsGroups(String claim) {
+        return !has(claim)
+                && ((claims.get("_claim_names") instanceof Map<?, ?> distributed && distributed.containsKey(claim))
+                        || (claim.equals("groups")
+                                && String.valueOf(claims.get("hasgroups")).equals("true")));
+    }
+
     /** The whole name is tried first, because a claim's name may be a URL, which contains dots. */
     private static Optional<Object> find(Map<?, ?> object, String name) {
         Object value = object.get(name);

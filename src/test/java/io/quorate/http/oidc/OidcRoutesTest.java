@@ -316,6 +316,25 @@ class OidcRoutesTest {
         assertRefused(callback(login("")), "unavailable");
     }
 
+    static Stream<Map<String, Object>> groupOverages() {
+        return Stream.of(Map.of("_claim_names", Map.of("groups", "src1")), Map.of("hasgroups", true));
+    }
+
+    @ParameterizedTest
+    @MethodSource("groupOverages")
+    void aUserWithTooManyGroupsForTheTokenNeedsARoleOfTheirOwn(Map<String, Object> overage) {
+        provider.claimChanges = claims -> {
+            overage.forEach(claims::claim);
+            return claims.claim("groups", null);
+        };
+        assertThat(setCookies(callback(login("")))).contains(SESSION_COOKIE);
+        signedInUsers.clear();
+
+        signIn = (user, request) -> CompletableFuture.completedFuture(Optional.empty());
+        assertRefused(callback(login("")), "no_role");
+        assertThat(logText()).contains("UserRoles", "oidc:subject-1").doesNotContain("OIDCScopes");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"issuer", "authorization_endpoint", "token_endpoint", "jwks_uri"})
     void metadataOfAnotherIssuerOrWithAnUnencryptedEndpointIsRefused(String field) {
