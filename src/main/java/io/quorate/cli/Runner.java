@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.quorate.cli.output.Style;
 import io.quorate.cli.output.TerminalText;
+import io.quorate.cli.output.TimeText;
 import io.quorate.cli.output.TopologyTree;
 import io.quorate.cli.top.Top;
 import io.quorate.client.Answer;
@@ -190,6 +191,9 @@ final class Runner {
             for (JsonNode warning : response.document().path("Warnings")) {
                 terminal.err().println("Warning: " + TerminalText.escapeSingleLine(warning.asText()));
             }
+            if (command.format().equals("successor") && !isLegacySyntax && outputMode() != OutputMode.JSON) {
+                writeOutage(response).map(TerminalText::escapeSingleLine).ifPresent(terminal.err()::println);
+            }
             if (command.format().equals("sql")) {
                 return printRemainingPages(command, client, response);
             }
@@ -206,6 +210,28 @@ final class Runner {
                         .ifPresent(terminal.out()::println);
             }
             return 1;
+        }
+    }
+
+    /** Says how long a change of primary stopped the writes. Only API v2 has that time; a dry run has none. */
+    private Optional<String> writeOutage(Answer recovery) {
+        String uid = recovery.value().path("UID").asText();
+        if (uid.isEmpty()) {
+            return Optional.empty();
+        }
+        QuorateClient client = QuorateClient.forOneQuestion(
+                ConnectionOptions.of(commandArguments).withPatience(Duration.ZERO));
+        try {
+            JsonNode millis = QuorateClient.await(client.call(Call.read(ApiPath.of("v2/recoveries", uid))))
+                    .value()
+                    .path("writeOutageMillis");
+            return millis.isNumber()
+                    ? Optional.of(PlainOutput.lines("successor", recovery, "").get(0)
+                            + " is writable; writes were unavailable for " + TimeText.outage(millis.asLong()))
+                    : Optional.empty();
+        } catch (QuorateException unavailable) {
+            // The primary has changed, so the command must not fail now.
+            return Optional.empty();
         }
     }
 

@@ -90,7 +90,7 @@ class ReportedOutagesIT {
                 haproxy.reload();
                 assertWritesThrough(haproxy, shop.db(1));
 
-                shop.run("takeover shop --to db2:3306");
+                assertThat(shop.run("takeover shop --to db2:3306")).containsPattern("unavailable for \\d");
 
                 assertThat(pooled.isValid(10)).isFalse();
                 assertWritesThrough(haproxy, shop.db(2));

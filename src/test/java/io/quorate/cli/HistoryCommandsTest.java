@@ -17,6 +17,9 @@ class HistoryCommandsTest {
             {"at":"2026-03-01T10:00:00.123Z","kind":"takeover","cluster":"shop","server":"db1:3306","user":null,
              "summary":"Switched\\nto db2","writeOutageMillis":206}""";
 
+    private static final String TAKEOVER = """
+            {"Code":"OK","Message":"","Details":{"UID":"u1","SuccessorKey":{"Hostname":"db3","Port":3306}}}""";
+
     @RegisterExtension
     final ScriptedClient client = new ScriptedClient();
 
@@ -81,5 +84,29 @@ class HistoryCommandsTest {
         assertThat(client.run("recoveries shop --output table").stdout())
                 .containsPattern("4\\.25 s +db1:3306 +Planned takeover")
                 .doesNotContain("DeadMaster");
+    }
+
+    @Test
+    void aTakeoverReportsItsOutageOnStandardErrorOnly() {
+        client.node
+                .answer("graceful-master-takeover-auto/shop", TAKEOVER)
+                .answer("v2/recoveries/u1", "{\"writeOutageMillis\":169}");
+
+        ScriptedClient.Result result = client.run("takeover shop");
+
+        assertThat(result.stdout()).isEqualTo("db3:3306");
+        assertThat(result.stderr()).contains("db3:3306", "169 ms");
+        assertThat(client.run("-c graceful-master-takeover-auto -a shop"))
+                .isEqualTo(new ScriptedClient.Result(0, "db3:3306", ""));
+        assertThat(client.run("takeover shop --output json").stderr()).isEmpty();
+    }
+
+    @Test
+    void aTakeoverSucceedsIfItsOutageCannotBeRead() {
+        client.node
+                .answer("graceful-master-takeover-auto/shop", TAKEOVER)
+                .answer("v2/recoveries/u1", ScriptedClient.UNKNOWN_PATH);
+
+        assertThat(client.run("takeover shop")).isEqualTo(new ScriptedClient.Result(0, "db3:3306", ""));
     }
 }
