@@ -14,6 +14,8 @@ final class HttpReader {
     /** Applies to the status line, header lines and chunk-size lines. */
     private static final int MAX_LINE_BYTES = 16 * 1024;
 
+    private static final int TLS_ALERT = 21;
+
     /** Called between reads; throws once the deadline has passed. */
     @FunctionalInterface
     interface DeadlineCheck {
@@ -29,7 +31,7 @@ final class HttpReader {
     }
 
     Exchange.Reply readReply() throws IOException {
-        int status = parseStatus(readLine());
+        int status = parseStatus(readStatusLine());
         Optional<String> requestId = Optional.empty();
         boolean isChunked = false;
         long length = -1;
@@ -53,6 +55,16 @@ final class HttpReader {
             return readReply();
         }
         return new Exchange.Reply(status, requestId, readBody(isChunked, length));
+    }
+
+    /** A TLS port answers plain text by closing the connection, with or without an alert record. */
+    private String readStatusLine() throws IOException {
+        deadline.check();
+        int first = in.read();
+        if (first < 0 || first == TLS_ALERT) {
+            throw new EOFException(TransportFailure.NO_RESPONSE);
+        }
+        return (char) first + readLine();
     }
 
     private static int parseStatus(String line) throws IOException {

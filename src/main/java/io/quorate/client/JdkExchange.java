@@ -3,6 +3,7 @@ package io.quorate.client;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
@@ -40,15 +41,16 @@ final class JdkExchange implements Exchange {
                         HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8))
                 .thenApply(response -> new Reply(
                         response.statusCode(), response.headers().firstValue("X-Request-Id"), response.body()))
-                .exceptionallyCompose(JdkExchange::translateFailure);
+                .exceptionallyCompose(failure -> translateFailure(failure, request.uri()));
     }
 
-    private static CompletionStage<Reply> translateFailure(Throwable thrown) {
+    private static CompletionStage<Reply> translateFailure(Throwable thrown, URI address) {
         Throwable failure =
                 thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
         if (failure instanceof ConnectException
                 || failure instanceof HttpConnectTimeoutException
-                || failure instanceof SSLHandshakeException) {
+                || failure instanceof SSLHandshakeException
+                || TransportFailure.isPlainText(failure)) {
             return CompletableFuture.failedFuture(new NotSent(TransportFailure.sentence(failure), failure));
         }
         if (failure instanceof HttpTimeoutException) {
@@ -56,7 +58,7 @@ final class JdkExchange implements Exchange {
             timeout.initCause(failure);
             return CompletableFuture.failedFuture(timeout);
         }
-        String message = TransportFailure.sentence(failure);
+        String message = TransportFailure.sentence(failure, address);
         return CompletableFuture.failedFuture(
                 failure instanceof IOException && message.equals(failure.getMessage())
                         ? failure

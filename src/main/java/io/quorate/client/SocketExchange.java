@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import java.io.BufferedInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -61,6 +62,8 @@ final class SocketExchange implements Exchange {
                 }
             });
             return reader.readReply();
+        } catch (EOFException e) {
+            throw new IOException(TransportFailure.sentence(e, request.uri()), e);
         }
     }
 

@@ -124,10 +124,8 @@ final class NodeClient {
             return newHttpClient().send(request.build(), handler);
         } catch (IOException e) {
             throw new IOException(
-                    baseUrl() + " does not answer: " + TransportFailure.sentence(e)
-                            + (e instanceof SSLException
-                                    ? "; specify its CA certificate with --ca"
-                                    : "; select another node with --url"),
+                    baseUrl() + " does not answer: " + TransportFailure.sentence(e, URI.create(baseUrl()))
+                            + (e instanceof SSLException ? "" : "; select another node with --url"),
                     e);
         }
     }

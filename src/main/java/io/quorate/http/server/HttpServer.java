@@ -41,6 +41,9 @@ public final class HttpServer {
     /** Generous, because API v1 sends comments and tags in the query. */
     private static final int MAX_URI_LENGTH = 16 * 1024;
 
+    /** A browser also sends the cookies of every other site in the parent domain, all in one header. */
+    private static final int MAX_HEADER_VALUE_LENGTH = 32 * 1024;
+
     private final SocketAddress address;
     private final Function<Duration, CompletionStage<Void>> terminator;
     private final ReadModel.Subscription subscription;
@@ -145,6 +148,7 @@ public final class HttpServer {
                 .withMaxConnections(8192)
                 .withParserSettings(settings.getParserSettings()
                         .withUriParsingMode(Uri.RELAXED)
+                        .withMaxHeaderValueLength(MAX_HEADER_VALUE_LENGTH)
                         .withMaxUriLength(MAX_URI_LENGTH))
                 .withTimeouts(settings.getTimeouts()
                         .withRequestTimeout(scala.concurrent.duration.Duration.Inf())

@@ -27,7 +27,8 @@ public final class IllegalRequests$ extends ParsingErrorHandler {
     @Override
     public HttpResponse handle(StatusCode status, ErrorInfo error, LoggingAdapter log, ServerSettings settings) {
         log.debug("illegal request [status={}] {}", status.intValue(), error.summary());
-        return ProblemFormat.malformedRequest(status.intValue(), error.summary())
+        String remedy = status.intValue() == 431 ? "; in a browser, delete the cookies of this domain" : "";
+        return ProblemFormat.malformedRequest(status.intValue(), error.summary() + remedy)
                 .response();
     }
 }
