@@ -6,6 +6,7 @@ import io.quorate.model.users.Permissions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.rmi.registry.LocateRegistry;
 import java.rmi.registry.Registry;
 import java.rmi.server.RMIClientSocketFactory;
@@ -24,7 +25,6 @@ import javax.management.remote.JMXServiceURL;
 import javax.management.remote.rmi.RMIConnection;
 import javax.management.remote.rmi.RMIConnectorServer;
 import javax.management.remote.rmi.RMIJRMPServerImpl;
-import javax.net.ServerSocketFactory;
 import javax.net.ssl.SSLContext;
 import javax.rmi.ssl.SslRMIClientSocketFactory;
 import javax.security.auth.Subject;
@@ -67,10 +67,16 @@ public final class RemoteJmx implements AutoCloseable {
         // an entry, and could then collect the clients' passwords.
         System.getProperties().putIfAbsent("sun.rmi.registry.registryFilter", "java.lang.String;!*");
 
-        ServerSocket socket = listener.tls()
-                .<ServerSocketFactory>map(SSLContext::getServerSocketFactory)
-                .orElseGet(ServerSocketFactory::getDefault)
-                .createServerSocket(listener.port(), 0, address);
+        ServerSocket socket = new ServerSocket(listener.port(), 0, address) {
+            /** An {@code SSLServerSocket} would keep the certificate that it began with. */
+            @Override
+            public Socket accept() throws IOException {
+                Socket plain = super.accept();
+                return listener.tls().isEmpty()
+                        ? plain
+                        : listener.tls().get().getSocketFactory().createSocket(plain, null, /* autoClose= */ true);
+            }
+        };
         port = socket.getLocalPort();
         RMIServerSocketFactory serverSocketFactory = ignored -> socket;
         RMIClientSocketFactory clientSocketFactory =

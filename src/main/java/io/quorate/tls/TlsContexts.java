@@ -11,6 +11,7 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -25,7 +26,25 @@ public final class TlsContexts {
 
     /** A context for a client that has no certificate of its own and trusts the CAs in this file. */
     public static SSLContext trusting(Path caFile) {
-        return of(Optional.empty(), trustManager(Optional.of(caFile), /* skipVerify= */ false));
+        return reloading(Optional.empty(), Optional.empty(), Optional.of(caFile), /* skipVerify= */ false);
+    }
+
+    /**
+     * A context whose new connections use the files' latest usable content, as {@link Reloading} defines it.
+     *
+     * @param certificate presented only if there is a private key too
+     * @param caFile empty for the JDK's trust store
+     */
+    public static SSLContext reloading(
+            Optional<Path> certificate, Optional<Path> privateKey, Optional<Path> caFile, boolean skipVerify) {
+        return CurrentContext.of(new Reloading<>(
+                Stream.of(certificate, privateKey, caFile)
+                        .flatMap(Optional::stream)
+                        .toList(),
+                () -> of(
+                        certificate.flatMap(file ->
+                                privateKey.map(key -> keyManager(file, key, PassphrasePrompt::cachedPassphrase))),
+                        trustManager(caFile, skipVerify))));
     }
 
     public static SSLContext of(Optional<KeyManager> keyManager, TrustManager trustManager) {

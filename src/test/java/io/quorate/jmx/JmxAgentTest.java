@@ -33,6 +33,7 @@ import javax.management.JMX;
 import javax.management.MBeanServer;
 import javax.management.MBeanServerFactory;
 import javax.management.ObjectName;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -164,6 +165,12 @@ class JmxAgentTest {
                     .containsExactly("jmxrmi");
             assertThatThrownBy(() -> new JmxClient(remoteJmx.port(), "dba", "right"))
                     .isInstanceOf(IOException.class);
+
+            // Both the listener and the client's socket factory must take up a new CA and certificate.
+            CertificateFiles.create(folder).issueCertificate("server", "renewed");
+            try (SSLSocket socket = (SSLSocket) socketFactory.createSocket("127.0.0.1", remoteJmx.port())) {
+                assertThat(socket.getSession().getPeerPrincipal().getName()).contains("OU=renewed");
+            }
         }
     }
 

@@ -1,17 +1,14 @@
 package io.quorate.mysql.connection;
 
 import io.quorate.mysql.MySqlSettings;
-import io.quorate.tls.PassphrasePrompt;
 import io.quorate.tls.TlsContexts;
 import java.io.IOException;
-import java.util.Optional;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TLS context built from the configured PEM files. The files are read at the first encrypted connection and the
- * result is cached; keys stay in memory.
+ * The TLS context built from the configured PEM files. The files are read at the first encrypted connection, and again
+ * when they change.
  */
 public final class TlsContext {
 
@@ -26,12 +23,8 @@ public final class TlsContext {
     synchronized SocketTransport.Trust trust() throws IOException {
         if (cachedTrust == null) {
             try {
-                Optional<KeyManager> keyManager = settings.certificate()
-                        .flatMap(certificate -> settings.privateKey()
-                                .map(key ->
-                                        TlsContexts.keyManager(certificate, key, PassphrasePrompt::cachedPassphrase)));
-                SSLContext context =
-                        TlsContexts.of(keyManager, TlsContexts.trustManager(settings.ca(), settings.skipVerify()));
+                SSLContext context = TlsContexts.reloading(
+                        settings.certificate(), settings.privateKey(), settings.ca(), settings.skipVerify());
                 cachedTrust = new SocketTransport.Trust(context, !settings.skipVerify());
             } catch (IllegalArgumentException e) {
                 throw new IOException("Cannot load the MySQLTopologySSL files: " + e.getMessage(), e);

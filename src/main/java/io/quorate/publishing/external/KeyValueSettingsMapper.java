@@ -9,7 +9,6 @@ import io.quorate.kv.etcd.EtcdStore;
 import io.quorate.kv.zookeeper.ZooKeeperStore;
 import io.quorate.settings.Key;
 import io.quorate.settings.PublishingKeys;
-import io.quorate.tls.PassphrasePrompt;
 import io.quorate.tls.TlsContexts;
 import java.net.URI;
 import java.nio.file.Path;
@@ -67,10 +66,8 @@ public final class KeyValueSettingsMapper {
                 config.optionalText(PublishingKeys.ETCD_CERT_FILE).map(Path::of);
         Optional<Path> key = config.optionalText(PublishingKeys.ETCD_KEY_FILE).map(Path::of);
         Optional<SSLContext> tls = caFile.isPresent() || certificate.isPresent()
-                ? Optional.of(TlsContexts.of(
-                        certificate.map(file ->
-                                TlsContexts.keyManager(file, key.orElse(file), PassphrasePrompt::cachedPassphrase)),
-                        TlsContexts.trustManager(caFile, /* skipVerify= */ false)))
+                ? Optional.of(
+                        TlsContexts.reloading(certificate, key.or(() -> certificate), caFile, /* skipVerify= */ false))
                 : Optional.empty();
         return new EtcdSettings(
                 endpoints, config.get(PublishingKeys.ETCD_USER), config.get(PublishingKeys.ETCD_PASSWORD), tls);

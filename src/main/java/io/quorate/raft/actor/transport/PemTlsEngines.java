@@ -5,12 +5,9 @@ import akka.remote.artery.tcp.SSLEngineProvider;
 import com.typesafe.config.Config;
 import io.quorate.tls.PassphrasePrompt;
 import io.quorate.tls.Pem;
+import io.quorate.tls.Reloading;
 import io.quorate.tls.TlsContexts;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +15,6 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
-import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
@@ -30,16 +26,13 @@ public final class PemTlsEngines implements SSLEngineProvider {
 
     private static final String[] PROTOCOLS = {"TLSv1.3"};
 
-    /** A TLS context with the modification times of its files. */
-    private record LoadedContext(SSLContext context, X509Certificate ownCertificate, List<FileTime> modifiedTimes) {}
+    private record LoadedContext(SSLContext context, X509Certificate ownCertificate) {}
 
     private final Path certificate;
     private final Path privateKey;
     private final Path caCertificates;
     private final TlsFailureLog failureLog = new TlsFailureLog();
-
-    /** Guarded by this. */
-    private Optional<LoadedContext> loadedContext = Optional.empty();
+    private final Reloading<LoadedContext> loadedContext;
 
     /** Called by Akka. */
     public PemTlsEngines(ActorSystem system) {
@@ -50,7 +43,8 @@ public final class PemTlsEngines implements SSLEngineProvider {
         certificate = Path.of(tlsConfig.getString("certificate"));
         privateKey = Path.of(tlsConfig.getString("private-key"));
         caCertificates = Path.of(tlsConfig.getString("authority"));
-        // Report unusable files at startup instead of at the first connection.
+        loadedContext = new Reloading<>(List.of(certificate, privateKey, caCertificates), this::load);
+        // Report an invalid certificate at startup instead of at the first connection.
         SSLContext unused = context();
     }
 
@@ -84,39 +78,19 @@ public final class PemTlsEngines implements SSLEngineProvider {
         return Option.empty();
     }
 
-    private synchronized SSLContext context() {
-        List<FileTime> modifiedTimes =
-                List.of(modifiedTime(certificate), modifiedTime(privateKey), modifiedTime(caCertificates));
-        if (loadedContext.isEmpty() || !loadedContext.get().modifiedTimes().equals(modifiedTimes)) {
-            loadedContext = Optional.of(load(modifiedTimes));
-        }
-        X509Certificate ownCertificate = loadedContext.get().ownCertificate();
+    private SSLContext context() {
+        LoadedContext current = loadedContext.get();
+        X509Certificate ownCertificate = current.ownCertificate();
         DiagnosticTrustManager.validityProblem(ownCertificate)
                 .ifPresent(problem -> failureLog.logInvalidOwnCertificate(ownCertificate, certificate + " " + problem));
-        return loadedContext.get().context();
+        return current.context();
     }
 
-    private static FileTime modifiedTime(Path file) {
-        try {
-            return Files.getLastModifiedTime(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + file + " for TLS between nodes: " + e.getMessage(), e);
-        }
-    }
-
-    private LoadedContext load(List<FileTime> modifiedTimes) {
-        try {
-            SSLContext context = TlsContexts.of(
-                    Optional.of(TlsContexts.keyManager(certificate, privateKey, PassphrasePrompt::cachedPassphrase)),
-                    new DiagnosticTrustManager(
-                            TlsContexts.trustManager(Optional.of(caCertificates), /* skipVerify= */ false)));
-            return new LoadedContext(context, Pem.certificates(certificate).get(0), modifiedTimes);
-        } catch (IllegalArgumentException e) {
-            // A renewal replaces the files one at a time, so they may not match for a moment.
-            LoadedContext previousContext = loadedContext.orElseThrow(() -> e);
-            LoggerFactory.getLogger(PemTlsEngines.class)
-                    .warn("Raft keeps its previous certificate: {}", e.getMessage());
-            return previousContext;
-        }
+    private LoadedContext load() {
+        SSLContext context = TlsContexts.of(
+                Optional.of(TlsContexts.keyManager(certificate, privateKey, PassphrasePrompt::cachedPassphrase)),
+                new DiagnosticTrustManager(
+                        TlsContexts.trustManager(Optional.of(caCertificates), /* skipVerify= */ false)));
+        return new LoadedContext(context, Pem.certificates(certificate).get(0));
     }
 }
