@@ -23,14 +23,15 @@ import java.util.function.Consumer;
 public final class TlsFileChecks {
 
     private final Configuration config;
-    private final Path directory;
-    private final Passphrases passphrases;
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<Use> uses = new ArrayList<>();
 
-    private TlsFileChecks(Configuration configuration, Path directory, Passphrases passphrases) {
+    /** @param severity of an unusable file */
+    private record Use(Severity severity, Key<String> certificates, Optional<Key<String>> privateKey) {}
+
+    private TlsFileChecks(Configuration configuration) {
         this.config = configuration;
-        this.directory = directory;
-        this.passphrases = passphrases;
+        addListenerFiles();
+        addClientFiles();
     }
 
     /**
@@ -42,64 +43,74 @@ public final class TlsFileChecks {
     }
 
     static List<Finding> of(Configuration configuration, Path directory, Passphrases passphrases) {
-        TlsFileChecks checks = new TlsFileChecks(configuration, directory, passphrases);
-        checks.checkListenerFiles();
-        checks.checkClientFiles();
-        return checks.findings.stream().distinct().toList();
+        TlsFileChecks checks = new TlsFileChecks(configuration);
+        return checks.uses.stream()
+                .flatMap(use -> checks.check(use, directory, passphrases).stream())
+                .distinct()
+                .toList();
     }
 
-    private void checkListenerFiles() {
+    /** The files that top-level keys name. */
+    static List<CertificateFile> filesOfKeys(Configuration configuration) {
+        return new TlsFileChecks(configuration)
+                .uses.stream()
+                        .flatMap(use -> configuration.optionalText(use.certificates()).stream()
+                                .map(file -> new CertificateFile(
+                                        Path.of(file),
+                                        use.privateKey()
+                                                .flatMap(configuration::optionalText)
+                                                .map(Path::of))))
+                        .toList();
+    }
+
+    private void addListenerFiles() {
         if (config.get(HttpSecurityKeys.USE_SSL)
                 && config.get(ProcessKeys.LISTEN_SOCKET).isEmpty()) {
-            checkCertificateAndKey(
-                    Severity.ERROR, HttpSecurityKeys.SSL_CERT_FILE, HttpSecurityKeys.SSL_PRIVATE_KEY_FILE);
-            checkFile(Severity.ERROR, HttpSecurityKeys.SSL_CA_FILE, TlsFileChecks::readCertificates);
+            addCertificateAndKey(Severity.ERROR, HttpSecurityKeys.SSL_CERT_FILE, HttpSecurityKeys.SSL_PRIVATE_KEY_FILE);
+            addCas(Severity.ERROR, HttpSecurityKeys.SSL_CA_FILE);
         }
         if (config.get(RaftKeys.RAFT_ENABLED) && config.get(RaftKeys.RAFT_TLS_ENABLED)) {
-            checkCertificateAndKey(
+            addCertificateAndKey(
                     Severity.ERROR,
                     keyOrFallback(RaftKeys.RAFT_TLS_CERT_FILE, HttpSecurityKeys.SSL_CERT_FILE),
                     keyOrFallback(RaftKeys.RAFT_TLS_PRIVATE_KEY_FILE, HttpSecurityKeys.SSL_PRIVATE_KEY_FILE));
-            checkFile(
-                    Severity.ERROR,
-                    keyOrFallback(RaftKeys.RAFT_TLS_CA_FILE, HttpSecurityKeys.SSL_CA_FILE),
-                    TlsFileChecks::readCertificates);
+            addCas(Severity.ERROR, keyOrFallback(RaftKeys.RAFT_TLS_CA_FILE, HttpSecurityKeys.SSL_CA_FILE));
         }
     }
 
-    private void checkClientFiles() {
+    private void addClientFiles() {
         // Without MySQLTopologyUseMutualTLS, the files matter only if a server requires TLS.
         Severity mysqlSeverity =
                 config.get(TopologyKeys.MYSQL_TOPOLOGY_USE_MUTUAL_TLS) ? Severity.ERROR : Severity.WARNING;
-        checkCertificateAndKey(
+        addCertificateAndKey(
                 mysqlSeverity,
                 TopologyKeys.MYSQL_TOPOLOGY_SSL_CERT_FILE,
                 TopologyKeys.MYSQL_TOPOLOGY_SSL_PRIVATE_KEY_FILE);
         if (!config.get(TopologyKeys.MYSQL_TOPOLOGY_SSL_SKIP_VERIFY)) {
-            checkFile(mysqlSeverity, TopologyKeys.MYSQL_TOPOLOGY_SSL_CA_FILE, TlsFileChecks::readCertificates);
+            addCas(mysqlSeverity, TopologyKeys.MYSQL_TOPOLOGY_SSL_CA_FILE);
         }
         if (config.get(BackendKeys.BACKEND_DB).equals("mysql")
                 && config.get(BackendKeys.MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS)) {
-            checkCertificateAndKey(
+            addCertificateAndKey(
                     Severity.ERROR,
                     BackendKeys.MYSQL_ORCHESTRATOR_SSL_CERT_FILE,
                     BackendKeys.MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE);
             if (!config.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_SKIP_VERIFY)) {
-                checkFile(Severity.ERROR, BackendKeys.MYSQL_ORCHESTRATOR_SSL_CA_FILE, TlsFileChecks::readCertificates);
+                addCas(Severity.ERROR, BackendKeys.MYSQL_ORCHESTRATOR_SSL_CA_FILE);
             }
         }
         if (!config.get(PublishingKeys.CONSUL_ADDRESS).isEmpty() && !config.get(PublishingKeys.CONSUL_SKIP_VERIFY)) {
-            checkFile(Severity.ERROR, PublishingKeys.CONSUL_CA_FILE, TlsFileChecks::readCertificates);
+            addCas(Severity.ERROR, PublishingKeys.CONSUL_CA_FILE);
         }
         if (!config.get(OidcKeys.ISSUER).isEmpty()) {
-            checkFile(Severity.ERROR, OidcKeys.CA_FILE, TlsFileChecks::readCertificates);
+            addCas(Severity.ERROR, OidcKeys.CA_FILE);
         }
         if (!config.get(PublishingKeys.ETCD_ADDRESS).isEmpty()) {
-            checkCertificateAndKey(
+            addCertificateAndKey(
                     Severity.ERROR,
                     PublishingKeys.ETCD_CERT_FILE,
                     keyOrFallback(PublishingKeys.ETCD_KEY_FILE, PublishingKeys.ETCD_CERT_FILE));
-            checkFile(Severity.ERROR, PublishingKeys.ETCD_CA_FILE, TlsFileChecks::readCertificates);
+            addCas(Severity.ERROR, PublishingKeys.ETCD_CA_FILE);
         }
     }
 
@@ -112,22 +123,33 @@ public final class TlsFileChecks {
         return config.get(key).isEmpty() ? fallback : key;
     }
 
-    private void checkCertificateAndKey(Severity severity, Key<String> certificate, Key<String> privateKey) {
-        checkFile(severity, certificate, certificateFile -> {
-            Pem.certificates(certificateFile);
-            checkFile(
-                    severity,
-                    privateKey,
-                    privateKeyFile -> TlsContexts.keyManager(certificateFile, privateKeyFile, passphrases));
-        });
+    private void addCertificateAndKey(Severity severity, Key<String> certificate, Key<String> privateKey) {
+        uses.add(new Use(severity, certificate, Optional.of(privateKey)));
     }
 
-    private void checkFile(Severity severity, Key<String> key, Consumer<Path> reader) {
+    private void addCas(Severity severity, Key<String> caFile) {
+        uses.add(new Use(severity, caFile, Optional.empty()));
+    }
+
+    private Optional<Finding> check(Use use, Path directory, Passphrases passphrases) {
+        return config.optionalText(use.certificates())
+                .flatMap(file -> checkFile(use, use.certificates(), directory, TlsFileChecks::readCertificates)
+                        .or(() -> use.privateKey()
+                                .flatMap(key -> checkFile(
+                                        use,
+                                        key,
+                                        directory,
+                                        keyFile -> TlsContexts.keyManager(
+                                                directory.resolve(file), keyFile, passphrases)))));
+    }
+
+    private Optional<Finding> checkFile(Use use, Key<String> key, Path directory, Consumer<Path> reader) {
         try {
             config.optionalText(key).map(directory::resolve).ifPresent(reader);
+            return Optional.empty();
         } catch (IllegalArgumentException e) {
-            findings.add(new Finding(
-                    e instanceof Pem.PassphraseNeeded ? Severity.WARNING : severity,
+            return Optional.of(new Finding(
+                    e instanceof Pem.PassphraseNeeded ? Severity.WARNING : use.severity(),
                     config.location(key),
                     Optional.of(key.name()),
                     key + ": " + e.getMessage()));

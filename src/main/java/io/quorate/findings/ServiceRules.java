@@ -23,8 +23,9 @@ import java.util.Set;
 /** The rules for the Quorate service itself. */
 final class ServiceRules {
 
-    /** The findings {@code no_quorum} and {@code node_unreachable} cover these health checks. */
-    private static final Set<Code> COVERED_PROBLEMS = EnumSet.of(Code.NO_LEADER, Code.MEMBER_UNREACHABLE);
+    /** The findings {@code no_quorum}, {@code node_unreachable} and {@code token_expiring} cover these health checks. */
+    private static final Set<Code> COVERED_PROBLEMS =
+            EnumSet.of(Code.NO_LEADER, Code.MEMBER_UNREACHABLE, Code.TOKEN_EXPIRING);
 
     /**
      * What one node knows about the service.
@@ -64,6 +65,10 @@ final class ServiceRules {
                     Actions.SHOW_NODES));
         }
         facts.health().members().forEach(member -> findings.addAll(ofNode(facts, member)));
+        ExpiryFindings.ofTokens(facts.health().members().stream()
+                        .flatMap(member -> member.knownProblems().stream())
+                        .toList())
+                .ifPresent(findings::add);
         facts.nodes().nodes().forEach(entry -> findings.addAll(ofPeerReport(entry)));
         facts.node().stores().stream()
                 .filter(store -> store.failingSince().isPresent())
@@ -91,11 +96,13 @@ final class ServiceRules {
         boolean isNeededForFailover = member.isLeader() || !facts.health().canFailOver();
         return member.knownProblems().stream()
                 .filter(problem -> !COVERED_PROBLEMS.contains(problem.code()))
-                .map(problem -> unhealthy(name, problem.code().apiName(), "fails the check " + problem.describe())
-                        .withSeverity(
-                                isNeededForFailover && problem.preventsFailover()
-                                        ? FindingSeverity.CRITICAL
-                                        : FindingSeverity.WARNING))
+                .map(problem -> ExpiryFindings.CERTIFICATE_CODES.contains(problem.code())
+                        ? ExpiryFindings.ofCertificates(name, problem)
+                        : unhealthy(name, problem.code().apiName(), "fails the check " + problem.describe())
+                                .withSeverity(
+                                        isNeededForFailover && problem.preventsFailover()
+                                                ? FindingSeverity.CRITICAL
+                                                : FindingSeverity.WARNING))
                 .toList();
     }
 

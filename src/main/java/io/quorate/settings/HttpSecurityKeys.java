@@ -68,6 +68,11 @@ public final class HttpSecurityKeys {
             .doc("Organizational units that client certificates may carry.");
     public static final Key<Boolean> STATUS_OU_VERIFY =
             AREA.flag("StatusOUVerify", false).requiresRestart().doc("Apply `SSLValidOUs` to the status check too.");
+    public static final Key<Integer> CERTIFICATE_WARNING_DAYS = AREA.nonNegativeInteger("CertificateWarningDays", 30)
+            .between(0, 365)
+            .from(Origin.QUORATE)
+            .doc("How long before a certificate [expires](findings.md#expiring-certificates-and-tokens) a finding"
+                    + " warns. With 0, only an expired certificate is reported.");
     public static final Key<String> OAUTH_CLIENT_ID = AREA.text("OAuthClientId")
             .noEffect("orchestrator never completed OAuth support.")
             .doc("Application id for OAuth.");

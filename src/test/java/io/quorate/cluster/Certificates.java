@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 
-/** Creates CAs and certificates with openssl, valid for two days. Aborts the test if openssl is missing. */
-public record Certificates(Path folder) {
+/** Creates CAs and certificates with openssl, valid for {@code days}. Aborts the test if openssl is missing. */
+public record Certificates(Path folder, int days) {
 
     private static final List<String> NEW_KEY_OPTIONS =
             List.of("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes");
@@ -25,8 +25,13 @@ public record Certificates(Path folder) {
      */
     public record IssuedCertificate(Path certificate, Path key, Path authority) {}
 
+    public Certificates(Path folder) {
+        this(folder, 365);
+    }
+
     public void createAuthority(String name) throws IOException, InterruptedException {
-        List<String> arguments = new ArrayList<>(List.of("req", "-x509", "-days", "2", "-subj", "/CN=" + name));
+        List<String> arguments =
+                new ArrayList<>(List.of("req", "-x509", "-days", String.valueOf(days), "-subj", "/CN=" + name));
         arguments.addAll(NEW_KEY_OPTIONS);
         arguments.addAll(List.of("-keyout", name + ".key", "-out", name + ".crt"));
         runOpenssl(arguments);
@@ -51,7 +56,7 @@ public record Certificates(Path folder) {
                 authority + ".key",
                 "-CAcreateserial",
                 "-days",
-                "2",
+                String.valueOf(days),
                 "-extfile",
                 name + ".ext",
                 "-out",

@@ -128,6 +128,34 @@ class HttpsRaftClusterIT {
         assertThat(outcomeWithoutCa.output()).contains("certification path").contains("--ca");
     }
 
+    @Test
+    void theLeaderReportsAFollowersCertificateUntilItIsReplaced() throws IOException, InterruptedException {
+        ClusterNode leader = RAFT_CLUSTER.leader();
+        ClusterNode follower =
+                members().stream().filter(node -> node != leader).findFirst().orElseThrow();
+        String name = "node" + follower.number();
+        assertThat(findings(leader)).doesNotContain("certificate_expiring");
+
+        new Certificates(folder, 20).issue("test-ca", name, "IP:" + host(follower));
+        RAFT_CLUSTER.await("the leader names the file", () -> findings(leader).contains(name + ".crt"));
+        assertThat(findings(leader)).contains("certificate_expiring");
+
+        new Certificates(folder).issue("test-ca", name, "IP:" + host(follower));
+        RAFT_CLUSTER.await("the finding ends", () -> !findings(leader).contains("certificate_expiring"));
+    }
+
+    private static String findings(ClusterNode node) {
+        return node.get("/api/v2/findings").orElseThrow().body();
+    }
+
+    @Test
+    void theRaftCommandAdvisesHttpsForAPlainUrl() {
+        Outcome outcome = runRaftCommand("status", "--url", "http://" + hostAndPort(RAFT_CLUSTER.node(0)));
+
+        assertThat(outcome.status()).isNotZero();
+        assertThat(outcome.output()).contains("https://");
+    }
+
     private static Outcome runRaftCommand(String... arguments) {
         List<String> command = new ArrayList<>(OPTIONS.launchCommand());
         command.add("raft");

@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** A directory with configuration files, for tests. */
-final class ConfigFiles {
+public final class ConfigFiles {
 
     private final Path directory;
     private final Map<String, String> variables;
 
-    ConfigFiles(Path directory) {
+    public ConfigFiles(Path directory) {
         this(directory, Map.of());
     }
 
@@ -58,7 +58,7 @@ final class ConfigFiles {
     }
 
     /** Loads one file with this text, which must have no errors. */
-    Configuration loadValid(String text) {
+    public Configuration loadValid(String text) {
         LoadResult result = loadText(text);
         return result.configuration()
                 .orElseThrow(() -> new AssertionError("the configuration was refused: " + result.findings()));

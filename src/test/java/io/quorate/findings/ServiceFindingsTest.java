@@ -147,4 +147,23 @@ class ServiceFindingsTest {
 
         assertThat(report().all()).extracting(Finding::code).containsExactly("recoveries_disabled");
     }
+
+    @Test
+    void aFollowersCertificateIsOneIncidentThatBecomesCritical() {
+        setNodes(node("n1", true), node("n2", true, Code.CERTIFICATE_EXPIRING), node("n3", true));
+        assertThat(codes()).containsExactly("certificate_expiring");
+        assertThat(report().severity()).isEqualTo(FindingSeverity.WARNING);
+        String id = report().service().get(0).id();
+
+        setNodes(node("n1", true), node("n2", true, Code.CERTIFICATE_CRITICAL), node("n3", true));
+        assertThat(report().service()).extracting(Finding::id).containsExactly(id);
+        assertThat(report().severity()).isEqualTo(FindingSeverity.CRITICAL);
+    }
+
+    @Test
+    void aTokenThatSeveralNodesReceiveIsOneFinding() {
+        setNodes(node("n1", true), node("n2", true, Code.TOKEN_EXPIRING), node("n3", true, Code.TOKEN_EXPIRING));
+
+        assertThat(codes()).containsExactly("token_expiring");
+    }
 }

@@ -13,7 +13,7 @@ public record CertificateFiles(Path folder) {
 
     public static CertificateFiles create(Path folder) throws IOException, InterruptedException {
         CertificateFiles files = new CertificateFiles(folder);
-        files.openssl("req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=authority -keyout ca-key.pem -out ca.pem");
+        files.openssl("req -x509 -newkey rsa:2048 -nodes -days 365 -subj /CN=authority -keyout ca-key.pem -out ca.pem");
         return files;
     }
 
@@ -23,7 +23,7 @@ public record CertificateFiles(Path folder) {
         Files.writeString(folder.resolve(name + ".ext"), "subjectAltName=IP:127.0.0.1\n");
         openssl("req -newkey rsa:2048 -nodes -subj /O=shop/OU=" + organizationalUnit + "/CN=" + name + " -keyout "
                 + name + "-key.pem -out " + name + ".csr");
-        openssl("x509 -req -days 2 -in " + name + ".csr -CA ca.pem -CAkey ca-key.pem -CAcreateserial -extfile " + name
+        openssl("x509 -req -days 365 -in " + name + ".csr -CA ca.pem -CAkey ca-key.pem -CAcreateserial -extfile " + name
                 + ".ext -out " + name + ".pem");
         return this;
     }

@@ -6,6 +6,7 @@ import io.quorate.http.server.HttpServer;
 import io.quorate.service.port.ConfigReloader;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.Telemetry;
+import io.quorate.service.port.TokenUses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,8 @@ class HttpIsolationTest {
                     nodePorts.audit(),
                     blockingReloader,
                     nodePorts.findings(),
-                    nodePorts.alerts());
+                    nodePorts.alerts(),
+                    new TokenUses());
             HttpServer server = TestNode.await(
                     HttpServer.start(node.system, HttpSettingsFixtures.onLoopback(0), ports, Telemetry.NONE));
             for (int i = 0; i < dispatcherThreadCount; i++) {

@@ -45,8 +45,7 @@ class JmxRolesTest {
             node.ports,
             settings::thresholds,
             new JmxOperations(() -> new Services(node.ports, settings.serviceOptions()), () -> false));
-    private final ApiTokens tokens =
-            new ApiTokens(node.ports.log(), node.ports.clock(), SampleUsers.DEFAULT.directory());
+    private final ApiTokens tokens = ApiTokens.of(node.ports, SampleUsers.DEFAULT.directory());
     private final RemoteJmx remoteJmx;
 
     JmxRolesTest() throws IOException {

@@ -157,6 +157,7 @@ class CatalogueTest {
                         "SessionSecret=",
                         "SessionExpiryMinutes=720",
                         "APITokenMaxDays=365",
+                        "CertificateWarningDays=30",
                         "OIDCIssuer=",
                         "OIDCClientID=",
                         "OIDCClientSecret=",

@@ -23,7 +23,7 @@ final class ServerCertificate implements AutoCloseable {
             // The TLS library of MySQL 5.7 reads only RSA keys in PKCS #1.
             certificates.runOpenssl(List.of("genrsa", "-traditional", "-out", "key.pem", "2048"));
             certificates.runOpenssl(List.of(
-                    "req", "-x509", "-days", "2", "-subj", "/CN=server", "-key", "key.pem", "-out", "cert.pem"));
+                    "req", "-x509", "-days", "365", "-subj", "/CN=server", "-key", "key.pem", "-out", "cert.pem"));
             return List.of("ssl=ON", "ssl-cert=" + folder.resolve("cert.pem"), "ssl-key=" + folder.resolve("key.pem"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -61,6 +61,7 @@ import io.quorate.service.local.OperatorTakeovers;
 import io.quorate.service.port.FindingQueries;
 import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.Ports;
+import io.quorate.service.port.TokenUses;
 import io.quorate.settings.ClassificationKeys;
 import io.quorate.settings.PublishingKeys;
 import io.quorate.settings.RecoveryKeys;
@@ -217,7 +218,8 @@ public final class MonitoringComponents {
                 audit,
                 reloader,
                 FindingQueries.NONE,
-                alerts);
+                alerts,
+                new TokenUses());
     }
 
     /** The caller must start the service with the node's findings. */
@@ -238,8 +240,8 @@ public final class MonitoringComponents {
     }
 
     /** Starts the node's health checks, including those of these components. Call after {@link #start}. */
-    void startHealthChecks(NodeHealth health) {
-        health.start(context.getSystem(), Optional.of(peerWiring.channel()), healthChecks);
+    void startHealthChecks(NodeHealth health, Ports ports) {
+        health.start(context.getSystem(), ports, Optional.of(peerWiring.channel()), healthChecks);
     }
 
     /** The caller must close the publisher when the node stops. */

@@ -135,7 +135,8 @@ final class NodeGuardian {
         };
         this.logProvider = DataFileLogProvider.wrap(provider, configuration, mode, clock);
         this.log = logProvider.log();
-        this.health = new NodeHealth(logProvider, identity.facts(Optional.empty()), lifecycle.failure());
+        this.health =
+                new NodeHealth(liveConfiguration, logProvider, identity.facts(Optional.empty()), lifecycle.failure());
         this.startupImport = new StartupImport(
                 configuration,
                 log,
@@ -250,7 +251,7 @@ final class NodeGuardian {
                 clock);
         Ports ports = monitoringComponents.start();
         recoveryRunner = Optional.of(monitoringComponents.controlPlane().runner());
-        monitoringComponents.startHealthChecks(health);
+        monitoringComponents.startHealthChecks(health, ports);
         // Stop the node if any monitoring actor stops. The node would otherwise keep answering requests, but never fail
         // over a primary.
         context.getChildren().stream()
@@ -275,12 +276,11 @@ final class NodeGuardian {
     }
 
     private Ports startKeyValueOnly(LiveReadModel readModel) {
-        health.start(context.getSystem(), Optional.empty(), List.of());
         NoServers noServers = new NoServers();
         Executor blockingExecutor =
                 context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig("quorate.hook-io"));
         Audit audit = NodeAudit.of(configuration, log, readModel, clock, blockingExecutor);
-        return new Ports(
+        Ports ports = new Ports(
                 readModel,
                 log,
                 noServers,
@@ -290,6 +290,8 @@ final class NodeGuardian {
                 clock,
                 logProvider.localMember(),
                 audit);
+        health.start(context.getSystem(), ports, Optional.empty(), List.of());
+        return ports;
     }
 
     /** Runs on a thread of the replicated log, not in this actor, so it only sends the actor a message. */

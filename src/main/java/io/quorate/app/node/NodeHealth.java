@@ -5,14 +5,17 @@ import akka.actor.typed.javadsl.Adapter;
 import io.quorate.app.log.LogProvider;
 import io.quorate.app.process.ConsoleOutput;
 import io.quorate.concurrent.PeriodicTask;
+import io.quorate.config.LiveConfiguration;
 import io.quorate.journal.JournalCheck;
 import io.quorate.log.NodeCluster;
 import io.quorate.log.NodeClusterStatus;
 import io.quorate.log.peer.PeerChannel;
+import io.quorate.model.WallTime;
 import io.quorate.model.nodes.HealthProblem;
 import io.quorate.model.nodes.HealthProblem.Code;
 import io.quorate.readmodel.NodeFacts;
 import io.quorate.service.port.LocalMember;
+import io.quorate.service.port.Ports;
 import io.quorate.supervision.health.HealthCheck;
 import io.quorate.supervision.health.HealthMonitor;
 import io.quorate.supervision.health.HeartbeatHealthReports;
@@ -20,6 +23,7 @@ import io.quorate.supervision.health.LogProgressCheck;
 import io.quorate.supervision.health.MemberReports;
 import io.quorate.supervision.health.PeerReports;
 import io.quorate.supervision.health.RepeatedAttemptCheck;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,14 +40,21 @@ final class NodeHealth implements HealthMonitor.Host {
     private static final Logger LOG = LoggerFactory.getLogger(NodeHealth.class);
     private static final int JOURNAL_INTERVAL_SECONDS = 10;
     private static final int JOURNAL_TIMEOUT_SECONDS = 15;
+    private static final int CERTIFICATE_INTERVAL_SECONDS = 5;
 
+    private final LiveConfiguration configuration;
     private final LogProvider logProvider;
     private final NodeFacts identity;
     private final CompletableFuture<String> stopReason;
     private volatile @Nullable HealthMonitor monitor;
 
     /** @param stopReason completes with the reason when the node is about to exit */
-    NodeHealth(LogProvider logProvider, NodeFacts identity, CompletableFuture<String> stopReason) {
+    NodeHealth(
+            LiveConfiguration configuration,
+            LogProvider logProvider,
+            NodeFacts identity,
+            CompletableFuture<String> stopReason) {
+        this.configuration = configuration;
         this.logProvider = logProvider;
         this.identity = identity;
         this.stopReason = stopReason;
@@ -53,11 +64,13 @@ final class NodeHealth implements HealthMonitor.Host {
      * @param channel empty on a node that monitors no servers
      * @param monitoringChecks the health checks for probing and for hooks
      */
-    void start(ActorSystem<?> system, Optional<PeerChannel> channel, List<HealthCheck> monitoringChecks) {
+    void start(ActorSystem<?> system, Ports ports, Optional<PeerChannel> channel, List<HealthCheck> monitoringChecks) {
         NodeCluster nodeCluster = logProvider.nodeCluster();
         List<HealthCheck> checks = new ArrayList<>(monitoringChecks);
         checks.add(new LogProgressCheck(logProvider::progress));
         checks.add(NodeHealth::checkConsoleOutput);
+        checks.add(startCertificateCheck(system, ports.clock()));
+        checks.add(new TokenCheck(ports));
         if (logProvider.localMember().isEmpty()) {
             checks.add(journalCheck(system));
         }
@@ -68,13 +81,28 @@ final class NodeHealth implements HealthMonitor.Host {
         monitor = startedMonitor;
         ScheduledExecutorService executor = PeriodicTask.newDaemonScheduler("health");
         var unused = executor.scheduleWithFixedDelay(
-                () -> tick(startedMonitor), 0, HealthMonitor.TICK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                () -> runLogged(startedMonitor::tick),
+                0,
+                HealthMonitor.TICK_INTERVAL.toMillis(),
+                TimeUnit.MILLISECONDS);
         system.classicSystem().registerOnTermination((Runnable) executor::shutdown);
     }
 
-    private static void tick(HealthMonitor monitor) {
+    private HealthCheck startCertificateCheck(ActorSystem<?> system, InstantSource clock) {
+        CertificateCheck check = new CertificateCheck();
+        ScheduledExecutorService executor = PeriodicTask.newDaemonScheduler("certificates");
+        var unused = executor.scheduleWithFixedDelay(
+                () -> runLogged(() -> check.refresh(configuration.current(), WallTime.of(clock.instant()))),
+                0,
+                CERTIFICATE_INTERVAL_SECONDS,
+                TimeUnit.SECONDS);
+        system.classicSystem().registerOnTermination((Runnable) executor::shutdown);
+        return check;
+    }
+
+    private static void runLogged(Runnable checks) {
         try {
-            monitor.tick();
+            checks.run();
         } catch (RuntimeException e) {
             LOG.warn("The health checks failed with an internal error: {}", e.toString(), e);
         }

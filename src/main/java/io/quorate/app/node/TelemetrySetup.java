@@ -57,8 +57,7 @@ final class TelemetrySetup {
             RemoteJmx remoteJmx = new RemoteJmx(
                     listener.get(),
                     ManagementFactory.getPlatformMBeanServer(),
-                    secret -> new ApiTokens(
-                                    ports.log(), ports.clock(), HttpSettingsMapper.users(liveConfiguration.current()))
+                    secret -> ApiTokens.of(ports, HttpSettingsMapper.users(liveConfiguration.current()))
                             .authenticate(secret));
             system.classicSystem().registerOnTermination((Runnable) remoteJmx::close);
         }

@@ -42,7 +42,7 @@ public final class BrowserSessions implements SignIn {
     public CompletionStage<Optional<String>> startSession(NamedUser verifiedUser, HttpRequest request) {
         UserDirectory directory = directory();
         NamedUser user = directory.withoutUnusedGroups(verifiedUser);
-        new ApiTokens(ports.log(), ports.clock(), directory).updateOwner(user);
+        ApiTokens.of(ports, directory).updateOwner(user);
         Permissions permissions = directory.permissionsOf(user);
         if (permissions.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());

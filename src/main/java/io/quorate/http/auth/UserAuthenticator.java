@@ -136,7 +136,7 @@ public final class UserAuthenticator {
     }
 
     private ApiTokens tokens() {
-        return new ApiTokens(ports.log(), ports.clock(), directory());
+        return ApiTokens.of(ports, directory());
     }
 
     private UserDirectory directory() {

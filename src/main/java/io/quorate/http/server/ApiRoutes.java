@@ -98,10 +98,8 @@ public final class ApiRoutes {
         new EndpointAdapter(system)
                 .addTo(
                         table,
-                        new ApiTokenRoutes(new ApiTokens(
-                                        ports.log(),
-                                        ports.clock(),
-                                        settings.authentication().users()))
+                        new ApiTokenRoutes(ApiTokens.of(
+                                        ports, settings.authentication().users()))
                                 .endpoints());
         new EndpointAdapter(system).addTo(table, Resources.endpoints(ports, settings));
         return table;

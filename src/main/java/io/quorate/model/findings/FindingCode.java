@@ -86,6 +86,11 @@ public enum FindingCode {
     PUBLISHING_FAILED(CRITICAL, OUTSIDE, "The primaries' addresses cannot be written to an external store."),
     NODE_UNHEALTHY(WARNING, OUTSIDE, "A node fails a health check. Critical if that prevents failovers."),
     NODE_UNREACHABLE(WARNING, OUTSIDE, "The leader has not heard from a node."),
+    CERTIFICATE_EXPIRING(
+            WARNING,
+            OUTSIDE,
+            "A certificate that a node uses expires soon. Critical shortly before and after the expiry."),
+    TOKEN_EXPIRING(WARNING, OUTSIDE, "An API token that is in use expires soon, or has expired."),
     ALERT_DELIVERY_FAILED(
             WARNING, OUTSIDE, "This node cannot send alerts to a receiver. Usually only the leader sends."),
     SETTING_UNMATCHED(

@@ -39,7 +39,11 @@ public record HealthProblem(Code code, String message) {
         LOG_OUTPUT_BLOCKED(Impact.NONE),
         CLOCK_SKEW(Impact.NONE),
         MEMORY_LOW(Impact.NONE),
-        FILE_LIMIT_LOW(Impact.NONE);
+        FILE_LIMIT_LOW(Impact.NONE),
+        /** A certificate has expired, or is about to. Connections that are open keep working. */
+        CERTIFICATE_CRITICAL(Impact.NONE),
+        CERTIFICATE_EXPIRING(Impact.NONE),
+        TOKEN_EXPIRING(Impact.NONE);
 
         private final Impact impact;
 

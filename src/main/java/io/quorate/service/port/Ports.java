@@ -25,7 +25,8 @@ public record Ports(
         Audit audit,
         ConfigReloader configReloader,
         FindingQueries findings,
-        AlertCommands alerts) {
+        AlertCommands alerts,
+        TokenUses tokenUses) {
 
     public Ports {
         log = log instanceof ClientLog ? log : new ClientLog(log);
@@ -54,7 +55,8 @@ public record Ports(
                 audit,
                 ConfigReloader.NONE,
                 FindingQueries.NONE,
-                AlertCommands.NONE);
+                AlertCommands.NONE,
+                new TokenUses());
     }
 
     public Ports withFindings(FindingQueries newFindings) {
@@ -70,6 +72,7 @@ public record Ports(
                 audit,
                 configReloader,
                 newFindings,
-                alerts);
+                alerts,
+                tokenUses);
     }
 }

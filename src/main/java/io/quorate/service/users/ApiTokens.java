@@ -11,6 +11,8 @@ import io.quorate.model.users.Role;
 import io.quorate.model.users.UserDirectory;
 import io.quorate.service.Changes;
 import io.quorate.service.Rejected;
+import io.quorate.service.port.Ports;
+import io.quorate.service.port.TokenUses;
 import io.quorate.statemachine.UserChange;
 import io.quorate.statemachine.UserState;
 import java.time.Instant;
@@ -23,7 +25,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Creates, verifies, lists and revokes API tokens. A token has the form {@code qrt_ID_SECRET}. */
-public record ApiTokens(ReplicatedLog log, InstantSource clock, UserDirectory directory) {
+public record ApiTokens(ReplicatedLog log, InstantSource clock, TokenUses uses, UserDirectory directory) {
 
     private static final Pattern TOKEN = Pattern.compile("qrt_([0-9a-f]{16})_[0-9a-f]{64}");
     private static final int MAX_NAME_LENGTH = 100;
@@ -33,12 +35,21 @@ public record ApiTokens(ReplicatedLog log, InstantSource clock, UserDirectory di
     /** A new token and its secret, which cannot be shown again. */
     public record Created(ApiToken token, Secret secret) {}
 
+    public static ApiTokens of(Ports ports, UserDirectory directory) {
+        return new ApiTokens(ports.log(), ports.clock(), ports.tokenUses(), directory);
+    }
+
     /** Empty if the token is forged, expired or revoked, or if its owner no longer has a role. */
     public Optional<Identity> authenticate(String secret) {
-        return idOf(secret)
-                .map(id -> state().apiTokens().get(id))
-                .filter(token -> Secrets.areEqual(Secrets.digest(secret), token.secretDigest()))
-                .filter(token -> token.isValidAt(clock.instant()))
+        Instant now = clock.instant();
+        // The log drops an expired token, but a client that still sends it must stay visible.
+        Optional<ApiToken> presented = idOf(secret)
+                .flatMap(id -> Optional.ofNullable(state().apiTokens().get(id))
+                        .or(() -> uses.token(id).filter(token -> !token.isValidAt(now))))
+                .filter(token -> Secrets.areEqual(Secrets.digest(secret), token.secretDigest()));
+        presented.ifPresent(token -> uses.record(token, now));
+        return presented
+                .filter(token -> token.isValidAt(now))
                 .flatMap(token -> directory
                         .identityOf(token.owner())
                         .map(owner -> new Identity(
