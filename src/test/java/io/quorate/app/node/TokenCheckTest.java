@@ -2,8 +2,10 @@ package io.quorate.app.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.http.javadsl.model.HttpRequest;
 import io.quorate.findings.TestFleet;
 import io.quorate.http.SampleUsers;
+import io.quorate.http.TestNode;
 import io.quorate.model.nodes.HealthProblem;
 import io.quorate.model.users.Grant;
 import io.quorate.model.users.Identity;
@@ -91,5 +93,17 @@ class TokenCheckTest {
 
         fleet.advance(Duration.ofHours(1));
         assertThat(check.tick()).isEmpty();
+    }
+
+    @Test
+    void aRequestWithATokenCountsAsItsUse() {
+        try (TestNode node = TestNode.audited(SampleUsers.DEFAULT.settings())) {
+            String secret = SampleUsers.createToken(node, SampleUsers.basic("admin"), "viewer");
+            assertThat(node.ports.tokenUses().token(SampleUsers.idOf(secret))).isEmpty();
+
+            node.send(HttpRequest.GET("/api/v2/clusters").addHeader(SampleUsers.bearer(secret)));
+
+            assertThat(node.ports.tokenUses().token(SampleUsers.idOf(secret))).isPresent();
+        }
     }
 }
