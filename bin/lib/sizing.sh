@@ -1,13 +1,14 @@
 # shellcheck shell=bash
 # Sourced by bin/quorate: chooses the JVM's heap and compiler from the limits of the host, container or systemd unit.
 
-# Sets cores and memory_mb to the lowest limits that apply to this process; 0 if unknown.
+# Sets cores and memory_mb to the lowest limits that apply to this process; 0 if unknown. Sets host_memory_mb too.
 #   read_limits ROOT   ROOT is the folder that holds proc and sys
 read_limits() {
   local root=$1 controllers group folder quota period bytes kilobytes
   cores=$(env -u OMP_NUM_THREADS -u OMP_THREAD_LIMIT nproc 2>/dev/null) || cores=0
   { read -r _ kilobytes _ <"$root/proc/meminfo"; } 2>/dev/null || kilobytes=0
-  memory_mb=$((kilobytes / 1024))
+  host_memory_mb=$((kilobytes / 1024))
+  memory_mb=$host_memory_mb
   [ -r "$root/proc/self/cgroup" ] || return 0
   while IFS=: read -r _ controllers group; do
     # A parent's limit applies too. In a container, only the top folder may exist.
@@ -39,6 +40,11 @@ add_sizing_options() {
     -XX:MinHeapFreeRatio=40 -XX:MaxHeapFreeRatio=50 -Xss512k -XX:ReservedCodeCacheSize=128m)
   # The JVM would not start if the operator's maximum were below the minimum.
   [[ ${QUORATE_JAVA_OPTS:-} != *MaxHeapFreeRatio* ]] || options+=(-XX:MinHeapFreeRatio=10)
+  # Older JVMs miss the limit of a parent group, and every limit on Linux 6.12 and later. Java 26 deprecates the option.
+  # shellcheck disable=SC2154 # choose_java sets release
+  if ((memory_mb != host_memory_mb && release < 26)); then
+    options+=("-XX:MaxRAM=${memory_mb}m")
+  fi
   if ((memory_mb > 0 && memory_mb < 4096)); then
     options+=("-XX:MaxRAMPercentage=$((memory_mb > 2048 ? 102400 / memory_mb : 50))")
   fi

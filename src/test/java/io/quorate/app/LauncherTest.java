@@ -63,13 +63,14 @@ class LauncherTest {
         "0::/, cpu.max, max 100000,",
         "3:cpu:/docker/1, cpu/cpu.cfs_quota_us, 50000, -XX:TieredStopAtLevel=1",
         "3:cpu:/, cpu/cpu.cfs_quota_us, -1,",
-        "0::/a, a/memory.max, 1073741824, -XX:MaxRAMPercentage=50",
-        "0::/, memory.max, 3221225472, -XX:MaxRAMPercentage=33",
+        "0::/a, a/memory.max, 1073741824, -XX:MaxRAM=1024m -XX:MaxRAMPercentage=50",
+        "0::/, memory.max, 3221225472, -XX:MaxRAM=3072m -XX:MaxRAMPercentage=33",
+        "0::/a/b, a/memory.max, 8589934592, -XX:MaxRAM=8192m",
         "0::/, memory.max, max,",
-        "4:memory:/docker/1, memory/memory.limit_in_bytes, 536870912, -XX:MaxRAMPercentage=50",
+        "4:memory:/docker/1, memory/memory.limit_in_bytes, 536870912, -XX:MaxRAM=512m -XX:MaxRAMPercentage=50",
         "4:memory:/, memory/memory.limit_in_bytes, 9223372036854771712,"
     })
-    void followsTheLimitsOfAControlGroupOnALargeHost(String group, String file, String limit, String expectedOption)
+    void followsTheLimitsOfAControlGroupOnALargeHost(String group, String file, String limit, String expectedOptions)
             throws IOException {
         install(/* isPackagedInstall= */ true, "echo 64");
         write("proc/meminfo", "MemTotal:       65000000 kB\n");
@@ -80,7 +81,7 @@ class LauncherTest {
         assertThat(launch("server", ""))
                 .endsWith("server")
                 .filteredOn(option -> option.startsWith(TIER_OPTION) || option.startsWith("-XX:MaxRAM"))
-                .isEqualTo(Stream.ofNullable(expectedOption).toList());
+                .isEqualTo(expectedOptions == null ? List.of() : List.of(expectedOptions.split(" ")));
     }
 
     @Test
