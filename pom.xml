@@ -66,7 +66,7 @@
       **/soak/*IT.java, **/raft/**/*IT.java, **/demo/*IT.java, **/InterruptedDemoIT.java, **/ClientRaftClusterIT.java,
       **/AuthenticationIT.java, **/DashboardsIT.java, **/DebianPackageIT.java, **/GettingStartedIT.java,
       **/HttpsRaftClusterIT.java, **/MembershipIT.java, **/MysqlBackendRaftClusterIT.java, **/ReplacementIT.java,
-      **/StoreLimitsIT.java, **/TarballIT.java
+      **/RpmPackageIT.java, **/StoreLimitsIT.java, **/TarballIT.java
     </test.heavy>
     <!-- Holds the data of the servers and nodes that integration tests start. -->
     <test.tmp>${java.io.tmpdir}</test.tmp>
@@ -828,12 +828,14 @@
       </properties>
     </profile>
     <profile>
-      <!-- The tarball, the Debian package and the client library: docs/install.md. -->
+      <!-- The tarball, the Debian package, the RPM, the client library, the bill of materials and the checksums: docs/install.md. -->
       <id>dist</id>
       <properties>
         <deb.maintainer>Quorate maintainers &lt;quorate@example.org&gt;</deb.maintainer>
+        <dist.system>${project.build.directory}/dist/system</dist.system>
       </properties>
       <build>
+        <!-- These plugins run in the order in which they are listed. -->
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
@@ -896,6 +898,214 @@
                       <src>${project.build.directory}/dist/debian.tar</src>
                     </data>
                   </dataSet>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>de.dentrassi.maven</groupId>
+            <artifactId>rpm</artifactId>
+            <version>1.13.0</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>rpm</goal>
+                </goals>
+                <configuration>
+                  <attach>false</attach>
+                  <naming>
+                    <defaultFormat>DEFAULT</defaultFormat>
+                  </naming>
+                  <snapshotBuildId>snapshot</snapshotBuildId>
+                  <evalHostname>false</evalHostname>
+                  <skipSigning>true</skipSigning>
+                  <summary>Automatic failover for MySQL and MariaDB replication</summary>
+                  <packager>${deb.maintainer}</packager>
+                  <prerequisites>
+                    <prerequisite>
+                      <name>/usr/sbin/useradd</name>
+                    </prerequisite>
+                  </prerequisites>
+                  <requires>
+                    <!-- Only the default Java of a distribution provides the name without a version. -->
+                    <require>
+                      <name>(jre-17-headless or jre-21-headless or jre-25-headless)</name>
+                    </require>
+                    <require>
+                      <name>bash</name>
+                    </require>
+                    <require>
+                      <name>coreutils</name>
+                    </require>
+                    <require>
+                      <name>sed</name>
+                    </require>
+                    <require>
+                      <name>util-linux</name>
+                    </require>
+                  </requires>
+                  <beforeInstallation>
+                    <file>${project.basedir}/packaging/rpm/pre</file>
+                  </beforeInstallation>
+                  <afterInstallation>
+                    <file>${project.basedir}/packaging/rpm/post</file>
+                  </afterInstallation>
+                  <beforeRemoval>
+                    <file>${project.basedir}/packaging/rpm/preun</file>
+                  </beforeRemoval>
+                  <afterRemoval>
+                    <file>${project.basedir}/packaging/rpm/postun</file>
+                  </afterRemoval>
+                  <entries>
+                    <entry>
+                      <name>/usr/share/quorate</name>
+                      <directory>true</directory>
+                    </entry>
+                    <entry>
+                      <name>/usr/share/quorate</name>
+                      <collect>
+                        <from>${dist.system}/usr/share/quorate</from>
+                      </collect>
+                    </entry>
+                    <!-- The other directories belong to the system. -->
+                    <entry>
+                      <name>/usr</name>
+                      <collect>
+                        <from>${dist.system}/usr</from>
+                        <directories>false</directories>
+                        <symbolicLinks>true</symbolicLinks>
+                        <excludes>
+                          <exclude>share/quorate/**</exclude>
+                          <exclude>share/zsh/**</exclude>
+                        </excludes>
+                      </collect>
+                    </entry>
+                    <entry>
+                      <name>/usr/share/zsh/site-functions</name>
+                      <collect>
+                        <from>${dist.system}/usr/share/zsh/vendor-completions</from>
+                        <directories>false</directories>
+                      </collect>
+                    </entry>
+                    <entry>
+                      <name>/usr/lib</name>
+                      <collect>
+                        <from>${dist.system}/lib</from>
+                        <directories>false</directories>
+                      </collect>
+                    </entry>
+                    <entry>
+                      <name>/etc</name>
+                      <collect>
+                        <from>${dist.system}/etc</from>
+                        <directories>false</directories>
+                      </collect>
+                      <configuration>true</configuration>
+                      <noreplace>true</noreplace>
+                      <group>quorate</group>
+                      <mode>0640</mode>
+                    </entry>
+                    <entry>
+                      <name>/etc/quorate</name>
+                      <directory>true</directory>
+                      <group>quorate</group>
+                      <mode>0750</mode>
+                    </entry>
+                    <entry>
+                      <name>/var/lib/quorate</name>
+                      <directory>true</directory>
+                      <user>quorate</user>
+                      <group>quorate</group>
+                      <mode>0750</mode>
+                    </entry>
+                    <entry>
+                      <name>/var/cache/quorate</name>
+                      <directory>true</directory>
+                      <user>quorate</user>
+                      <group>quorate</group>
+                      <mode>0750</mode>
+                    </entry>
+                    <entry>
+                      <name>/var/log/quorate</name>
+                      <directory>true</directory>
+                      <user>quorate</user>
+                      <group>quorate</group>
+                      <mode>0750</mode>
+                    </entry>
+                  </entries>
+                  <!-- The plugin ignores the modes of the staged files. RpmPackageIT compares them with the Debian package. -->
+                  <defaultRuleset>modes</defaultRuleset>
+                  <rulesets>
+                    <ruleset>
+                      <id>modes</id>
+                      <rules>
+                        <rule>
+                          <when>
+                            <type>link</type>
+                          </when>
+                          <mode>0777</mode>
+                        </rule>
+                        <rule>
+                          <when>
+                            <type>file</type>
+                            <prefix>/usr/share/quorate/bin/quorate</prefix>
+                          </when>
+                          <mode>0755</mode>
+                        </rule>
+                        <rule>
+                          <when>
+                            <type>file</type>
+                            <prefix>/usr/share/quorate/conf/hooks/</prefix>
+                          </when>
+                          <mode>0755</mode>
+                        </rule>
+                      </rules>
+                    </ruleset>
+                  </rulesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputFormat>json</outputFormat>
+                  <outputName>quorate-${project.version}.cdx</outputName>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <includeSystemScope>false</includeSystemScope>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <version>3.1.0</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <apply executable="sha256sum" dir="${project.build.directory}" relative="true" parallel="true"
+                           output="${project.build.directory}/SHA256SUMS" logError="true" failonerror="true">
+                      <fileset dir="${project.build.directory}"
+                               includes="*.tar.gz *.deb *.rpm *-${project.version}.cdx.json client-repository/**" excludes="**/*.sha1"/>
+                    </apply>
+                  </target>
                 </configuration>
               </execution>
             </executions>

@@ -26,6 +26,19 @@ final class Distribution {
         return requireBuilt("quorate_" + VERSION.replace("-SNAPSHOT", "~snapshot") + "_all.deb");
     }
 
+    static Path rpm() {
+        String release = VERSION.endsWith("-SNAPSHOT") ? "-0.snapshot" : "-1";
+        return requireBuilt("quorate-" + VERSION.replace("-SNAPSHOT", "") + release + ".noarch.rpm");
+    }
+
+    static Path billOfMaterials() {
+        return requireBuilt("quorate-" + VERSION + ".cdx.json");
+    }
+
+    static Path checksums() {
+        return requireBuilt("SHA256SUMS");
+    }
+
     static Path clientRepository() {
         return requireBuilt("client-repository");
     }

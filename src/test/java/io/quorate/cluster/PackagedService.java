@@ -30,7 +30,9 @@ final class PackagedService {
         this.unitFile = unitFile;
     }
 
-    void checkInstallation() {
+    void checkInstallation() throws IOException {
+        assertThat(root.run("quorate", ManualPaths.scriptThatPrintsMissingPaths()))
+                .isEmpty();
         assertThat(root.run("root", """
                 cd /
                 stat -c '%n %U:%G %a' etc/quorate.conf.json etc/default/quorate etc/quorate var/{lib,cache,log}/quorate

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The sample and packaged configuration files must be secure as shipped. */
 class ShippedFilesTest {
 
-    private static final Path DEBIAN_CONFIG = Path.of("packaging/debian/quorate.conf.json");
+    private static final Path PACKAGED_CONFIG = Path.of("packaging/system/quorate.conf.json");
     private static final Map<String, String> SECRETS = Map.of(
             "QUORATE_TOPOLOGY_PASSWORD", "a",
             "QUORATE_BACKEND_PASSWORD", "b",
@@ -28,7 +28,7 @@ class ShippedFilesTest {
     /** Excludes the full sample, which only lists the defaults and is not meant to be run. */
     static List<Path> files() throws IOException {
         try (Stream<Path> samples = Files.list(Path.of("conf"))) {
-            return Stream.concat(samples, Stream.of(DEBIAN_CONFIG))
+            return Stream.concat(samples, Stream.of(PACKAGED_CONFIG))
                     .filter(file -> file.toString().endsWith(".conf.json") && !file.endsWith("quorate-full.conf.json"))
                     .sorted()
                     .toList();
@@ -58,7 +58,7 @@ class ShippedFilesTest {
     @Test
     void debianConfigurationKeepsItsRecoveryFilterAndHasNoSeeds() {
         Configuration debianConfiguration =
-                load(DEBIAN_CONFIG, Map.of()).configuration().orElseThrow();
+                load(PACKAGED_CONFIG, Map.of()).configuration().orElseThrow();
         assertThat(debianConfiguration.get(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS))
                 .containsExactly("*");
         assertThat(debianConfiguration.get(DiscoveryKeys.DISCOVERY_SEEDS)).isEmpty();
