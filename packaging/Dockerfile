@@ -8,14 +8,19 @@ RUN apt-get update \
     && rm -rf /var/lib/apt/lists/* \
     && groupadd --gid 10001 quorate \
     && useradd --uid 10001 --gid 10001 --home-dir /var/lib/quorate --shell /usr/sbin/nologin quorate \
-    && install -d -o quorate -g quorate /var/lib/quorate /var/cache/quorate
+    && install -d -o quorate -g quorate /var/lib/quorate /var/cache/quorate /var/log/quorate \
+    && install -d -g quorate -m 750 /etc/quorate
 
-COPY bin /opt/quorate/bin
-COPY lib /opt/quorate/lib
-COPY LICENSE NOTICE THIRD-PARTY-NOTICES /opt/quorate/
+# The paths are those of the Debian package. Through the first link, one mount supplies the configuration and the keys.
+COPY bin /usr/share/quorate/bin
+COPY lib /usr/share/quorate/lib
+COPY conf /usr/share/quorate/conf
+COPY docs /usr/share/quorate/docs
+COPY *.md LICENSE NOTICE THIRD-PARTY-NOTICES /usr/share/quorate/
+RUN ln -s quorate/quorate.conf.json /etc/quorate.conf.json \
+    && ln -s ../share/quorate/bin/quorate ../share/quorate/bin/quorate-client /usr/bin
 
-ENV PATH=/opt/quorate/bin:/usr/local/bin:/usr/bin:/bin \
-    LANG=C.UTF-8 \
+ENV LANG=C.UTF-8 \
     QUORATE_CACHE=/var/cache/quorate \
     QUORATE_JAVA_OPTS=-XX:MaxRAMPercentage=50
 USER 10001:10001
