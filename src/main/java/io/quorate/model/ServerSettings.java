@@ -32,6 +32,12 @@ public record ServerSettings(Map<String, String> values, Map<String, String> per
                 : lowerCaseName.replace("slave", "replica").replace("master", "source");
     }
 
+    /** Reverses {@link #normalizeName} for the variables of {@link SettingRule}. */
+    public static String nameOn(ServerVersion version, String name) {
+        boolean hasNewNames = !version.isMariaDb() && version.isAtLeast(8, 0, 26);
+        return (hasNewNames ? name : name.replace("replica", "slave")).replace("source_info", "master_info");
+    }
+
     public Optional<String> value(String name) {
         return Optional.ofNullable(values.get(name));
     }

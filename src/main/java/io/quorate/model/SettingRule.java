@@ -45,6 +45,11 @@ public enum SettingRule {
         return name().toLowerCase(Locale.ROOT);
     }
 
+    /** The name under which that version knows the variable. */
+    public String nameOn(ServerVersion version) {
+        return ServerSettings.nameOn(version, variable());
+    }
+
     public String wantedValue() {
         return acceptedValues.get(0);
     }

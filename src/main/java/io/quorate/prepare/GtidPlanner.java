@@ -82,8 +82,26 @@ final class GtidPlanner {
             } else if (!channel.isRestartable()) {
                 plan.refusals.add(prefix + " has no stored replication password, and could not reconnect;"
                         + " store it with CHANGE REPLICATION SOURCE TO");
+            } else if (!channel.usesGtids()
+                    && isNeededForCommits(
+                            server, fleet.sourceOf(server, channel).orElseThrow())) {
+                plan.refusals.add(prefix + " would have to reconnect, and its source would wait for its semi-sync"
+                        + " acknowledgements meanwhile; enable semi-sync on another replica first");
             }
         }
+    }
+
+    private boolean isNeededForCommits(Server replica, Server source) {
+        List<Server> acknowledging = fleet.replicasOf(source).stream()
+                .filter(server -> server.settings().isOn("rpl_semi_sync_replica_enabled"))
+                .toList();
+        // MariaDB always waits for one replica.
+        String required = source.settings()
+                .value("rpl_semi_sync_source_wait_for_replica_count")
+                .orElse("1");
+        return source.settings().isOn("rpl_semi_sync_source_enabled")
+                && acknowledging.contains(replica)
+                && acknowledging.size() <= Integer.parseInt(required);
     }
 
     private void planModes(List<Server> cluster) {

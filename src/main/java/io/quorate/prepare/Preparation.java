@@ -154,6 +154,8 @@ public final class Preparation {
         applied.lacks.stream()
                 .filter(lack -> lack.remedy() == Remedy.OPTION_FILE && !result.lacks.contains(lack))
                 .forEach(result.lacks::add);
+        // The second reading cannot check what this run has just set.
+        result.notes.retainAll(applied.notes);
         return result;
     }
 

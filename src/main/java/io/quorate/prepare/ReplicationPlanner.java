@@ -138,6 +138,9 @@ final class ReplicationPlanner {
     private void discardTransactions(Server server) {
         if (server.contents().hasGtids()) {
             plan.run(server, server.dialect().resetBinaryLogs());
+            if (!server.value("gtid_slave_pos").isEmpty()) {
+                plan.run(server, "SET GLOBAL gtid_slave_pos = ''");
+            }
         }
     }
 

@@ -87,7 +87,6 @@ record Server(
 
     /** The name under which this version knows a variable of {@link ServerSettings}. */
     String nameOf(String variable) {
-        boolean hasNewNames = !version.isMariaDb() && version.isAtLeast(8, 0, 26);
-        return (hasNewNames ? variable : variable.replace("replica", "slave")).replace("source_info", "master_info");
+        return ServerSettings.nameOn(version, variable);
     }
 }

@@ -29,8 +29,12 @@ final class SettingPlanner {
     void plan() {
         Set<String> uuids = new HashSet<>();
         Set<Long> newServerIds = new HashSet<>();
+        fleet.servers().stream()
+                .filter(fleet::isInUse)
+                .forEach(server -> newServerIds.add(Long.parseLong(server.value("server_id"))));
         for (List<Server> cluster : fleet.clusters()) {
-            Set<Long> serverIds = fleet.isInUse(cluster.get(0)) && !goal.replicates() ? new HashSet<>() : newServerIds;
+            // Separate clusters may share IDs, but an unused server may join any of them.
+            Set<Long> serverIds = fleet.isInUse(cluster.get(0)) ? new HashSet<>() : newServerIds;
             boolean needsDurability = goal.needsDurability()
                     || goal.replicates()
                     || cluster.stream().anyMatch(server -> server.settings().isOn("rpl_semi_sync_source_enabled"));
@@ -104,9 +108,9 @@ final class SettingPlanner {
                     server.nameOf(variable) + " = " + rule.wantedValue() + " (now " + wrongValue.get()
                             + "): change it yourself, because the change can stop a running replica");
         } else if (wrongValue.isPresent()) {
-            boolean isDynamic = !Set.of(
-                            SettingRule.LOG_BIN, SettingRule.LOG_REPLICA_UPDATES, SettingRule.REPLICA_SKIP_ERRORS)
-                    .contains(rule);
+            boolean isDynamic = rule == SettingRule.BINLOG_FORMAT
+                    || rule == SettingRule.REPLICA_EXEC_MODE
+                    || SettingRule.DURABILITY.contains(rule);
             change(server, variable, rule == SettingRule.LOG_BIN ? "binlog" : rule.wantedValue(), isDynamic);
         } else {
             keep(server, rule);

@@ -41,6 +41,16 @@ class GeneratedFilesTest {
     }
 
     @Test
+    void tablesOfGrantsAndSettingsMatchTheCode() throws IOException {
+        Path file = Path.of("docs/reference/prepare.md");
+        String expected = PrepareTables.fill(Files.readString(file));
+        if (Boolean.getBoolean("quorate.write")) {
+            Files.writeString(file, expected);
+        }
+        assertThat(Files.readString(file)).isEqualTo(expected);
+    }
+
+    @Test
     void fullSampleHasNoFindings() {
         LoadResult result = new ConfigurationLoader(ENVIRONMENT).load(FULL_SAMPLE_FILE);
         assertThat(result.findings()).isEmpty();

@@ -27,6 +27,7 @@ final class SettingsReader {
             "innodb_read_only",
             "gtid_strict_mode",
             "have_ssl",
+            "master_info_repository",
             "replica_skip_errors",
             "slave_skip_errors",
             "replica_exec_mode",
@@ -52,6 +53,8 @@ final class SettingsReader {
                 .filter(name -> !isSuperseded(name, availableVariables))
                 // have_ssl is needed only on MariaDB, and reading it on MySQL causes a deprecation warning.
                 .filter(name -> !name.equals("have_ssl") || availableVariables.contains("gtid_strict_mode"))
+                // The same holds for master_info_repository after MySQL 5.7, the last version with tx_read_only.
+                .filter(name -> !name.equals("master_info_repository") || availableVariables.contains("tx_read_only"))
                 .map(name -> "CONCAT('" + ServerSettings.normalizeName(name) + "=', @@global." + name + ")")
                 .collect(Collectors.joining(", "));
         return items.isEmpty() ? Optional.empty() : Optional.of("CONCAT_WS(';', " + items + ") AS " + COLUMN);

@@ -91,13 +91,20 @@ final class AssumptionWarnings {
                             + " lose those; set the semi-sync wait point to AFTER_SYNC");
         }
         for (SettingRule rule : SettingRule.DURABILITY) {
-            rule.wrongValue(primary.settings(), primary.version())
-                    .ifPresent(value -> addWarning(
-                            Kind.UNSAFE_SETTING,
-                            primary.key() + " has " + rule.variable() + "=" + value
-                                    + ": after a power loss it can restart"
-                                    + " without acknowledged commits; set it to " + rule.wantedValue()));
+            checkRule(
+                    Kind.UNSAFE_SETTING,
+                    primary,
+                    rule,
+                    "after a power loss it can restart without acknowledged commits");
         }
+    }
+
+    private void checkRule(Kind kind, Instance server, SettingRule rule, String effect) {
+        rule.wrongValue(server.settings(), server.version())
+                .ifPresent(value -> addWarning(
+                        kind,
+                        server.key() + " has " + rule.nameOn(server.version()) + "=" + value + ": " + effect
+                                + "; set it to " + rule.wantedValue()));
     }
 
     private void checkReplica(Instance replica, ReplicationChannel channel) {
@@ -108,6 +115,20 @@ final class AssumptionWarnings {
                         Kind.UNSAFE_SETTING,
                         key + " has " + setting + ", so it can lack changes although its GTIDs are complete;"
                                 + " remove the setting and compare its tables with the primary's"));
+        if (replica.usesMariaDbGtid()) {
+            checkRule(
+                    Kind.UNSAFE_SETTING,
+                    replica,
+                    SettingRule.GTID_STRICT_MODE,
+                    "it would apply the transactions of a diverged source");
+        }
+        if (!replica.replicationCredentialsAvailable()) {
+            checkRule(
+                    Kind.REPLICATION_ACCOUNT,
+                    replica,
+                    SettingRule.SOURCE_INFO_REPOSITORY,
+                    "its replication account cannot be read for a former primary");
+        }
         if (replica.settings().isOn("offline_mode")) {
             addWarning(Kind.UNSAFE_SETTING, key + " has offline_mode=ON and would refuse clients after a promotion");
         }

@@ -218,7 +218,10 @@ final class PreFlight {
      */
     private void checkPersistedSettings() {
         notes.addAll(PersistedConflicts.asReplica(primary));
-        notes.addAll(PersistedConflicts.asPrimary(target, primary.semiSync().sourceEnabled()));
+        notes.addAll(PersistedConflicts.asPrimary(
+                target,
+                primary.semiSync().sourceEnabled(),
+                policy.recovery().otherFailures().makesPrimaryWritable()));
     }
 
     /**

@@ -54,6 +54,10 @@ class ReadinessAssumptionsTest {
             SYNC;+ b ACK;+ c ACK set=replica_exec_mode:IDEMPOTENT            | READY     | UNRECEIVED | UNSAFE_SETTING
             SYNC;+ b ACK;+ c ACK server-id=2                                 | READY     | UNRECEIVED | UNSAFE_SETTING
             SYNC;+ b ACK;+ c ACK semi-sync-active semi-sync-timeout=2h       | READY     | UNRECEIVED | UNSAFE_SETTING
+            mariadb;+ b mariadb set=gtid_strict_mode:0;+ c mariadb           | READY     | UNRECEIVED | UNSAFE_SETTING
+            mariadb;+ b mariadb set=gtid_strict_mode:1;+ c mariadb           | READY     | UNRECEIVED |
+            ;+ b no-credentials set=source_info_repository:FILE;+ c          | READY     | UNRECEIVED | REPLICATION_ACCOUNT
+            ;+ b set=source_info_repository:FILE;+ c                         | READY     | UNRECEIVED |
             ;+ b set=offline_mode:1                                          | NOT_READY | UNRECEIVED | UNSAFE_SETTING
             ;+ b set=transaction_read_only:1                                 | NOT_READY | UNRECEIVED | UNSAFE_SETTING
             ;+ b downtime=1h;+ c                                             | READY     | UNRECEIVED | DOWNTIMED_REPLICA

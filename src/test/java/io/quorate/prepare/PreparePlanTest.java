@@ -1,0 +1,138 @@
+package io.quorate.prepare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.Grant;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Secret;
+import io.quorate.model.ServerSettings;
+import io.quorate.model.ServerVersion;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Plans for topologies that are costly to start. */
+class PreparePlanTest {
+
+    /** Server {@code dbN} is in use and has no accounts yet. A source of 0 means none. */
+    private static Server server(int number, String version, int source, int replicaCount, String... variables) {
+        Map<String, String> values =
+                new HashMap<>(Map.of("server_id", "" + number, "read_only", source == 0 ? "OFF" : "ON"));
+        Map<String, String> persisted = new HashMap<>();
+        for (String variable : variables) {
+            String[] parts = variable.split("=", 2);
+            (parts[0].startsWith("persisted.") ? persisted : values).put(parts[0].replace("persisted.", ""), parts[1]);
+        }
+        return new Server(
+                key(number),
+                ServerVersion.parse(version, ""),
+                new ServerSettings(values, persisted),
+                true,
+                Optional.of(true),
+                source == 0 ? List.of() : List.of(new Server.Channel("", key(source), 0, true, true, true)),
+                replicaCount,
+                Map.of(),
+                Map.of(),
+                Set.of(),
+                new Server.Contents(
+                        Optional.of("the table shop.orders"), Set.of("shop"), Set.of(), true, Optional.empty()));
+    }
+
+    private static InstanceKey key(int number) {
+        return new InstanceKey("db" + number, 3306);
+    }
+
+    private static Plan plan(Server... servers) {
+        Goal.Account account =
+                new Goal.Account("q", Secret.of("x"), "Key", List.of(), Map.of(Grant.DEFINER, Grant.Scope.GLOBAL));
+        List<InstanceKey> keys = Stream.of(servers).map(Server::key).toList();
+        return Plan.of(
+                new Goal(keys, account, Optional.empty(), false, true, Goal.Gtids.REPORT, false),
+                new Fleet(List.of(servers)));
+    }
+
+    private static List<String> steps(Plan plan, String prefix) {
+        return plan.steps.stream()
+                .filter(step -> step.text().startsWith(prefix))
+                .map(step -> step.server().host() + ": " + step.text())
+                .toList();
+    }
+
+    @Test
+    void grantsOnThePrimaryWhereverItIsNamed() {
+        Plan plan = plan(server(3, "8.4.2", 2, 0), server(2, "8.4.2", 1, 1), server(1, "8.4.2", 0, 1));
+        assertThat(steps(plan, "SET SESSION")).containsExactly("db1: SET SESSION sql_log_bin = 1");
+        assertThat(plan.steps)
+                .filteredOn(Step.AwaitSource.class::isInstance)
+                .extracting(Step::server)
+                .containsExactly(key(2), key(3));
+    }
+
+    @Test
+    void grantsEachVersionItsOwnPrivilegesWithoutLogging() {
+        Plan plan = plan(server(1, "8.0.36", 0, 1), server(2, "8.4.2", 1, 0));
+        assertThat(steps(plan, "SET SESSION"))
+                .containsExactly("db1: SET SESSION sql_log_bin = 0", "db2: SET SESSION sql_log_bin = 0");
+        assertThat(steps(plan, "GRANT"))
+                .containsExactly(
+                        "db1: GRANT SET_USER_ID ON *.* TO 'q'@'%'", "db2: GRANT SET_ANY_DEFINER ON *.* TO 'q'@'%'");
+    }
+
+    /** It may be a former primary, on which a transaction would be errant. */
+    @Test
+    void logsNothingOnAReadOnlyPrimary() {
+        Plan plan = plan(server(1, "8.4.2", 0, 1, "read_only=ON"), server(2, "8.4.2", 1, 0));
+        assertThat(steps(plan, "SET")).hasSize(2).allMatch(step -> step.endsWith("sql_log_bin = 0"));
+    }
+
+    @Test
+    void leavesAWritableCoPrimaryWritable() {
+        Plan plan = plan(server(1, "8.4.2", 2, 1), server(2, "8.4.2", 1, 1, "read_only=OFF"));
+        assertThat(steps(plan, "SET")).containsExactly("db2: SET SESSION sql_log_bin = 1");
+    }
+
+    @Test
+    void changesADuplicateServerIdOnTheReplica() {
+        Plan plan = plan(server(2, "8.4.2", 1, 0, "server_id=1"), server(1, "8.4.2", 0, 1));
+        assertThat(steps(plan, "SET PERSIST server_id"))
+                .singleElement()
+                .asString()
+                .startsWith("db2: ");
+    }
+
+    @Test
+    void leavesSettingsThatCanStopAReplicaToTheOperator() {
+        Plan plan = plan(server(1, "8.4.2", 0, 0, "binlog_format=STATEMENT", "replica_exec_mode=IDEMPOTENT"));
+        assertThat(steps(plan, "SET PERSIST")).isEmpty();
+        assertThat(plan.lacks)
+                .filteredOn(lack -> lack.remedy() == Plan.Remedy.OPERATOR)
+                .hasSize(2);
+    }
+
+    @Test
+    void correctsPersistedValuesThatWouldReturnAfterARestart() {
+        Plan plan = plan(server(
+                1,
+                "8.4.2",
+                0,
+                0,
+                "sync_binlog=1",
+                "persisted.sync_binlog=0",
+                "log_replica_updates=OFF",
+                "persisted.log_replica_updates=OFF"));
+        assertThat(steps(plan, "SET PERSIST")).containsExactly("db1: SET PERSIST_ONLY sync_binlog = 1");
+        assertThat(steps(plan, "RESET")).containsExactly("db1: RESET PERSIST IF EXISTS log_replica_updates");
+    }
+
+    @Test
+    void refusesACopiedDataDirectory() {
+        assertThat(plan(server(1, "8.4.2", 0, 0, "server_uuid=a"), server(2, "8.4.2", 0, 0, "server_uuid=a")).refusals)
+                .singleElement()
+                .asString()
+                .contains("db2", "auto.cnf");
+    }
+}
