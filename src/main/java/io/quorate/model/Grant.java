@@ -201,7 +201,8 @@ public enum Grant {
         };
     }
 
-    String mySqlNames() {
+    /** The privileges as a current MySQL server names them. */
+    public String mySqlNames() {
         return mySqlNames;
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.readiness;
 
+import io.quorate.model.Grant;
 import io.quorate.model.Member;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -55,7 +56,7 @@ public final class MissingGrants {
      */
     public static String statement(List<String> privileges, boolean addsProcess, String user) {
         String quotedUser = "'" + user.replace("\\", "\\\\").replace("'", "''") + "'";
-        return "GRANT " + (addsProcess ? "PROCESS, " : "") + String.join(", ", privileges) + " ON *.* TO " + quotedUser
-                + "@'%';";
+        return "GRANT " + (addsProcess ? Grant.PROCESS.mySqlNames() + ", " : "") + String.join(", ", privileges)
+                + " ON *.* TO " + quotedUser + "@'%';";
     }
 }

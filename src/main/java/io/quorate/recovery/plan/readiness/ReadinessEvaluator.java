@@ -10,6 +10,7 @@ import io.quorate.analysis.Facts;
 import io.quorate.analysis.ServerRole;
 import io.quorate.model.Annotations;
 import io.quorate.model.FailureSummary;
+import io.quorate.model.Grant;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -279,7 +280,7 @@ public final class ReadinessEvaluator {
                 "no replica is known, because the topology account may not list them: it lacks " + privileges + " on "
                         + server.key(),
                 "MySQLTopologyUser",
-                "GRANT PROCESS, " + privileges + " ON *.* to that account on the primary");
+                "GRANT " + Grant.PROCESS.mySqlNames() + ", " + privileges + " ON *.* to that account on the primary");
     }
 
     /**

@@ -3,6 +3,7 @@ package io.quorate.recovery.plan.takeover;
 import io.quorate.model.BusyClient;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.Downtime;
+import io.quorate.model.Grant;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -261,8 +262,8 @@ final class PreFlight {
             addObstacle(
                     RefusalCode.CANNOT_REPLICATE,
                     "the account '" + pair.targetChannel().user() + "' cannot replicate from " + target.key()
-                            + ": it does not exist, or lacks REPLICATION SLAVE",
-                    "GRANT REPLICATION SLAVE to the account on that server");
+                            + ": it does not exist, or lacks " + Grant.REPLICATE.mySqlNames(),
+                    "GRANT " + Grant.REPLICATE.mySqlNames() + " to the account on that server");
         }
     }
 
