@@ -5,6 +5,7 @@ import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.PrimaryRole;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
 import io.quorate.model.claims.Claim;
@@ -115,6 +116,9 @@ final class DurabilityAction {
                 mayContinue = madeChanges.add(List.of(store)) && store(store.acknowledgers());
             } else if (step instanceof DurabilityStep.RemoveRecord remove) {
                 mayContinue = commit(new MetadataChange.DeleteTag(remove.server(), Acknowledgers.TAG));
+            } else if (step instanceof DurabilityStep.StoreRole store) {
+                mayContinue = commit(new MetadataChange.PutTag(
+                        store.primary(), PrimaryRole.TAG, store.role().toTag()));
             } else if (step instanceof DurabilityStep.Disconnect disconnect) {
                 disconnect(disconnect.replica());
                 earlier = Optional.empty();

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.hooks.HookPoint;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.PrimaryRole;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.mysql.ReplicationThreads;
+import io.quorate.operations.plan.server.SwitchReadOnly;
+import io.quorate.operations.run.OperationRequest;
 import io.quorate.reconcile.plan.ReconnectIntent;
 import io.quorate.settings.DurabilityKeys;
 import io.quorate.settings.RecoveryKeys;
@@ -17,14 +20,19 @@ import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
+import io.quorate.statemachine.ClusterChange;
 import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One mechanism, or a second fault, meets another mechanism halfway through its work. */
@@ -71,6 +79,35 @@ class InterferenceTest {
 
             assertThat(sim.server("db2").isWritable()).isTrue();
             assertThat(sim.server("db3").source()).contains(sim.key("db1"));
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"durability, async", "acknowledgements, 1"})
+    void aRestartedPrimaryIsNotHeldToStricterSettingsThanThoseDeclaredSince(String setting, String value) {
+        Simulation.run(sim -> {
+            sim.configure(DurabilityKeys.ACKNOWLEDGEMENTS, 2);
+            sim.configure(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS, List.of());
+            startLossless(sim, "db2", "db3");
+            sim.faults().kill("db1");
+            sim.commit(new ClusterChange.SetPolicy(
+                    sim.checkedClusters().get(0).entry().orElseThrow().id(),
+                    /* replacesAll= */ false,
+                    new TreeMap<>(Map.of(setting, value))));
+            sim.sleep(Duration.ofSeconds(3));
+            sim.faults().endOutage("db1");
+            sim.sleep(Duration.ofSeconds(15));
+
+            sim.await(sim.awaitLeader()
+                    .controlPlane()
+                    .operations()
+                    .run(OperationRequest.of(new SwitchReadOnly(sim.key("db1"), false), "operator"))
+                    .toCompletableFuture());
+
+            awaitCommit(sim, "db1");
+            sim.sleep(Duration.ofSeconds(20));
+            assertThat(sim.state().metadata().tags().getOrDefault(sim.key("db1"), new TreeMap<>()))
+                    .doesNotContainKey(PrimaryRole.TAG);
         });
     }
 

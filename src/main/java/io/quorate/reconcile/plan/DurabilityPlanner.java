@@ -10,6 +10,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.PendingRestart;
+import io.quorate.model.PrimaryRole;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Restarts;
 import io.quorate.model.SemiSync;
@@ -72,7 +73,9 @@ public final class DurabilityPlanner {
 
     /** Empty if the cluster is as declared, or nothing more can be done for now. */
     public Optional<DurabilityStep> nextStep() {
-        return removeObsoleteRecord().or(policy.isLossless() ? this::towardsLossless : this::towardsAsync);
+        return removeObsoleteRecord()
+                .or(this::limitRoleToPolicy)
+                .or(policy.isLossless() ? this::towardsLossless : this::towardsAsync);
     }
 
     private Optional<DurabilityStep> removeObsoleteRecord() {
@@ -82,6 +85,19 @@ public final class DurabilityPlanner {
                         ServerFacts.tag(state, server.key(), Acknowledgers.TAG).isPresent())
                 .findFirst()
                 .map(server -> new RemoveRecord(server.key()));
+    }
+
+    /** Stricter settings from before a restart would be undone at once, and so reported as missing for ever. */
+    private Optional<DurabilityStep> limitRoleToPolicy() {
+        int wanted = policy.isLossless() ? policy.countFor(primary) : 0;
+        Optional<SemiSyncSettings> declared =
+                wanted == 0 ? Optional.empty() : Optional.of(DurabilityPolicy.sourceSettings(wanted));
+        return ServerFacts.tag(state, primary.key(), PrimaryRole.TAG)
+                .flatMap(PrimaryRole::parse)
+                .filter(role -> role.semiSync()
+                        .filter(settings -> settings.waitForReplicas() > wanted)
+                        .isPresent())
+                .map(role -> new DurabilityStep.StoreRole(primary.key(), new PrimaryRole(declared, role.runsEvents())));
     }
 
     private Optional<DurabilityStep> towardsAsync() {

@@ -4,6 +4,7 @@ import io.quorate.model.Acknowledgers;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.PrimaryRole;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.operations.plan.SettingStep.ConfigureSemiSync;
 import io.quorate.operations.plan.SettingStep.PrepareSemiSync;
@@ -21,6 +22,9 @@ public sealed interface DurabilityStep {
     record StoreRecord(Acknowledgers acknowledgers) implements DurabilityStep {}
 
     record RemoveRecord(InstanceKey server) implements DurabilityStep {}
+
+    /** Replaces the settings that the restarted primary is to get back. */
+    record StoreRole(InstanceKey primary, PrimaryRole role) implements DurabilityStep {}
 
     /** Waits briefly and probes again, because the next decision compares two probes. */
     record ProbeAgain() implements DurabilityStep {}
