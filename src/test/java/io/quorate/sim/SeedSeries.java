@@ -27,6 +27,7 @@ import java.util.zip.CRC32;
 public final class SeedSeries {
 
     private static final int MAX_LINE_LENGTH = 300;
+    private static final int SEEDS_PER_PROGRESS_LINE = 500;
 
     private static final Path TRACE_DIRECTORY = Path.of("target", "simulation");
 
@@ -35,6 +36,7 @@ public final class SeedSeries {
     private final Map<Enum<?>, Long> coverage = new TreeMap<>(Comparator.<Enum<?>, String>comparing(
                     event -> event.getDeclaringClass().getName())
             .thenComparing(Enum::name));
+    private int finishedCount;
     private Duration elapsed = Duration.ZERO;
 
     private SeedSeries(long[] seeds) {
@@ -79,6 +81,9 @@ public final class SeedSeries {
             saveTrace(result);
             failures.put(result.seed(), line);
         });
+        if (++finishedCount % SEEDS_PER_PROGRESS_LINE == 0) {
+            System.out.println(finishedCount + " of " + seeds.length + " seeds done, " + failures.size() + " failed");
+        }
     }
 
     private void saveTrace(Simulation.Result result) {
