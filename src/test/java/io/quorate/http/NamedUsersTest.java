@@ -262,6 +262,18 @@ class NamedUsersTest {
     }
 
     @Test
+    void aLeaderCheckWaitsForNoPasswordCheck() {
+        for (int i = 0; i < 11; i++) {
+            assertThat(get("/api/leader-check", basic("admin", "guess" + i)).status())
+                    .isEqualTo(200);
+        }
+
+        assertThat(readStatus(basic("admin")))
+                .as("checked guesses would have reached the limit")
+                .isEqualTo(200);
+    }
+
+    @Test
     void theNodesAccountWorksOnlyWithBasicAndIsRateLimited() {
         HttpHeader account = basic(SampleUsers.NODE_ACCOUNT);
         assertThat(readStatus(account)).isEqualTo(200);

@@ -121,6 +121,9 @@ public final class RootHandler {
     private CompletionStage<HttpResponse> respond(HttpRequest request) {
         String path = request.getUri().getPathString();
         if (settings.authentication().hasNamedUsers()) {
+            if (isLeaderCheck(request, path)) {
+                return respond(request, path, Caller.ANONYMOUS);
+            }
             return sharedResources
                     .users()
                     .authenticate(request)
@@ -177,6 +180,11 @@ public final class RootHandler {
         return isPublic(request, path)
                 ? respond(request, path, Caller.ANONYMOUS)
                 : refuse(request, refusal.get().response());
+    }
+
+    /** Clients wait only a second for the answer, which is the same for all callers, so no password is hashed for it. */
+    private boolean isLeaderCheck(HttpRequest request, String path) {
+        return path.endsWith("leader-check") && isPublic(request, path);
     }
 
     /** Whether a node with named users serves the request without valid credentials. */
