@@ -18,6 +18,7 @@ COPY conf /usr/share/quorate/conf
 COPY docs /usr/share/quorate/docs
 COPY *.md LICENSE NOTICE THIRD-PARTY-NOTICES /usr/share/quorate/
 RUN ln -s quorate/quorate.conf.json /etc/quorate.conf.json \
+    && ln -s ../usr/share/quorate /opt/quorate \
     && ln -s ../share/quorate/bin/quorate ../share/quorate/bin/quorate-client /usr/bin
 
 ENV LANG=C.UTF-8 \

@@ -42,6 +42,8 @@ class DebianPackageIT {
             Files.copy(packageFile, root.file("/tmp/quorate.deb"));
             root.run("root", INSTALL_COMMAND);
             service.checkInstallation();
+            // A configuration from an earlier release may name the hook by this path.
+            root.run("quorate", "test -x /usr/share/doc/quorate/conf/hooks/restart-systemd");
             String configuration = service.configure();
 
             String replicaKey = servers.replicas().get(0).key().toString();
