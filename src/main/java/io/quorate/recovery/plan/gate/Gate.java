@@ -66,8 +66,7 @@ public enum Gate {
     PRIVILEGES(
             "Does the topology account have the required privileges?",
             "Quorate needs privileges to stop and repoint replicas and to make a server writable. Every"
-                    + " probe of a replica reads the account's grants. If the account has privileges through a"
-                    + " role, Quorate assumes that they are sufficient."),
+                    + " probe of a replica reads the account's grants, including those of its active roles."),
     HOOKS("Can the hooks run?", "A pre-failover hook that fails or cannot be started vetoes the failover.");
 
     private final String question;
