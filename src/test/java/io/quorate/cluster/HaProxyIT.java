@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the real HAProxy with the configuration from {@code docs/deployment.md}, changing only the addresses. */
+/** Runs the real HAProxy with the configuration from {@code docs/high-availability.md}, without TLS. */
 class HaProxyIT {
 
     private static final Path HAPROXY = Path.of("/usr/sbin/haproxy");
-    private static final Path DEPLOYMENT_PAGE = Path.of("docs/deployment.md");
+    private static final Path PAGE = Path.of("docs/high-availability.md");
 
     @TempDir
     private Path folder;
@@ -52,10 +52,10 @@ class HaProxyIT {
     }
 
     private Path writeConfiguration(LoopbackNetwork network, InetSocketAddress proxyAddress) throws IOException {
-        String page = Files.readString(DEPLOYMENT_PAGE);
+        String page = Files.readString(PAGE);
         int start = page.indexOf("listen quorate\n");
         assertThat(start)
-                .as("position of the HAProxy configuration in docs/deployment.md")
+                .as("position of the HAProxy configuration in docs/high-availability.md")
                 .isPositive();
         String text = page.substring(start, page.indexOf("```", start));
         for (int i = 0; i < 3; i++) {
@@ -64,10 +64,11 @@ class HaProxyIT {
                     "node" + (i + 1) + ".example.com:3000",
                     network.nodeHosts().get(i).clientAddress() + ":" + network.httpPort());
         }
+        text = text.replaceFirst(".*check-ssl.*\n", "");
         text = replaceRequired(text, "port 3000", "port " + network.httpPort());
         text = replaceRequired(
                 text,
-                "bind 0.0.0.0:80\n",
+                "bind 0.0.0.0:443\n",
                 "bind " + proxyAddress.getHostString() + ":" + proxyAddress.getPort() + "\n");
         return Files.writeString(folder.resolve("haproxy.cfg"), text);
     }
