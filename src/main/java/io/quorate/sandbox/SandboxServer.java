@@ -36,7 +36,12 @@ public final class SandboxServer implements AutoCloseable {
         this.installation = installation;
         this.spec = spec;
         this.folder = folder;
-        this.directPort = FreePort.allocate();
+        // A server in a network namespace of its own can use a fixed port.
+        this.directPort = spec.options().stream()
+                .filter(option -> option.startsWith("port="))
+                .map(option -> Integer.valueOf(option.substring("port=".length())))
+                .findFirst()
+                .orElseGet(FreePort::allocate);
         this.link = spec.isBehindLink() ? Optional.of(StallableLink.to(directPort)) : Optional.empty();
     }
 
