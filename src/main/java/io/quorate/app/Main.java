@@ -36,6 +36,7 @@ import picocli.CommandLine.Command;
         description = "Monitors MySQL replication topologies and fails them over.",
         subcommands = {
             InitCommand.class,
+            PrepareCommand.class,
             ProxyConfigCommand.class,
             ServerCommand.class,
             BackupCommand.class,
@@ -43,7 +44,6 @@ import picocli.CommandLine.Command;
             KvCommand.class,
             RaftCommand.class,
             AccessTokenCommand.class,
-            PrepareCommand.class,
             CheckConfigCommand.class,
             HashPasswordCommand.class,
             ImportCommand.class,
