@@ -9,6 +9,7 @@ import io.quorate.model.ProbeFailure;
 import io.quorate.model.Topology;
 import io.quorate.model.WallTime;
 import io.quorate.model.claims.Claim;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,7 +51,11 @@ public final class Analyzer {
             Topology topology, AnalysisSettings settings, AnalysisMemory memory, Instant now) {
         List<Diagnosis> diagnoses = new ArrayList<>();
         for (Member member : topology.members()) {
-            if (wasProbed(member.observation()) && !member.annotations().isInOperatorMaintenanceAt(now)) {
+            if (member.annotations().isInOperatorMaintenanceAt(now)) {
+                if (memory.blockedCommits().isBlockedLongerThan(member, Duration.ZERO)) {
+                    diagnoses.add(factsOnly(Facts.of(member, topology, settings, memory, now)));
+                }
+            } else if (wasProbed(member.observation())) {
                 Facts facts = Facts.of(member, topology, settings, memory, now);
                 if (!settings.skipsHealthyLeafServers() || needsDiagnosis(facts)) {
                     diagnose(facts).filter(Analyzer::hasFindings).ifPresent(diagnoses::add);
@@ -156,6 +161,21 @@ public final class Analyzer {
 
     private static Diagnosis healthy(Facts facts) {
         return noProblem(Set.of(), facts, "Nothing is wrong");
+    }
+
+    /** Tells the findings how long the commits of a server in maintenance have waited. No API lists an ignored entry. */
+    private static Diagnosis factsOnly(Facts facts) {
+        return new Diagnosis(
+                NO_PROBLEM,
+                Set.of(),
+                facts,
+                "The server is in maintenance",
+                List.of(),
+                facts.member().isDowntimedAt(facts.now()),
+                /* areReplicasDowntimed= */ false,
+                /* isIgnored= */ true,
+                Actionability.none("The server is in maintenance"),
+                List.of());
     }
 
     private static Diagnosis noProblem(Set<StructureWarning> warnings, Facts facts, String description) {

@@ -88,16 +88,16 @@ final class DurabilityFindings {
                 .count();
         SemiSync semiSync = SemiSyncCluster.semiSync(primary);
         boolean hasWaitedLong = semiSync.isBlockingCommits()
-                && facts.diagnosisOf(primary.key())
-                        .filter(diagnosis -> diagnosis.code() == DiagnosisCode.LOCKED_SEMI_SYNC_PRIMARY
+                && facts.cluster().diagnoses().stream()
+                        .filter(diagnosis -> diagnosis.key().equals(primary.key()))
+                        .anyMatch(diagnosis -> diagnosis.code() == DiagnosisCode.LOCKED_SEMI_SYNC_PRIMARY
                                 || (semiSync.waitingCommits() > 0
                                         && diagnosis
                                                         .facts()
                                                         .commitWaitDuration()
                                                         .compareTo(LONG_WAIT)
-                                                >= 0))
-                        .isPresent();
-        // A server in maintenance has no diagnosis, so its latest probe must do.
+                                                >= 0));
+        // Nothing ends such a wait during a maintenance, so one probe is enough.
         boolean waitsInMaintenance = primary.annotations().isInOperatorMaintenanceAt(facts.now())
                 && semiSync.waitingCommits() > 0
                 && (!verdict.canCommit() || acknowledging < verdict.neededCount());

@@ -8,6 +8,8 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.findings.Finding;
+import io.quorate.model.findings.FindingSeverity;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.operations.plan.server.SwitchReadOnly;
 import io.quorate.operations.run.OperationRequest;
@@ -109,6 +111,33 @@ class InterferenceTest {
             assertThat(sim.state().metadata().tags().getOrDefault(sim.key("db1"), new TreeMap<>()))
                     .doesNotContainKey(PrimaryRole.TAG);
         });
+    }
+
+    @Test
+    void commitsThatConnectedReplicasNeverAcknowledgeAreReportedDuringTheMaintenanceOfThePrimary() {
+        Simulation.run(sim -> {
+            sim.setFlavor(Flavor.MARIADB);
+            startLossless(sim, "db2");
+            sim.commit(new MetadataChange.BeginMaintenance(
+                    sim.key("db1"), "dba", "patch", sim.clock().instant(), Optional.empty()));
+            sim.sleep(Duration.ofSeconds(12));
+            assertThat(criticalFindings(sim)).isEmpty();
+
+            sim.faults().kill("db2");
+            sim.sleep(Duration.ofSeconds(1));
+            sim.faults().endOutage("db2");
+            sim.sleep(Duration.ofSeconds(30));
+
+            assertThat(sim.server("db1").waitingCommits()).isPositive();
+            assertThat(criticalFindings(sim)).containsExactly("durability_degraded");
+        });
+    }
+
+    private static List<String> criticalFindings(Simulation sim) {
+        return sim.awaitLeader().services().ports().findings().ofCluster(sim.cluster("db1")).stream()
+                .filter(finding -> finding.severity() == FindingSeverity.CRITICAL)
+                .map(Finding::code)
+                .toList();
     }
 
     @Test
