@@ -30,6 +30,34 @@ final class LeftBehindRules {
                 .toList();
     }
 
+    /**
+     * An interrupted failover can fence the primary while its successor is still a replica. No other rule reports that
+     * outage, because a fenced server is meant to be read-only.
+     */
+    static List<DraftFinding> unfinishedPromotion(ClusterFacts facts) {
+        return facts.leftBehind().stream()
+                .flatMap(server -> server.status().stream())
+                .filter(status -> status.isFenced()
+                        && facts.topology()
+                                .primary()
+                                .filter(root -> root.key().equals(status.key()) && !root.isCoPrimary())
+                                .isPresent())
+                .flatMap(fence -> facts.cluster().member(fence.primary()).stream()
+                        .filter(successor -> isSeenSince(successor, fence)
+                                && successor
+                                        .instance()
+                                        .filter(Instance::isReadOnly)
+                                        .isPresent())
+                        .map(successor -> facts.finding(
+                                FindingCode.PRIMARY_READ_ONLY,
+                                successor,
+                                fence.key() + " is fenced, but its successor " + successor.key()
+                                        + " is still a read-only replica, so the cluster accepts no writes",
+                                Actions.showServer("Check that the successor has all the data. Then run reset-replica"
+                                        + " and set-writeable for it, and start its replicas."))))
+                .toList();
+    }
+
     private static DraftFinding state(ClusterFacts facts, LeftBehindServers.Server server) {
         Member member = server.member();
         String name = (server.wasPrimary() ? "Former primary " : "Server ") + member.key();
@@ -88,14 +116,18 @@ final class LeftBehindRules {
                 .orElse("");
     }
 
-    /** A probe from before the last change of status says nothing about the server's state now. */
     private static boolean isSeenWritable(Member server, ServerStatus fence) {
+        return isSeenSince(server, fence)
+                && server.instance().filter(instance -> !instance.isReadOnly()).isPresent();
+    }
+
+    /** A probe from before the last change of status says nothing about the server's state now. */
+    private static boolean isSeenSince(Member server, ServerStatus fence) {
         return server.isLastCheckValid()
                 && server.observation()
                         .lastSeen()
                         .filter(fence.since()::isBefore)
-                        .isPresent()
-                && server.instance().filter(instance -> !instance.isReadOnly()).isPresent();
+                        .isPresent();
     }
 
     private static FindingAction rejoin(LeftBehindServers.Server server) {

@@ -172,6 +172,21 @@ class ClusterFindingsTest {
     }
 
     @Test
+    void aSuccessorThatIsStillAReplicaOfTheFencedPrimaryIsAnOutage() {
+        fleet.returnFormerPrimary(fleet.failOver(), "read-only gtid=1-905");
+        fleet.acknowledgeAll();
+        fleet.advance(Duration.ofSeconds(1));
+        assertThat(codes()).containsExactly("server_left_behind");
+
+        fleet.observe("db1 read-only gtid=1-905\n+ db2 stopped gtid=1-905\n+ db3 stopped gtid=1-905");
+
+        assertThat(new LiveFindings(fleet.ports, () -> fleet.settings).report().all())
+                .filteredOn(finding -> finding.severity() == FindingSeverity.CRITICAL)
+                .extracting(Finding::code)
+                .containsExactly("primary_read_only");
+    }
+
+    @Test
     void aFormerPrimaryIsReportedUnderItsClusterUntilItRejoins() {
         String uid = fleet.failOver();
         assertThat(codes()).containsExactlyInAnyOrder("fence_unconfirmed", "recovery_unacknowledged");
