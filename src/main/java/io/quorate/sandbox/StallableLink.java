@@ -23,10 +23,14 @@ public final class StallableLink implements AutoCloseable {
 
     private static final int BACKLOG = 200;
 
+    /** Bounded, because the thread may be connecting to a hung server. The port is then closed already. */
+    private static final long ACCEPTOR_EXIT_MILLIS = 2000;
+
     private final int port;
     private final int targetPort;
     private final List<LinkConnection> connections = new CopyOnWriteArrayList<>();
     private ServerSocket listener;
+    private Thread acceptor;
     private Predicate<Optional<String>> stallFilter = user -> false;
     private Optional<String> rejectedAccount = Optional.empty();
     private Duration delay = Duration.ZERO;
@@ -36,6 +40,7 @@ public final class StallableLink implements AutoCloseable {
         this.port = port;
         this.targetPort = targetPort;
         this.listener = listen();
+        this.acceptor = startAcceptor(listener);
     }
 
     /** Creates a link to a port of 127.0.0.1. The server need not be listening yet. */
@@ -107,14 +112,21 @@ public final class StallableLink implements AutoCloseable {
 
     /** Closes all connections and refuses new ones. */
     public void cut() {
-        closeListener();
+        Thread closedAcceptor = closeListener();
         connections.forEach(LinkConnection::close);
+        // The kernel keeps the port open until the thread that is blocked in accept() has woken up.
+        try {
+            closedAcceptor.join(ACCEPTOR_EXIT_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Listens again after {@link #cut}, and ends any stall and latency. */
     public synchronized void restore() {
         if (listener.isClosed()) {
             listener = listen();
+            acceptor = startAcceptor(listener);
         }
         resume();
         slowBy(Duration.ZERO);
@@ -148,13 +160,17 @@ public final class StallableLink implements AutoCloseable {
             ServerSocket socket = new ServerSocket();
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), BACKLOG);
-            Thread acceptor = new Thread(() -> acceptAll(socket), "link-" + port);
-            acceptor.setDaemon(true);
-            acceptor.start();
             return socket;
         } catch (IOException e) {
             throw new SandboxException("Cannot listen on 127.0.0.1:" + port + ": " + e.getMessage(), e);
         }
+    }
+
+    private Thread startAcceptor(ServerSocket socket) {
+        Thread thread = new Thread(() -> acceptAll(socket), "link-" + port);
+        thread.setDaemon(true);
+        thread.start();
+        return thread;
     }
 
     private void acceptAll(ServerSocket socket) {
@@ -188,9 +204,10 @@ public final class StallableLink implements AutoCloseable {
         }
     }
 
-    private synchronized void closeListener() {
+    private synchronized Thread closeListener() {
         try {
             listener.close();
+            return acceptor;
         } catch (IOException e) {
             throw new SandboxException("Cannot close port " + port + ": " + e.getMessage(), e);
         }

@@ -129,6 +129,17 @@ class StallableLinkTest {
     }
 
     @Test
+    void thePortIsClosedWhenCutReturns() throws InterruptedException {
+        for (int round = 0; round < 300; round++) {
+            // Lets the link's thread block in accept().
+            Thread.sleep(1);
+            link.cut();
+            assertThatThrownBy(() -> connect().close()).isInstanceOf(ConnectException.class);
+            link.restore();
+        }
+    }
+
+    @Test
     void delaysDataWhenSlowed() throws IOException {
         try (Socket client = connect();
                 Socket server = target.accept()) {
