@@ -79,6 +79,7 @@ class LayersTest {
             alerts: alerts.plan service statemachine log
             setup: config service
             prepare: mysql
+            sandbox: setup
             cli: client
             """.lines()
             .map(line -> List.of(line.split("[: ]+")))

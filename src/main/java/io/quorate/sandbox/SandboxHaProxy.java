@@ -1,6 +1,7 @@
 package io.quorate.sandbox;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.setup.HaProxyFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -80,39 +80,16 @@ public final class SandboxHaProxy implements AutoCloseable {
         return proxy;
     }
 
+    /** Unlike the packaged service, this HAProxy needs no root, few file descriptors, and no path outside its folder. */
     private String configuration(List<InstanceKey> servers) {
-        String serverLines = servers.stream()
-                .map(server -> "  server " + server + " " + server + " disabled")
-                .collect(Collectors.joining("\n"));
-        return """
+        String global = """
                 global
-                  stats socket ipv4@%1$s:%2$d level admin
+                  stats socket ipv4@%s level admin
                   maxconn 1000
-                  setenv QUORATE_STATE_FILE '%8$s'
-                  lua-load-per-thread '%7$s'
-                defaults
-                  mode tcp
-                  timeout connect 2s
-                  timeout client 8h
-                  timeout server 8h
-                listen %5$s_primary
-                  bind %1$s:%3$d
-                  filter lua.quorate_hold
-                %6$s
-                listen %5$s_replicas
-                  bind %1$s:%4$d
-                  balance leastconn
-                  filter lua.quorate_hold
-                %6$s
-                """.formatted(
-                        HOST,
-                        adminPort,
-                        writerPort,
-                        readerPort,
-                        alias,
-                        serverLines,
-                        folder.resolve(SCRIPT),
-                        folder.resolve("quorate.state"));
+                  setenv QUORATE_STATE_FILE '%s'
+                  lua-load-per-thread '%s'
+                """.formatted(adminAddress(), folder.resolve("quorate.state"), folder.resolve(SCRIPT));
+        return global + HaProxyFile.DEFAULTS + HaProxyFile.routes(alias, servers, HOST, writerPort, readerPort);
     }
 
     /** The value for this proxy in the configuration key {@code Proxies}, ready to be written as JSON. */

@@ -14,6 +14,16 @@ public record HaProxyFile(String alias, List<InstanceKey> servers, int writerPor
 
     public static final int RUNTIME_API_PORT = 9999;
 
+    /** The section that {@link #routes} relies on. */
+    public static final String DEFAULTS = """
+            defaults
+              mode tcp
+              maxconn 4000
+              timeout connect 2s
+              timeout client 8h
+              timeout server 8h
+            """;
+
     public String text() {
         return """
                 # Routes application traffic for the cluster "%1$s": writes on port %2$d, reads on port %3$d.
@@ -31,13 +41,7 @@ public record HaProxyFile(String alias, List<InstanceKey> servers, int writerPor
                   # More than the sum of the sections' limits, so that Quorate can always connect.
                   maxconn 8200
 
-                defaults
-                  mode tcp
-                  maxconn 4000
-                  timeout connect 2s
-                  timeout client 8h
-                  timeout server 8h
-
+                %7$s
                 # The runtime API has no password, so only the Quorate nodes may connect.
                 listen quorate_runtime_api
                   bind 0.0.0.0:%4$d
@@ -46,26 +50,39 @@ public record HaProxyFile(String alias, List<InstanceKey> servers, int writerPor
                   timeout client 1m
                   server runtime /run/haproxy/admin.sock
 
-                # Each MySQL server is named as Quorate names it. Keep "disabled": without it, an HAProxy that has no saved route
-                # sends writes to every server until Quorate's next check.
-                listen %1$s_primary
-                  bind 0.0.0.0:%2$d
-                  # New connections wait here during a takeover.
-                  filter lua.quorate_hold
-                %6$s
-
-                listen %1$s_replicas
-                  bind 0.0.0.0:%3$d
-                  balance leastconn
-                  option redispatch 1
-                  filter lua.quorate_hold
-                %6$s
+                %6$s\
                 """.formatted(
                         alias,
                         writerPort,
                         writerPort + 1,
                         RUNTIME_API_PORT,
                         String.join(" ", nodeAddresses),
+                        routes(alias, servers, "0.0.0.0", writerPort, writerPort + 1),
+                        DEFAULTS);
+    }
+
+    /** The two sections that Quorate controls: one for writes and one for reads. */
+    public static String routes(
+            String alias, List<InstanceKey> servers, String bindHost, int writerPort, int readerPort) {
+        return """
+                # Each MySQL server is named as Quorate names it. Keep "disabled": without it, an HAProxy that has no saved route
+                # sends writes to every server until Quorate's next check.
+                listen %1$s_primary
+                  bind %2$s
+                  # New connections wait here during a takeover.
+                  filter lua.quorate_hold
+                %4$s
+
+                listen %1$s_replicas
+                  bind %3$s
+                  balance leastconn
+                  option redispatch 1
+                  filter lua.quorate_hold
+                %4$s
+                """.formatted(
+                        alias,
+                        bindHost + ":" + writerPort,
+                        bindHost + ":" + readerPort,
                         servers.stream()
                                 .map(server -> "  server " + server + " " + server + " disabled")
                                 .collect(Collectors.joining("\n")));
