@@ -159,6 +159,11 @@ final class ProductionHosts implements AutoCloseable {
         return new Commands.Outcome(terminal.exitValue(), read(log).replace("\r", ""));
     }
 
+    /** Runs a script as root on a host, and in that host's network. */
+    Commands.Outcome runOn(String name, String script) {
+        return Commands.runUnchecked(command(name, "root", script));
+    }
+
     /** The end of each service's log. */
     String logs() {
         return services.keySet().stream()

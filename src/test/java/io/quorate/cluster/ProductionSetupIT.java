@@ -118,9 +118,16 @@ class ProductionSetupIT {
                                 + " https://node2.example.com:3000/api/clusters",
                         0))
                 .isEqualTo("401");
-        assertThat(run("echo 'show info' | curl -s telnet://lb1.example.com:9999 || true", 0))
+        assertThat(askRuntimeApiFrom("node1")).contains("Name: HAProxy");
+        assertThat(askRuntimeApiFrom("db1"))
                 .as("the runtime API's answer to a host that is not a node")
                 .isEmpty();
+    }
+
+    /** The exit status of curl depends on when HAProxy closes the connection, so only the output counts. */
+    private String askRuntimeApiFrom(String host) {
+        return hosts.runOn(host, "echo 'show info' | curl -s --max-time 30 telnet://lb1.example.com:9999")
+                .output();
     }
 
     private void failOverAndRejoin() throws Exception {
