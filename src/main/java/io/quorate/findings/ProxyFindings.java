@@ -2,6 +2,7 @@ package io.quorate.findings;
 
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingCode;
+import io.quorate.model.proxies.ProxyDefinition;
 import io.quorate.model.proxies.ProxyState;
 import io.quorate.model.proxies.ProxyStatus;
 import io.quorate.model.proxies.ProxyStatus.Condition;
@@ -27,7 +28,8 @@ final class ProxyFindings {
             Duration age = Duration.between(proxy.since(), facts.now());
             if (proxy.condition() == Condition.MISROUTED
                     && age.compareTo(MISROUTE_GRACE) > 0
-                    && !isExplainedByPrimary(proxy, facts)) {
+                    && !isExplainedByPrimary(proxy, facts)
+                    && !isUnroutedDriver(proxy)) {
                 findings.add(finding(
                         FindingCode.PROXY_MISROUTED,
                         proxy,
@@ -60,6 +62,12 @@ final class ProxyFindings {
                 .filter(primary -> primary.observation().failure().isPresent())
                 .filter(primary -> proxy.state().map(ProxyState::writers).equals(Optional.of(List.of(primary.key()))))
                 .isPresent();
+    }
+
+    /** JDBC drivers keep their last primary while the leader has seen none writable, which has findings of its own. */
+    private static boolean isUnroutedDriver(ProxyStatus proxy) {
+        return proxy.type().equals(ProxyDefinition.DRIVER_TYPE)
+                && proxy.state().map(ProxyState::writers).equals(Optional.of(List.of()));
     }
 
     private static DraftFinding finding(FindingCode code, ProxyStatus proxy, String condition, String remedy) {

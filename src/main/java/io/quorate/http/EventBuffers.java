@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EventBuffers {
 
-    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration DEFAULT_HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
 
     /**
      * Events are sent in chunks of at most this size. This limits how much memory a stalled connection holds in
@@ -46,14 +46,27 @@ public final class EventBuffers {
     private static final int REFERENCE_BYTES = 8;
 
     private final long limitBytes;
+    private final Duration heartbeatInterval;
     private final Executor executor;
     private final Map<Object, Event> events = new HashMap<>();
     private final Set<Client> clients = new HashSet<>();
     private long bufferedBytes;
 
     public EventBuffers(long limitBytes, Executor executor) {
+        this(limitBytes, DEFAULT_HEARTBEAT_INTERVAL, executor);
+    }
+
+    public EventBuffers(long limitBytes, Duration heartbeatInterval, Executor executor) {
         this.limitBytes = limitBytes;
+        this.heartbeatInterval = heartbeatInterval;
         this.executor = executor;
+    }
+
+    /** @param data one line */
+    public static ByteString format(String event, ByteString data) {
+        return ByteString.fromString("event: " + event + "\ndata: ")
+                .concat(data)
+                .concat(ByteString.fromString("\n\n"));
     }
 
     /** Opens a stream for one client. {@code onStart} runs before the first event, {@code greeting}, is sent. */
@@ -216,7 +229,7 @@ public final class EventBuffers {
 
         private CompletionStage<Optional<ByteString>> awaitEvent() {
             wakeUpSignal = new CompletableFuture<Boolean>()
-                    .completeOnTimeout(false, HEARTBEAT_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+                    .completeOnTimeout(false, heartbeatInterval.toMillis(), TimeUnit.MILLISECONDS);
             return wakeUpSignal.thenComposeAsync(
                     wasSignalled -> wasSignalled
                             ? nextChunk()

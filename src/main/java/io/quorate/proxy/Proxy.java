@@ -7,8 +7,8 @@ import java.util.List;
 
 /**
  * The part of one proxy that serves one cluster. Every method blocks for a limited time and can be repeated safely.
- * An implementation keeps all state in the proxy, because another node may have to continue the work. One thread uses
- * an instance at a time.
+ * An implementation keeps all state in the proxy or its clients, because another node may have to continue the work. One
+ * thread uses an instance at a time.
  */
 public interface Proxy extends AutoCloseable {
 
@@ -74,6 +74,11 @@ public interface Proxy extends AutoCloseable {
      * Known after {@link #read}.
      */
     default boolean followsReadOnly() {
+        return false;
+    }
+
+    /** Whether clients keep their last route while the proxy has none, so that its first route corrects nothing. */
+    default boolean keepsRouteInClients() {
         return false;
     }
 

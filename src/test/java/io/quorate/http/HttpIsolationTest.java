@@ -44,7 +44,8 @@ class HttpIsolationTest {
                     blockingReloader,
                     nodePorts.findings(),
                     nodePorts.alerts(),
-                    new TokenUses());
+                    new TokenUses(),
+                    nodePorts.drivers());
             HttpServer server = TestNode.await(
                     HttpServer.start(node.system, HttpSettingsFixtures.onLoopback(0), ports, Telemetry.NONE));
             for (int i = 0; i < dispatcherThreadCount; i++) {

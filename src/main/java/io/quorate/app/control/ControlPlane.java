@@ -24,6 +24,7 @@ import io.quorate.operations.run.OperationServices;
 import io.quorate.operations.run.Operations;
 import io.quorate.probing.Probers;
 import io.quorate.proxy.ClusterProxies;
+import io.quorate.proxy.DriverRoutes;
 import io.quorate.proxy.ProxyKind;
 import io.quorate.proxy.control.ProxyController;
 import io.quorate.readiness.IncompleteDataTags;
@@ -252,6 +253,10 @@ public final class ControlPlane {
 
     public ClusterProxies proxies() {
         return proxies;
+    }
+
+    public DriverRoutes drivers() {
+        return proxies.drivers();
     }
 
     public TakeoverService takeovers() {

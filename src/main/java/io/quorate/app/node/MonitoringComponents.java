@@ -219,7 +219,8 @@ public final class MonitoringComponents {
                 reloader,
                 FindingQueries.NONE,
                 alerts,
-                new TokenUses());
+                new TokenUses(),
+                newControlPlane.drivers());
     }
 
     /** The caller must start the service with the node's findings. */

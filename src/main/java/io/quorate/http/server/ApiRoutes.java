@@ -93,6 +93,7 @@ public final class ApiRoutes {
         new FleetRoutes(ports, lookup, topologyRenderer, settings).addTo(table);
         new BackupRoutes(system, ports, settings).addTo(table);
         sharedResources.events().addTo(table);
+        sharedResources.drivers().addTo(table);
         new EndpointAdapter(system)
                 .addTo(table, new SessionRoutes(ports, settings, sharedResources.users()).endpoints());
         new EndpointAdapter(system)

@@ -6,6 +6,7 @@ import io.quorate.http.HttpThreads;
 import io.quorate.http.auth.UserAuthenticator;
 import io.quorate.http.hraftd.HraftdHandler;
 import io.quorate.http.routing.LeaderProxy;
+import io.quorate.http.v2.live.DriverStreams;
 import io.quorate.http.v2.live.EventStream;
 import io.quorate.service.LeaderChangeTracker;
 import io.quorate.service.port.Ports;
@@ -19,6 +20,7 @@ import java.util.Optional;
  */
 public record SharedResources(
         EventStream events,
+        DriverStreams drivers,
         UserAuthenticator users,
         HraftdHandler hraftdHandler,
         Optional<LeaderChangeTracker> leaderChangeTracker,
@@ -29,6 +31,7 @@ public record SharedResources(
                 ports.localMember().map(localMember -> new LeaderProxy(system, localMember));
         return new SharedResources(
                 new EventStream(settings, ports, HttpThreads.requestExecutor(system)),
+                new DriverStreams(ports, HttpThreads.requestExecutor(system)),
                 new UserAuthenticator(system, settings, ports),
                 new HraftdHandler(system, settings, ports, leaderProxy),
                 ports.localMember().map(localMember -> new LeaderChangeTracker(ports.log(), ports.clock())),

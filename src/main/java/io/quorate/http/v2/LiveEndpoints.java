@@ -14,6 +14,7 @@ import io.quorate.api.v2.ProgressDocument;
 import io.quorate.api.v2.RaftClusterDocument;
 import io.quorate.api.v2.RaftClusterDocument.RaftChangeDocument;
 import io.quorate.api.v2.RestoreDocument;
+import io.quorate.api.v2.RouteDocument;
 import io.quorate.api.v2.SessionDocument;
 import io.quorate.api.v2.SignInRequest;
 import io.quorate.http.v2.Endpoint.BodyFormat;
@@ -22,8 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Declares, for the OpenAPI document, the endpoints whose handlers are in {@code http.v2.live}. The web UI and the
- * {@code quorate} commands use them.
+ * Declares, for the OpenAPI document, the endpoints whose handlers are in {@code http.v2.live}. The web UI, the
+ * JDBC driver and the {@code quorate} commands use them.
  */
 public final class LiveEndpoints {
 
@@ -91,7 +92,20 @@ public final class LiveEndpoints {
                         .mayFailWith(UNKNOWN_RECOVERY),
                 Endpoint.get("events", "Live updates, as server-sent events")
                         .returns(new Success(200, BodyFormat.EVENTS, Object.class))
-                        .mayFailWith(TOO_MANY_WATCHERS)));
+                        .mayFailWith(TOO_MANY_WATCHERS),
+                Endpoint.get("routes/:alias", "Where the JDBC drivers of a cluster connect")
+                        .returns(RouteDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER),
+                Endpoint.get("routes/:alias/events", "A cluster's route and its changes, as server-sent events")
+                        .returns(new Success(200, BodyFormat.EVENTS, Object.class))
+                        .mayFailWith(UNKNOWN_CLUSTER, ProblemCode.NO_LEADER, TOO_MANY_WATCHERS)
+                        .servedLocally(),
+                Endpoint.post("route-reports/:stream", "Reports the drained servers on which a JDBC driver is idle")
+                        .takes(
+                                QueryParameter.number("sequence", "The sequence of the route that the driver follows."),
+                                QueryParameter.text("idle", "A server, as host:port. May be repeated."))
+                        .returnsNoContent()
+                        .servedLocally()));
         if (hasRaft) {
             endpoints.addAll(raftEndpoints());
         }

@@ -24,6 +24,9 @@ public record ProxyDefinition(
         Secret password,
         Map<String, String> options) {
 
+    /** The type of a cluster's JDBC drivers, which act as a proxy without being configured. */
+    public static final String DRIVER_TYPE = "jdbc";
+
     public ProxyDefinition {
         clusters = List.copyOf(clusters);
         options = Map.copyOf(options);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Matches the configured proxies with the clusters. Thread-safe; no method blocks. */
 final class ProxyAssignments {
@@ -28,23 +29,26 @@ final class ProxyAssignments {
 
     private final ProxyContext context;
     private final List<ProxyKind> kinds;
+    private final DriverGroups drivers;
 
     /** Guarded by {@code this}. */
     private final Map<Target, Assignment> assignments = new LinkedHashMap<>();
 
     private volatile List<RouteCheck> checks = List.of();
 
-    ProxyAssignments(ProxyContext context, List<ProxyKind> kinds) {
+    ProxyAssignments(ProxyContext context, List<ProxyKind> kinds, DriverGroups drivers) {
         this.context = context;
+        this.drivers = drivers;
         this.kinds = List.copyOf(kinds);
     }
 
+    /** The configured proxies, and the JDBC drivers of each cluster. */
     List<RouteCheck> all() {
-        return checks;
+        return Stream.concat(checks.stream(), drivers.checks().stream()).toList();
     }
 
     List<RouteCheck> ofCluster(String alias) {
-        return checks.stream()
+        return all().stream()
                 .filter(check -> check.managed().possibleClusters().contains(alias))
                 .toList();
     }
@@ -84,8 +88,9 @@ final class ProxyAssignments {
 
     private Map<Target, Claim> findClaims(ProxySettings settings) {
         Map<Target, Claim> claims = new LinkedHashMap<>();
-        List<ClusterView> clusters =
-                LeftBehindServers.clusters(context.readModel().view());
+        List<ClusterView> clusters = settings.proxies().isEmpty()
+                ? List.of()
+                : LeftBehindServers.clusters(context.readModel().view());
         for (ProxyDefinition definition : settings.proxies()) {
             ClusterFilter filter = ClusterFilter.of(definition.clusters());
             for (ClusterView cluster : clusters) {

@@ -4,6 +4,7 @@ import io.quorate.concurrent.Tasks;
 import io.quorate.operations.executor.LeaderLease;
 import io.quorate.proxy.Proxy;
 import io.quorate.proxy.ProxyException;
+import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.recovery.run.RecoveryServices;
 import java.util.Optional;
@@ -16,6 +17,14 @@ record ProxyContext(
 
     Tasks tasks() {
         return services.tasks();
+    }
+
+    RouteRules rulesFor(ClusterView cluster) {
+        return new RouteRules(
+                cluster.topology(),
+                services.log().state().recoveries(),
+                settings.get().maxReplicaLag(),
+                tasks().instant());
     }
 
     /** Allows changes only while the lease lasts and the node is not shutting down. */

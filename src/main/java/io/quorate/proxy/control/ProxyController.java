@@ -7,6 +7,7 @@ import io.quorate.model.proxies.ProxyDefinition;
 import io.quorate.model.proxies.ProxyState;
 import io.quorate.operations.executor.LeaderLease;
 import io.quorate.proxy.ClusterProxies;
+import io.quorate.proxy.DriverRoutes;
 import io.quorate.proxy.Proxy;
 import io.quorate.proxy.ProxyException;
 import io.quorate.proxy.ProxyKind;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a {@link RouteCheck} on every proxy periodically, and gives recoveries and jobs access to the proxies. A node
- * that has never had a proxy configured runs no timer. Thread-safe.
+ * that has never had a proxy or a JDBC driver runs no timer. Thread-safe.
  */
 public final class ProxyController implements ClusterProxies {
 
@@ -39,25 +40,39 @@ public final class ProxyController implements ClusterProxies {
 
     private final ProxyContext context;
     private final ProxyAssignments assignments;
+    private final DriverGroups drivers;
     private final AtomicBoolean isStarted = new AtomicBoolean();
     private final AtomicBoolean isStopped = new AtomicBoolean();
 
     public ProxyController(
             RecoveryServices services, ReadModel readModel, Supplier<ProxySettings> settings, List<ProxyKind> kinds) {
         this.context = new ProxyContext(services, readModel, settings, isStopped::get);
-        this.assignments = new ProxyAssignments(context, kinds);
+        this.drivers = new DriverGroups(context, this::start);
+        this.assignments = new ProxyAssignments(context, kinds, drivers);
     }
 
     /** Call at start-up and after each reload. */
     public void startIfConfigured() {
-        if (!context.settings().get().proxies().isEmpty() && !isStarted.getAndSet(true)) {
+        if (!context.settings().get().proxies().isEmpty()) {
+            start();
+        }
+    }
+
+    private void start() {
+        if (!isStarted.getAndSet(true)) {
             context.services().activity().setProxyLookup(this::forRecovery);
+            context.services().log().onLeadership(leadership -> context.tasks().execute(drivers::removeObsolete));
             context.tasks().execute(this::checkAll);
         }
     }
 
     public void stop() {
         isStopped.set(true);
+        drivers.removeObsolete();
+    }
+
+    public DriverRoutes drivers() {
+        return drivers;
     }
 
     private void checkAll() {
@@ -67,6 +82,7 @@ public final class ProxyController implements ClusterProxies {
         }
         try {
             assignments.refresh();
+            drivers.removeObsolete();
             assignments.all().stream()
                     .filter(check -> check.managed().isIdle())
                     .forEach(check -> check.managed().enqueue(check::run));

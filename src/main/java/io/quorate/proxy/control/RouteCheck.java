@@ -69,7 +69,7 @@ final class RouteCheck {
         LeaderLease lease = LeaderLease.acquire(context.services().log());
         try {
             ProxyState state = proxy.read();
-            Optional<RouteRules> rules = findCluster(state).map(this::rulesFor);
+            Optional<RouteRules> rules = findCluster(state).map(context::rulesFor);
             if (lease.rejectionReason().isEmpty()) {
                 state = correct(proxy, state, rules, context.guard(lease));
             } else {
@@ -83,7 +83,7 @@ final class RouteCheck {
                         String.valueOf(e.getMessage()),
                         managed.cluster()
                                 .flatMap(context.readModel().view()::clusterByAlias)
-                                .map(this::rulesFor)
+                                .map(context::rulesFor)
                                 .flatMap(RouteRules::primaryMember));
             }
             throw e;
@@ -108,14 +108,6 @@ final class RouteCheck {
             managed.setCluster(aliases.get(0));
         }
         return managed.cluster().flatMap(view::clusterByAlias);
-    }
-
-    private RouteRules rulesFor(ClusterView cluster) {
-        return new RouteRules(
-                cluster.topology(),
-                context.services().log().state().recoveries(),
-                context.settings().get().maxReplicaLag(),
-                context.tasks().instant());
     }
 
     private ProxyState correct(Proxy proxy, ProxyState found, Optional<RouteRules> rules, Proxy.Guard guard)
@@ -173,7 +165,8 @@ final class RouteCheck {
             return found;
         }
         ProxyState state = proxy.read();
-        if (!state.writers().equals(found.writers())) {
+        boolean isFirstRoute = proxy.keepsRouteInClients() && found.writers().isEmpty();
+        if (!state.writers().equals(found.writers()) && !isFirstRoute) {
             record(state, "now sends writes to " + describe(state.writers()) + ", not to " + describe(found.writers()));
         }
         if (!state.readers().equals(found.readers())) {

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -38,6 +39,32 @@ record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag,
 
     Optional<Member> primaryMember() {
         return primary().flatMap(cluster::member);
+    }
+
+    /** {@link #primary}, if the probes alone show that it may get writes. */
+    Optional<InstanceKey> presumedPrimary(boolean hasQuorum) {
+        ProxyCheck check = new ProxyCheck(cluster, recoveries.serverStatuses(), hasQuorum, now);
+        return primary()
+                .filter(server -> !mayBeReplaced(server, recoveries) && check.checkPrimary(server) == Verdict.OK);
+    }
+
+    /** The replicas that may get reads according to the probes alone. */
+    List<InstanceKey> usableReplicas(boolean hasQuorum) {
+        ProxyCheck check = new ProxyCheck(cluster, recoveries.serverStatuses(), hasQuorum, now);
+        return cluster.members().stream()
+                .filter(member -> !check.isWithdrawn(member) && check.checkReplica(member.key(), maxLag) == Verdict.OK)
+                .map(Member::key)
+                .toList();
+    }
+
+    /** The cluster's fenced servers, including those that now form a topology of their own. */
+    List<InstanceKey> fencedServers() {
+        return recoveries.serverStatuses().byKey().entrySet().stream()
+                .filter(entry -> entry.getValue().isFenced())
+                .filter(entry -> cluster.member(entry.getKey()).isPresent()
+                        || cluster.member(entry.getValue().primary()).isPresent())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** Whether the server is fenced, or a recovery may already have promoted another server in its place. */

@@ -3,6 +3,7 @@ package io.quorate.service.port;
 import io.quorate.audit.Audit;
 import io.quorate.log.ClientLog;
 import io.quorate.log.ReplicatedLog;
+import io.quorate.proxy.DriverRoutes;
 import io.quorate.publishing.HostNames;
 import io.quorate.readmodel.ReadModel;
 import java.time.InstantSource;
@@ -26,7 +27,8 @@ public record Ports(
         ConfigReloader configReloader,
         FindingQueries findings,
         AlertCommands alerts,
-        TokenUses tokenUses) {
+        TokenUses tokenUses,
+        DriverRoutes drivers) {
 
     public Ports {
         log = log instanceof ClientLog ? log : new ClientLog(log);
@@ -56,7 +58,8 @@ public record Ports(
                 ConfigReloader.NONE,
                 FindingQueries.NONE,
                 AlertCommands.NONE,
-                new TokenUses());
+                new TokenUses(),
+                DriverRoutes.NONE);
     }
 
     public Ports withFindings(FindingQueries newFindings) {
@@ -73,6 +76,7 @@ public record Ports(
                 configReloader,
                 newFindings,
                 alerts,
-                tokenUses);
+                tokenUses,
+                drivers);
     }
 }

@@ -22,7 +22,6 @@ import io.quorate.readmodel.FleetEvent;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.service.Rejected;
 import io.quorate.service.port.Ports;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -132,7 +131,7 @@ public final class EventStream implements FleetEvent.Listener {
      * because browsers hide such comments from scripts.
      */
     private ByteString heartbeat() {
-        return formatEvent(
+        return EventBuffers.format(
                 "heartbeat",
                 ByteString.fromArrayUnsafe(Json.bytes(
                         singleField("now", WallTime.of(ports.clock().instant()).toString()))));
@@ -226,14 +225,8 @@ public final class EventStream implements FleetEvent.Listener {
     }
 
     private void send(String event, ByteString data) {
-        ByteString eventBytes = formatEvent(event, data);
+        ByteString eventBytes = EventBuffers.format(event, data);
         Object uniqueKey = new Object();
         clients.removeIf(client -> !client.offer(uniqueKey, eventBytes.size(), () -> eventBytes));
-    }
-
-    private static ByteString formatEvent(String event, ByteString data) {
-        return ByteString.fromString("event: " + event + "\ndata: ")
-                .concat(data)
-                .concat(ByteString.fromString("\n\n", StandardCharsets.UTF_8));
     }
 }
