@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** The import rules of docs/internals/architecture.md. */
 class LayersTest {
 
-    /** Shared base packages. All other layers except client, cli and raft.core may import them. */
+    /** Shared base packages. All other layers except client, cli, jdbc and raft.core may import them. */
     private static final Set<String> COMMON_PACKAGES = Set.of("model", "concurrent", "dns", "tls", "settings");
 
     /** Layers that wire the application together. They may import any layer. */
@@ -81,6 +81,7 @@ class LayersTest {
             prepare: mysql
             sandbox: setup
             cli: client
+            jdbc: client
             """.lines()
             .map(line -> List.of(line.split("[: ]+")))
             .collect(Collectors.toMap(words -> words.get(0), Set::copyOf));
@@ -131,14 +132,14 @@ class LayersTest {
     private static boolean isAllowed(String layer, String target) {
         if (WIRING_LAYERS.contains(layer)
                 || target.equals("text")
-                || (target.equals("regex") && !Set.of("client", "cli").contains(layer))) {
+                || (target.equals("regex") && !Set.of("client", "cli", "jdbc").contains(layer))) {
             return true;
         }
         if (layer.equals("config")) {
             return !WIRING_LAYERS.contains(target);
         }
         if (COMMON_PACKAGES.contains(target) && !COMMON_PACKAGES.contains(layer)) {
-            return !Set.of("client", "cli", "raft.core").contains(layer);
+            return !Set.of("client", "cli", "jdbc", "raft.core").contains(layer);
         }
         return ALLOWED_IMPORTS.getOrDefault(layer, Set.of()).contains(target);
     }

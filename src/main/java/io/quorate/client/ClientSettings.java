@@ -133,4 +133,19 @@ public record ClientSettings(
         return new ClientSettings(
                 endpoints, credentials, tls, connectTimeout, leaderTimeout, readTimeout, changeTimeout, retryTimeout);
     }
+
+    /** Removes tokens from an error response, because a proxy's error page may quote the request's headers. */
+    Exchange.Reply withoutTokens(Exchange.Reply reply) {
+        if (reply.status() < 300) {
+            return reply;
+        }
+        String body = reply.body();
+        for (Credentials header : credentials) {
+            Optional<String> secret = header.tokenSecret();
+            if (secret.isPresent()) {
+                body = body.replace(secret.get(), "(hidden)");
+            }
+        }
+        return new Exchange.Reply(reply.status(), reply.requestId(), body);
+    }
 }

@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
@@ -31,9 +32,35 @@ final class HttpReader {
     }
 
     Exchange.Reply readReply() throws IOException {
+        return readReply(readHead());
+    }
+
+    /** Copies a body of server-sent events as it arrives, and returns empty at its end. Returns any other response. */
+    Optional<Exchange.Reply> readEvents(OutputStream events) throws IOException {
+        Head head = readHead();
+        if (head.status() != 200 || !head.isEventStream()) {
+            return Optional.of(readReply(head));
+        }
+        copyBody(head, events);
+        return Optional.empty();
+    }
+
+    /** @param length -1 if unknown */
+    private record Head(
+            int status, Optional<String> requestId, boolean isChunked, long length, boolean isEventStream) {}
+
+    private Exchange.Reply readReply(Head head) throws IOException {
+        ByteArrayOutputStream body =
+                new ByteArrayOutputStream(head.length() > 0 ? (int) Math.min(head.length(), 1 << 20) : 4096);
+        copyBody(head, body);
+        return new Exchange.Reply(head.status(), head.requestId(), body.toString(StandardCharsets.UTF_8));
+    }
+
+    private Head readHead() throws IOException {
         int status = parseStatus(readStatusLine());
         Optional<String> requestId = Optional.empty();
         boolean isChunked = false;
+        boolean isEventStream = false;
         long length = -1;
         for (String line = readLine(); !line.isEmpty(); line = readLine()) {
             int colon = line.indexOf(':');
@@ -45,16 +72,14 @@ final class HttpReader {
                 case "content-length" -> length = parseNumber(value, 10);
                 case "transfer-encoding" ->
                     isChunked = value.toLowerCase(Locale.ROOT).endsWith("chunked");
+                case "content-type" -> isEventStream = value.startsWith("text/event-stream");
                 case "x-request-id" -> requestId = Optional.of(value);
                 default -> {
                     // Other headers are not needed.
                 }
             }
         }
-        if (status == 100) {
-            return readReply();
-        }
-        return new Exchange.Reply(status, requestId, readBody(isChunked, length));
+        return status == 100 ? readHead() : new Head(status, requestId, isChunked, length, isEventStream);
     }
 
     /** A TLS port answers plain text by closing the connection, with or without an alert record. */
@@ -82,19 +107,17 @@ final class HttpReader {
         }
     }
 
-    private String readBody(boolean isChunked, long length) throws IOException {
-        ByteArrayOutputStream body = new ByteArrayOutputStream(length > 0 ? (int) Math.min(length, 1 << 20) : 4096);
-        if (isChunked) {
+    private void copyBody(Head head, OutputStream body) throws IOException {
+        if (head.isChunked()) {
             for (long size = readChunkSize(); size > 0; size = readChunkSize()) {
                 copy(size, body);
                 readLine();
             }
-        } else if (length >= 0) {
-            copy(length, body);
+        } else if (head.length() >= 0) {
+            copy(head.length(), body);
         } else {
             copyAll(body);
         }
-        return body.toString(StandardCharsets.UTF_8);
     }
 
     private long readChunkSize() throws IOException {
@@ -103,8 +126,8 @@ final class HttpReader {
         return parseNumber((extension < 0 ? line : line.substring(0, extension)).strip(), 16);
     }
 
-    private void copy(long count, ByteArrayOutputStream output) throws IOException {
-        byte[] buffer = new byte[16 * 1024];
+    private void copy(long count, OutputStream output) throws IOException {
+        byte[] buffer = new byte[(int) Math.min(count, 16 * 1024)];
         long remainingBytes = count;
         while (remainingBytes > 0) {
             deadline.check();
@@ -117,7 +140,7 @@ final class HttpReader {
         }
     }
 
-    private void copyAll(ByteArrayOutputStream output) throws IOException {
+    private void copyAll(OutputStream output) throws IOException {
         byte[] buffer = new byte[16 * 1024];
         for (int bytesRead = in.read(buffer); bytesRead >= 0; bytesRead = in.read(buffer)) {
             deadline.check();

@@ -3,7 +3,6 @@ package io.quorate.client;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -158,23 +157,8 @@ public final class QuorateClient {
                 call.repeat() == Call.Repeat.READ ? settings.readTimeout() : settings.changeTimeout());
         return exchange.send(request)
                 .handle((reply, thrown) -> thrown == null
-                        ? Outcome.of(call, endpoint, withoutTokens(reply))
+                        ? Outcome.of(call, endpoint, settings.withoutTokens(reply))
                         : Outcome.of(call, endpoint, unwrap(thrown)));
-    }
-
-    /** Removes tokens from an error response, because a proxy's error page may quote the request's headers. */
-    private Exchange.Reply withoutTokens(Exchange.Reply reply) {
-        if (reply.status() < 300) {
-            return reply;
-        }
-        String body = reply.body();
-        for (Credentials header : settings.credentials()) {
-            Optional<String> secret = header.tokenSecret();
-            if (secret.isPresent()) {
-                body = body.replace(secret.get(), "(hidden)");
-            }
-        }
-        return new Exchange.Reply(reply.status(), reply.requestId(), body);
     }
 
     private CompletableFuture<Answer> completeOrRetry(

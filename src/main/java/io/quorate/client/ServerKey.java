@@ -71,6 +71,11 @@ public record ServerKey(String host, int port) implements Comparable<ServerKey> 
         return hostOrder != 0 ? hostOrder : Integer.compare(port, other.port);
     }
 
+    /** {@code host:port}, with brackets around an IPv6 address. */
+    public String toUriAuthority() {
+        return host.indexOf(':') >= 0 ? "[" + host + "]:" + port : toString();
+    }
+
     /** {@code host:port}, as the nodes write it. */
     @Override
     public String toString() {

@@ -3,6 +3,7 @@ package io.quorate.client;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -52,19 +53,37 @@ final class SocketExchange implements Exchange {
         if (unixSocket.isPresent()) {
             return UnixConnection.exchange(unixSocket.get(), formatRequest(request), request.timeout());
         }
-        try (Socket socket = connect(request.uri())) {
+        try (Socket socket = connect(request.uri(), new Socket())) {
             long deadline = System.nanoTime() + request.timeout().toNanos();
-            socket.setSoTimeout(Math.toIntExact(Math.max(1, request.timeout().toMillis())));
-            socket.getOutputStream().write(formatRequest(request).getBytes(StandardCharsets.UTF_8));
-            HttpReader reader = new HttpReader(new BufferedInputStream(socket.getInputStream(), 32 * 1024), () -> {
-                if (System.nanoTime() - deadline > 0) {
-                    throw new SocketTimeoutException("timed out waiting for the response");
-                }
-            });
-            return reader.readReply();
+            return write(request, socket, () -> {
+                        if (System.nanoTime() - deadline > 0) {
+                            throw new SocketTimeoutException("timed out waiting for the response");
+                        }
+                    })
+                    .readReply();
         } catch (EOFException e) {
             throw new IOException(TransportFailure.sentence(e, request.uri()), e);
         }
+    }
+
+    /**
+     * Sends the request on the calling thread; see {@link HttpReader#readEvents}. Its timeout applies to each read.
+     *
+     * @param plainSocket not yet connected; closing it ends the call
+     */
+    Optional<Reply> stream(Request request, Socket plainSocket, OutputStream events) throws IOException {
+        try (plainSocket) {
+            return write(request, connect(request.uri(), plainSocket), () -> {}).readEvents(events);
+        } catch (EOFException e) {
+            throw new IOException(TransportFailure.sentence(e, request.uri()), e);
+        }
+    }
+
+    private static HttpReader write(Request request, Socket socket, HttpReader.DeadlineCheck deadline)
+            throws IOException {
+        socket.setSoTimeout(Math.toIntExact(Math.max(1, request.timeout().toMillis())));
+        socket.getOutputStream().write(formatRequest(request).getBytes(StandardCharsets.UTF_8));
+        return new HttpReader(new BufferedInputStream(socket.getInputStream(), 32 * 1024), deadline);
     }
 
     private static String formatRequest(Request request) {
@@ -99,13 +118,12 @@ final class SocketExchange implements Exchange {
         return requestText.append("\r\n").append(body).toString();
     }
 
-    private Socket connect(URI uri) throws NotSent {
+    private Socket connect(URI uri, Socket plainSocket) throws NotSent {
         boolean isTls = uri.getScheme().toLowerCase(Locale.ROOT).equals("https");
         String host = uri.getHost().startsWith("[")
                 ? uri.getHost().substring(1, uri.getHost().length() - 1)
                 : uri.getHost();
         int port = uri.getPort() >= 0 ? uri.getPort() : isTls ? 443 : 80;
-        Socket plainSocket = new Socket();
         try {
             int timeout = Math.toIntExact(Math.max(1, settings.connectTimeout().toMillis()));
             plainSocket.setTcpNoDelay(true);
@@ -143,11 +161,11 @@ final class SocketExchange implements Exchange {
         }
     }
 
-    private static void close(Socket socket) {
+    static void close(Socket socket) {
         try {
             socket.close();
         } catch (IOException alreadyBroken) {
-            // The failure can be ignored, because nothing was sent over this socket.
+            // The socket is being discarded.
         }
     }
 }

@@ -71,8 +71,12 @@ public final class ProxiedLoad implements AutoCloseable {
 
     /** Uses a HikariCP pool at its default settings, with one connection for each client. */
     public static ProxiedLoad pooled(InstanceKey address, int clients) {
+        return pooled(url(address), clients);
+    }
+
+    public static ProxiedLoad pooled(String url, int clients) {
         HikariConfig config = new HikariConfig();
-        config.setJdbcUrl(url(address));
+        config.setJdbcUrl(url);
         config.setUsername(ACCOUNT);
         config.setPassword(ACCOUNT);
         config.setMaximumPoolSize(clients);

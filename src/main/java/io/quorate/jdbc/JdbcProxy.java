@@ -1,0 +1,31 @@
+package io.quorate.jdbc;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/** Implements a JDBC interface by method name, which also covers the methods that later versions of JDBC add. */
+abstract class JdbcProxy implements InvocationHandler {
+
+    final <T> T as(Class<T> type) {
+        return type.cast(Proxy.newProxyInstance(JdbcProxy.class.getClassLoader(), new Class<?>[] {type}, this));
+    }
+
+    abstract @Nullable Object handle(Object self, Invocation call) throws SQLException;
+
+    @Override
+    public final @Nullable Object invoke(Object self, Method method, @Nullable Object @Nullable [] arguments)
+            throws SQLException {
+        Invocation call = new Invocation(method, arguments);
+        return switch (call.name()) {
+            case "equals" -> call.isFirst(self);
+            case "hashCode" -> System.identityHashCode(self);
+            case "toString" -> toString();
+            case "unwrap" -> call.first(Class.class).isInstance(self) ? self : handle(self, call);
+            case "isWrapperFor" -> call.first(Class.class).isInstance(self) || Boolean.TRUE.equals(handle(self, call));
+            default -> handle(self, call);
+        };
+    }
+}
