@@ -686,6 +686,8 @@
               <excludes>
                 <exclude>io/quorate/demo/**</exclude>
                 <exclude>io/quorate/sandbox/**</exclude>
+                <exclude>io/quorate/jdbc/**</exclude>
+                <exclude>META-INF/services/java.sql.Driver</exclude>
               </excludes>
             </configuration>
           </execution>
@@ -699,6 +701,8 @@
               <includes>
                 <include>io/quorate/demo/**</include>
                 <include>io/quorate/sandbox/**</include>
+                <include>io/quorate/jdbc/**</include>
+                <include>META-INF/services/java.sql.Driver</include>
               </includes>
             </configuration>
           </execution>

@@ -164,7 +164,7 @@ class LayersTest {
 
     @Test
     void serverJarNeedsNoDemoCode() {
-        String[] demoPackages = {"io.quorate.demo..", "io.quorate.sandbox.."};
+        String[] demoPackages = {"io.quorate.demo..", "io.quorate.sandbox..", "io.quorate.jdbc.."};
         noClasses()
                 .that()
                 .resideOutsideOfPackages(demoPackages)
