@@ -17,6 +17,7 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.recovery.plan.readiness.ReadinessForecast;
+import io.quorate.statemachine.ServerStatuses;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -39,6 +40,7 @@ record ClusterFacts(
         ClusterView cluster,
         List<RecoveryRecord> activeRecoveries,
         List<LeftBehindServers.Server> leftBehind,
+        ServerStatuses statuses,
         Map<InstanceKey, GtidSet> errantTransactions,
         Predicate<InstanceKey> isPrimaryByHistory,
         Function<InstanceKey, Optional<Instant>> detectedAt,

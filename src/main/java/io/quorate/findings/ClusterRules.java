@@ -41,6 +41,7 @@ final class ClusterRules {
             facts.leftBehind().forEach(server -> findings.addAll(LeftBehindRules.evaluate(facts, server)));
             findings.addAll(FailoverRules.evaluate(facts, findings));
             findings.addAll(LeftBehindRules.unfinishedPromotion(facts));
+            LeftBehindRules.noUnfencedPrimary(facts).ifPresent(findings::add);
             findings.addAll(DurabilityFindings.evaluate(facts));
             findings.addAll(RepairFindings.evaluate(facts));
         }

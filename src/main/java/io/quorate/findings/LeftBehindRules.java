@@ -10,6 +10,9 @@ import io.quorate.model.findings.FindingCode;
 import io.quorate.readmodel.LeftBehindServers;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The rules for a former primary or lost replica that has not rejoined its cluster. */
@@ -56,6 +59,24 @@ final class LeftBehindRules {
                                 Actions.showServer("Check that the successor has all the data. Then run reset-replica"
                                         + " and set-writeable for it, and start its replicas."))))
                 .toList();
+    }
+
+    /** A failover that loses its successor fences that too, in favour of a former primary that may be fenced already. */
+    static Optional<DraftFinding> noUnfencedPrimary(ClusterFacts facts) {
+        return facts.topology().primary().flatMap(root -> {
+            Set<InstanceKey> fenced = new TreeSet<>();
+            Optional<ServerStatus> fence = facts.statuses().fenceOf(root.key());
+            while (fence.isPresent() && fenced.add(fence.get().key())) {
+                fence = facts.statuses().fenceOf(fence.get().primary());
+            }
+            return fence.map(repeated -> facts.finding(
+                    FindingCode.PRIMARY_READ_ONLY,
+                    root,
+                    "Every former and intended primary is fenced, so the cluster accepts no writes: "
+                            + fenced.stream().map(InstanceKey::toString).collect(Collectors.joining(", ")),
+                    Actions.showServer("Find the server that has all the data, and make sure that the others take no"
+                            + " writes. Then run release-fence and set-writeable for it, and rejoin the others.")));
+        });
     }
 
     private static DraftFinding state(ClusterFacts facts, LeftBehindServers.Server server) {

@@ -171,6 +171,7 @@ public final class LiveFindings implements FindingQueries {
                         .filter(recovery -> recovery.mayBlockAt(now) && involves(recovery, cluster))
                         .toList(),
                 leftBehind,
+                index.statuses(),
                 ErrantServers.of(
                         view,
                         cluster,

@@ -11,6 +11,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.Thresholds;
 import io.quorate.model.Topologies;
 import io.quorate.model.findings.Finding;
@@ -184,6 +185,22 @@ class ClusterFindingsTest {
                 .filteredOn(finding -> finding.severity() == FindingSeverity.CRITICAL)
                 .extracting(Finding::code)
                 .containsExactly("primary_read_only");
+    }
+
+    @Test
+    void twoServersThatAreFencedInFavourOfEachOtherAreAnOutage() {
+        fleet.returnFormerPrimary(fleet.failOver(), "read-only gtid=1-905");
+        fleet.acknowledgeAll();
+        PastRecoveries recoveries = new PastRecoveries(fleet.log);
+        String uid = recoveries.addRunning(RecoveryKind.PRIMARY, "db1");
+        fleet.apply(new RecoveryChange.SetServerStatus(uid, key("db2"), ServerStatus.Event.FENCE, fleet.now(), ""));
+        recoveries.complete(uid, "");
+        fleet.acknowledgeAll();
+
+        assertThat(new LiveFindings(fleet.ports, () -> fleet.settings).report().all())
+                .filteredOn(finding -> finding.severity() == FindingSeverity.CRITICAL)
+                .extracting(Finding::code)
+                .contains("primary_read_only");
     }
 
     @Test
