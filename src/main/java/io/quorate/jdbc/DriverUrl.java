@@ -23,7 +23,7 @@ final class DriverUrl {
     static final String PREFIX = "jdbc:quorate:";
 
     private static final Pattern SHAPE =
-            Pattern.compile("jdbc:quorate:(mysql|mariadb)://([^/?]+)/([^/?]+)(?:/([^/?]*))?(?:\\?(.*))?");
+            Pattern.compile("jdbc:quorate:(mysql|mariadb)://([^/?]+)/([^/?=]+)(?:/([^/?=]*))?(?:\\?(.*))?");
     private static final Pattern ADDRESS = Pattern.compile("([\\w.-]+|\\[[0-9a-fA-F:.]+])(:[0-9]{1,5})?");
     private static final Pattern NAME = Pattern.compile("[a-zA-Z]{1,28}");
     private static final int DEFAULT_NODE_PORT = 3000;
@@ -48,7 +48,7 @@ final class DriverUrl {
         Matcher parts = SHAPE.matcher(url.strip());
         if (!parts.matches()) {
             throw SqlErrors.badSetting(
-                    "the URL must have the form jdbc:quorate:mysql://NODE:PORT,NODE:PORT/ALIAS/DATABASE,"
+                    "the URL must have the form jdbc:quorate:mysql://NODE:PORT,NODE:PORT/ALIAS/DATABASE?SETTINGS,"
                             + " with mariadb in place of mysql for MariaDB Connector/J");
         }
         vendor = parts.group(1);
@@ -128,6 +128,9 @@ final class DriverUrl {
 
     private NodeAccess nodeAccess(List<ServerKey> addresses) throws SQLException {
         boolean hasTlsFiles = !(text(Option.CA_FILE) + text(Option.CERTIFICATE_FILE)).isEmpty();
+        if (!text(Option.KEY_FILE).isEmpty() && text(Option.CERTIFICATE_FILE).isEmpty()) {
+            throw SqlErrors.badSetting(Option.KEY_FILE.key + " needs " + Option.CERTIFICATE_FILE.key);
+        }
         String scheme = flag(Option.TLS) || hasTlsFiles ? "https://" : "http://";
         String token = text(Option.TOKEN);
         if (token.isEmpty() && text(Option.TOKEN_FILE).isEmpty()) {

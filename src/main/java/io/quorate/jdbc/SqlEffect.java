@@ -77,8 +77,12 @@ record SqlEffect(Kind kind, @Nullable String state, Dependency dependency) {
         if (batchState == null && !(isData() && next.isData())) {
             batchState = "the effect of SET, USE or BEGIN in a list of statements";
         }
+        boolean keepsDependency =
+                dependency != Dependency.NONE || kind == Kind.WRITE || next.dependency != Dependency.LAST_WRITE;
         return new SqlEffect(
-                kind == Kind.WRITE && next.kind == Kind.WRITE ? Kind.WRITE : Kind.OTHER, batchState, dependency);
+                kind == Kind.WRITE && next.kind == Kind.WRITE ? Kind.WRITE : Kind.OTHER,
+                batchState,
+                keepsDependency ? dependency : next.dependency);
     }
 
     private boolean isData() {
@@ -101,32 +105,28 @@ record SqlEffect(Kind kind, @Nullable String state, Dependency dependency) {
         Dependency dependency = Dependency.NONE;
         for (int i = 0; i < tokens.size(); i++) {
             String token = tokens.get(i);
-            String previous = i == 0 ? "" : tokens.get(i - 1);
+            String previous = tokenAt(tokens, i - 1);
+            boolean isSystemVariable = token.startsWith("@@")
+                    || (previous.equals(".") && tokenAt(tokens, i - 2).startsWith("@@"));
             boolean isCall = tokenAt(tokens, i + 1).equals("(");
-            boolean isVariable = token.startsWith("@@") || previous.equals(".");
+            boolean hasNoArgument = isCall && tokenAt(tokens, i + 2).equals(")");
             switch (token.startsWith("@@") ? token.substring(2) : token) {
-                case "GET_LOCK", "SERVICE_GET_READ_LOCKS", "SERVICE_GET_WRITE_LOCKS" -> state = "a named lock";
-                case "LAST_INSERT_ID", "IDENTITY", "LASTVAL", "CURRVAL" -> {
-                    if (token.equals("LAST_INSERT_ID")
-                            && isCall
-                            && !tokenAt(tokens, i + 2).equals(")")) {
-                        kind = asWrite(kind);
-                    } else if (isCall || token.startsWith("@@") || (isVariable && !token.equals("IDENTITY"))) {
-                        dependency = Dependency.LAST_WRITE;
-                    }
+                case "GET_LOCK", "SERVICE_GET_READ_LOCKS", "SERVICE_GET_WRITE_LOCKS" ->
+                    state = isCall ? "a named lock" : state;
+                case "LAST_INSERT_ID", "IDENTITY" -> {
+                    dependency = hasNoArgument || isSystemVariable ? Dependency.LAST_WRITE : dependency;
+                    kind = isCall && !hasNoArgument ? asWrite(kind) : kind;
                 }
+                case "LASTVAL", "CURRVAL" -> dependency = Dependency.LAST_WRITE;
                 case "NEXTVAL", "SETVAL" -> kind = asWrite(kind);
                 case "VALUE" -> {
                     kind = previous.equals("NEXT") ? asWrite(kind) : kind;
                     dependency = previous.equals("PREVIOUS") ? Dependency.LAST_WRITE : dependency;
                 }
-                case "FOUND_ROWS", "ROW_COUNT", "WARNING_COUNT", "ERROR_COUNT", "WARNINGS", "ERRORS", "DIAGNOSTICS" -> {
-                    if (isCall
-                            || token.startsWith("@@")
-                            || Set.of("SHOW", "GET").contains(tokens.get(0))) {
-                        dependency = Dependency.LAST_STATEMENT;
-                    }
-                }
+                case "FOUND_ROWS", "ROW_COUNT", "WARNING_COUNT", "ERROR_COUNT" ->
+                    dependency = hasNoArgument || isSystemVariable ? Dependency.LAST_STATEMENT : dependency;
+                case "WARNINGS", "ERRORS" ->
+                    dependency = tokens.get(0).equals("SHOW") ? Dependency.LAST_STATEMENT : dependency;
                 default -> state = token.startsWith("@") && !token.startsWith("@@") ? "a user variable" : state;
             }
         }
@@ -146,10 +146,7 @@ record SqlEffect(Kind kind, @Nullable String state, Dependency dependency) {
                 if (tokens.contains("OUTFILE") || tokens.contains("DUMPFILE")) {
                     yield of(Kind.OTHER);
                 }
-                yield of(
-                        tokens.contains("FROM") || tokens.contains("(") || tokens.contains("NEXT")
-                                ? Kind.READ
-                                : Kind.NEUTRAL);
+                yield of(tokens.contains("FROM") || tokens.contains("(") ? Kind.READ : Kind.NEUTRAL);
             }
             case "SHOW", "DESCRIBE", "DESC", "TABLE", "VALUES" -> of(Kind.READ);
             case "WITH" -> of(tokens.contains("UPDATE") || tokens.contains("DELETE") ? Kind.WRITE : Kind.READ);
@@ -166,7 +163,7 @@ record SqlEffect(Kind kind, @Nullable String state, Dependency dependency) {
                 yield isPlain ? of(Kind.valueOf(command)) : leaving(command + " " + second);
             }
             case "CREATE" ->
-                second.equals("TEMPORARY") || tokenAt(tokens, 3).equals("TEMPORARY")
+                tokenAt(tokens, second.equals("OR") ? 3 : 1).equals("TEMPORARY")
                         ? new SqlEffect(Kind.OTHER, "a temporary table", Dependency.NONE)
                         : of(Kind.OTHER);
             case "CALL" -> movesAfterCall ? of(Kind.OTHER) : leaving("CALL (see " + Option.MOVE_AFTER_CALL.key + ")");
@@ -218,6 +215,6 @@ record SqlEffect(Kind kind, @Nullable String state, Dependency dependency) {
     }
 
     private static String tokenAt(List<String> tokens, int index) {
-        return index < tokens.size() ? tokens.get(index) : "";
+        return index >= 0 && index < tokens.size() ? tokens.get(index) : "";
     }
 }

@@ -80,12 +80,14 @@ final class SqlTokens {
     }
 
     private void skipQuoted(char quote) {
-        position++;
+        int start = ++position;
         while (position < sql.length() && sql.charAt(position) != quote) {
             position += sql.charAt(position) == '\\' && quote != '`' ? 2 : 1;
         }
         position++;
-        tokens.add(QUOTED);
+        // A quoted name can still be that of a built-in function.
+        boolean isCall = quote == '`' && charAt(position) == '(' && isWordCharacter(charAt(start));
+        tokens.add(isCall ? sql.substring(start, position - 1).toUpperCase(Locale.ROOT) : QUOTED);
     }
 
     private void skipPast(String end) {

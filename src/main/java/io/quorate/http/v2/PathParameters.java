@@ -9,6 +9,8 @@ final class PathParameters {
             Map.entry("cluster", "A cluster's name or alias, or one of its servers."),
             Map.entry("clusterHint", "A cluster's name or alias, or one of its servers."),
             Map.entry("instance", "host:port, a host (the default port is assumed), or a unique part of a name."),
+            Map.entry("alias", "A cluster's exact alias."),
+            Map.entry("stream", "The ID in the first event of a route's stream."),
             Map.entry("tag", "Name of a tag."),
             Map.entry("uid", "The uid of a recovery."),
             Map.entry("id", "The resource's ID."),

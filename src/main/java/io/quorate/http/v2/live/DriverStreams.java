@@ -102,10 +102,10 @@ public final class DriverStreams {
     /** A report for a stream that has ended is no error, because the two requests race. */
     private ApiResponse report(ApiRequest request) {
         long sequence = request.positiveQueryParameter("sequence", Long.MAX_VALUE)
-                .orElseThrow(() -> new Rejected(ProblemCode.INVALID_REQUEST, "the parameter sequence is required"));
+                .orElseThrow(() -> Rejected.invalidParameter("sequence", "", "the sequence of a route"));
         List<InstanceKey> servers = request.queryValues("idle").stream()
                 .map(text -> ProxyDefinition.parseAddress(text)
-                        .orElseThrow(() -> new Rejected(ProblemCode.INVALID_REQUEST, "idle must be host:port")))
+                        .orElseThrow(() -> Rejected.invalidParameter("idle", text, "host:port")))
                 .toList();
         Optional.ofNullable(subscriptions.get(request.path("stream")))
                 .ifPresent(subscription -> subscription.reportIdle(sequence, servers));
