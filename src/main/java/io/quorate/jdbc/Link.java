@@ -6,6 +6,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -26,15 +27,20 @@ final class Link {
         Connection connect(Link link) throws SQLException;
     }
 
+    /** MariaDB's ER_CONNECTION_KILLED and MySQL's ER_SESSION_WAS_KILLED, whose SQL states are not of class 08. */
+    private static final Set<Integer> KILLED_CODES = Set.of(1927, 3169);
+
     final ServerKey server;
     final Role role;
 
-    /** The running calls, transactions and streamed results. This field and the next three are guarded by the router. */
+    /** The running calls, transactions and streamed results. This field and the next two are guarded by the router. */
     int uses;
 
     boolean isCommitting;
-    boolean needsCheck = true;
     boolean mayRebalance;
+
+    /** Whether to ask the server for {@code read_only} before the next work. Only the router clears this field. */
+    volatile boolean needsCheck = true;
 
     /** The last of the session's settings that the connection has. Only the session uses this field. */
     long settingsVersion;
@@ -53,6 +59,10 @@ final class Link {
 
     void open(Connector connector) throws SQLException {
         connection = connector.connect(this);
+    }
+
+    boolean isOpen() {
+        return connection != null;
     }
 
     Connection connection() {
@@ -85,9 +95,12 @@ final class Link {
     /** Returns whether the error means that the connection is lost, and aborts the link if so. */
     boolean isLostBy(SQLException error) {
         Connection current = connection;
-        boolean isLost;
+        String state = String.valueOf(error.getSQLState());
+        // Connector/J also reports 08003 for a rollback with autocommit on.
+        boolean isLost =
+                (state.startsWith("08") && !state.equals("08003")) || KILLED_CODES.contains(error.getErrorCode());
         try {
-            isLost = String.valueOf(error.getSQLState()).startsWith("08") || (current != null && current.isClosed());
+            isLost |= current != null && current.isClosed();
         } catch (SQLException e) {
             isLost = true;
         }

@@ -8,17 +8,14 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides for all connections to one cluster where and when work may start, and aborts the links that the route no
- * longer allows. Only {@link #pause} blocks. Thread-safe.
+ * longer allows. Only {@link #pause} blocks, and it holds no monitor, so it pins no virtual thread. Thread-safe.
  */
 final class Router {
 
@@ -29,10 +26,8 @@ final class Router {
             return System.nanoTime();
         }
 
-        /** May return early. */
-        @SuppressWarnings("WaitNotInLoop") // The caller has the loop.
-        default void await(Condition change, long nanos) throws InterruptedException {
-            var unused = change.awaitNanos(nanos);
+        default void await(CountDownLatch change, long nanos) throws InterruptedException {
+            var unused = change.await(nanos, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -42,162 +37,91 @@ final class Router {
         void reportIdle(long sequence, List<ServerKey> servers);
     }
 
-    /** Why the driver takes {@link #primary} for the primary, from the weakest to the strongest reason. */
-    private enum Evidence {
-        SEED,
-        PROBES,
-        LEADER
-    }
-
-    /** Longer than any hold that a node asks for. */
-    private static final Duration MAX_HOLD = Duration.ofSeconds(25);
-
-    /** No leader stays outdated for this long. Its epoch is lower because the nodes were set up again. */
-    private static final Duration OUTDATED_LIMIT = Duration.ofSeconds(10);
+    /** The servers that a route asks about. */
+    private record Drain(long sequence, List<ServerKey> servers, Reporter reporter) {}
 
     private static final Duration UNREACHABLE_READER_PAUSE = Duration.ofSeconds(30);
 
     private final Clock clock;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition change = lock.newCondition();
+    private final KnownRoute route;
     private final Set<Link> links = new LinkedHashSet<>();
 
     /** Until when each reader is skipped. */
     private final Map<ServerKey, Long> unreachableReaders = new HashMap<>();
 
-    private @Nullable Route route;
-    private @Nullable ServerKey primary;
-    private Evidence evidence = Evidence.SEED;
-    private List<ServerKey> readers = List.of();
-    private @Nullable Long holdEnd;
-    private @Nullable Long outdatedSince;
-    private Reporter reporter = (sequence, servers) -> {};
-    private List<ServerKey> reportedIdle = List.of();
-    private volatile long version;
+    private @Nullable Drain drain;
+    private int reportedIdle;
+    private volatile CountDownLatch nextChange = new CountDownLatch(1);
 
     Router(Clock clock) {
         this.clock = clock;
+        this.route = new KnownRoute(clock);
     }
 
     long now() {
         return clock.nanoTime();
     }
 
-    /** Increases whenever waiting work should try again. */
-    long version() {
-        return version;
-    }
-
-    void accept(Route next, Reporter nextReporter) {
-        run(() -> {
-            if (isOutdated(next)) {
-                return;
+    synchronized void accept(Route next, Reporter reporter) {
+        List<ServerKey> oldReaders = route.readers();
+        if (route.accept(next)) {
+            drain = new Drain(next.sequence(), next.draining(), reporter);
+            reportedIdle = 0;
+            // The takeover may have made the primary read-only when the hold ends.
+            if (route.isHoldAnnounced()) {
+                links.forEach(link -> link.needsCheck = true);
             }
-            outdatedSince = null;
-            route = next;
-            reporter = nextReporter;
-            reportedIdle = List.of();
-            choosePrimary(next);
-            chooseReaders(next);
-            holdEnd = next.hold().isZero() ? null : now() + Math.min(next.hold().toNanos(), MAX_HOLD.toNanos());
-            for (Link link : links) {
-                // The takeover may have made the primary read-only when the hold ends.
-                link.needsCheck |= holdEnd != null;
-                if (mustAbort(link, next)) {
-                    link.abort(whyForbidden(link));
-                }
-            }
-            reportIfIdle();
-            signalChange();
-        });
-    }
-
-    private boolean isOutdated(Route next) {
-        if (route == null || !route.isAuthoritative()) {
-            return false;
         }
-        if (!next.isAuthoritative()) {
-            return primary != null;
-        }
-        if (!next.isOlderThan(route)) {
-            return false;
-        }
-        outdatedSince = Objects.requireNonNullElse(outdatedSince, now());
-        return now() - outdatedSince < OUTDATED_LIMIT.toNanos();
-    }
-
-    /** Whether the last route was ignored as outdated. It counts if the leader repeats it later. */
-    boolean doubtsLeader() {
-        return get(() -> outdatedSince != null);
-    }
-
-    /** A leader that has not seen any primary writable gives no reason to leave the last one, unless it is fenced. */
-    private void choosePrimary(Route next) {
-        if (primary != null && next.fenced().contains(primary)) {
-            primary = null;
-        }
-        if (next.primary().isPresent()) {
-            primary = next.primary().get();
-            evidence = Evidence.LEADER;
-        } else if (next.presumedPrimary().isPresent() && (primary == null || evidence != Evidence.LEADER)) {
-            primary = next.presumedPrimary().get();
-            evidence = Evidence.PROBES;
-        }
-    }
-
-    private void chooseReaders(Route next) {
-        List<ServerKey> nextReaders = (next.readers().isEmpty() ? readers : next.readers())
-                .stream()
-                        .filter(reader -> next.readers().contains(reader)
-                                || !(next.fenced().contains(reader)
-                                        || next.draining().contains(reader)
-                                        || next.aborted().contains(reader)))
-                        .toList();
-        if (!nextReaders.equals(readers)) {
-            readers = nextReaders;
+        if (!route.readers().equals(oldReaders)) {
             unreachableReaders.clear();
             links.forEach(link -> link.mayRebalance = true);
         }
+        enforceRoute();
     }
 
-    private boolean mustAbort(Link link, Route next) {
-        boolean isAborted = next.aborted().contains(link.server);
-        return switch (link.role) {
-            // A commit that has been sent ends before the primary becomes read-only.
-            case WRITER ->
-                !link.server.equals(primary) || (isAborted && holdEnd != null && link.uses > 0 && !link.isCommitting);
-            // An idle link goes at once, because the server may restart and return before the link is used again.
-            case READER ->
-                !isAllowed(link)
-                        && (link.uses == 0 || isAborted || next.fenced().contains(link.server));
-            case SEED -> false;
-        };
+    private void enforceRoute() {
+        links.stream().filter(this::mustAbort).forEach(this::abort);
+        reportIfIdle();
+        signalChange();
     }
 
-    private String whyForbidden(Link link) {
+    private boolean mustAbort(Link link) {
+        boolean isOverdue = route.isAborted(link.server);
         if (link.role == Link.Role.READER) {
-            return link.server + " no longer serves reads";
+            // An idle link goes at once, because the server may restart and return before the link is used again.
+            return !isAllowed(link) && (link.uses == 0 || isOverdue || route.isFenced(link.server));
         }
-        return link.server.equals(primary)
-                ? "it did not end within the drain deadline of a takeover"
-                : link.server + " is no longer the primary";
+        // A commit that has been sent ends before the primary becomes read-only.
+        return !isOnPrimary(link) || (isOverdue && route.isHoldAnnounced() && link.uses > 0 && !link.isCommitting);
+    }
+
+    private void abort(Link link) {
+        if (link.role == Link.Role.READER) {
+            link.abort(link.server + " no longer serves reads");
+        } else if (isOnPrimary(link)) {
+            link.abort("it did not end within the drain deadline of a takeover");
+        } else {
+            link.abort(link.server + " is no longer the primary");
+        }
     }
 
     private boolean isAllowed(Link link) {
-        return switch (link.role) {
-            case WRITER -> link.server.equals(primary) && !isHeld();
-            case READER -> readers.contains(link.server) || (link.server.equals(primary) && bestReader() == null);
-            case SEED -> true;
-        };
+        return link.role == Link.Role.READER
+                ? route.readers().contains(link.server) || (isOnPrimary(link) && bestReader() == null)
+                : isOnPrimary(link) && !isHeld();
+    }
+
+    private boolean isOnPrimary(Link link) {
+        return link.server.equals(route.primary());
     }
 
     private boolean isHeld() {
-        return holdEnd != null && now() - holdEnd < 0;
+        return route.remainingHoldNanos() > 0;
     }
 
     private @Nullable ServerKey bestReader() {
         unreachableReaders.values().removeIf(until -> now() - until >= 0);
-        return readers.stream()
+        return route.readers().stream()
                 .filter(reader -> !unreachableReaders.containsKey(reader))
                 .min(Comparator.comparingLong(this::readerLinksTo))
                 .orElse(null);
@@ -209,39 +133,32 @@ final class Router {
                 .count();
     }
 
-    /** Returns an unconnected link with one use, or empty if the route allows none now. */
-    Optional<Link> newLink(Link.Role role) {
-        return get(() -> {
-            ServerKey reader = role == Link.Role.READER ? bestReader() : null;
-            return Optional.ofNullable(reader == null ? primary : reader)
-                    .map(server -> new Link(server, role))
-                    .filter(this::isAllowed)
-                    .map(link -> {
-                        links.add(link);
-                        link.uses = 1;
-                        return link;
-                    });
-        });
+    /** Returns an unconnected link with one use, or null if the route allows none now. */
+    synchronized @Nullable Link newLink(Link.Role role) {
+        ServerKey reader = role == Link.Role.READER ? bestReader() : null;
+        ServerKey server = reader == null ? route.primary() : reader;
+        Link link = server == null ? null : new Link(server, role);
+        if (link == null || !isAllowed(link)) {
+            return null;
+        }
+        link.uses = 1;
+        links.add(link);
+        return link;
     }
 
     /**
      * Adds a use to the link if work may start on it. A link that is in use admits more work, because its session would
      * otherwise wait for itself. Aborts an idle reader link that should be elsewhere.
      */
-    boolean enter(Link link, boolean mayMove) {
-        lock.lock();
-        try {
-            if (link.uses == 0 && link.role == Link.Role.READER && (!isAllowed(link) || (mayMove && isCrowded(link)))) {
-                link.abort(whyForbidden(link));
-            }
-            if (link.isAborted() || (link.uses == 0 && !isAllowed(link))) {
-                return false;
-            }
-            link.uses++;
-            return true;
-        } finally {
-            lock.unlock();
+    synchronized boolean enter(Link link, boolean mayMove) {
+        if (link.uses == 0 && link.role == Link.Role.READER && (!isAllowed(link) || (mayMove && isCrowded(link)))) {
+            abort(link);
         }
+        if (link.isAborted() || (link.uses == 0 && !isAllowed(link))) {
+            return false;
+        }
+        link.uses++;
+        return true;
     }
 
     /** Asked once after each change of the readers, so that a replica that returns gets its share. */
@@ -252,144 +169,112 @@ final class Router {
     }
 
     /** Adds a use to a link that is in use. */
-    void retain(Link link) {
-        run(() -> link.uses++);
+    synchronized void retain(Link link) {
+        link.uses++;
     }
 
-    void leave(Link link) {
-        lock.lock();
-        try {
-            link.isCommitting = false;
-            if (--link.uses == 0) {
-                if (link.role == Link.Role.READER && !isAllowed(link)) {
-                    link.abort(whyForbidden(link));
-                }
-                reportIfIdle();
+    synchronized void leave(Link link) {
+        link.isCommitting = false;
+        if (--link.uses == 0) {
+            if (link.role == Link.Role.READER && !isAllowed(link)) {
+                abort(link);
             }
-        } finally {
-            lock.unlock();
+            reportIfIdle();
         }
     }
 
-    /** Protects a commit from the drain deadline. False if the link was aborted before. */
-    boolean beginCommit(Link link) {
-        return get(() -> {
-            link.isCommitting = !link.isAborted();
-            return link.isCommitting;
-        });
+    /** Protects a commit from the drain deadline, unless the link was aborted before. */
+    synchronized void beginCommit(Link link) {
+        link.isCommitting = true;
     }
 
-    /** Returns whether the link must be checked for {@code read_only}, and sets the answer to the next call. */
-    boolean swapNeedsCheck(Link link, boolean needsCheck) {
-        return get(() -> {
-            boolean previous = link.needsCheck;
-            link.needsCheck = needsCheck;
-            return previous;
-        });
+    /** Call before a check of {@code read_only}. An answer during a hold says nothing about the time after it. */
+    synchronized void beginCheck(Link link) {
+        link.needsCheck = isHeld();
     }
 
-    void remove(Link link) {
-        run(() -> {
-            links.remove(link);
-            reportIfIdle();
-        });
+    synchronized void remove(Link link) {
+        links.remove(link);
+        reportIfIdle();
+    }
+
+    synchronized int linkCount() {
+        return links.size();
     }
 
     private void reportIfIdle() {
-        if (route == null || route.draining().size() == reportedIdle.size()) {
+        if (drain == null || drain.servers().size() == reportedIdle) {
             return;
         }
-        List<ServerKey> idle = route.draining().stream()
-                .filter(server -> links.stream()
-                        .noneMatch(link ->
-                                link.server.equals(server) && link.uses > 0 && !link.isAborted() && !isAllowed(link)))
+        List<ServerKey> idle = drain.servers().stream()
+                .filter(server -> links.stream().noneMatch(link -> link.server.equals(server) && delaysDrain(link)))
                 .toList();
-        if (idle.size() > reportedIdle.size()) {
-            reportedIdle = idle;
-            reporter.reportIdle(route.sequence(), idle);
+        if (idle.size() > reportedIdle) {
+            reportedIdle = idle.size();
+            drain.reporter().reportIdle(drain.sequence(), idle);
         }
     }
 
-    /** Returns whether another server can take the reads at once. */
-    boolean skipReader(ServerKey server) {
-        return get(() -> readers.contains(server)
-                && unreachableReaders.put(server, now() + UNREACHABLE_READER_PAUSE.toNanos()) == null);
+    private boolean delaysDrain(Link link) {
+        return link.uses > 0
+                && !link.isAborted()
+                && (!isAllowed(link) || (link.role == Link.Role.WRITER && route.isHoldAnnounced()));
     }
 
-    boolean knowsPrimary() {
-        return get(() -> primary != null);
-    }
-
-    /** Whether to search the seeds. The leader's word that there is no primary rules that out. */
-    boolean needsSeed() {
-        return get(() -> primary == null && (route == null || !route.isAuthoritative()));
-    }
-
-    void useSeed(ServerKey server) {
-        run(() -> {
-            if (needsSeed() && (route == null || !route.fenced().contains(server))) {
-                primary = server;
-                evidence = Evidence.SEED;
-                signalChange();
-            }
-        });
-    }
-
-    /** Gives up a seed that has become read-only. A server that a node has named stays the primary. */
-    void foundReadOnly(ServerKey server) {
-        run(() -> {
-            if (evidence == Evidence.SEED && server.equals(primary)) {
-                primary = null;
-                links.forEach(link -> link.abort(server + " has become read-only"));
-            }
-        });
-    }
-
-    String describeWait() {
-        return get(() -> {
-            if (primary == null) {
-                return "no primary is known";
-            }
-            return isHeld() ? "a takeover holds new transactions" : "the primary is " + primary;
-        });
-    }
-
-    /** Waits until the version differs from the given one, a hold expires, or the time has passed. */
-    void pause(long seenVersion, long nanos) throws InterruptedException {
-        lock.lock();
-        try {
-            long end = now() + (holdEnd != null && isHeld() ? Math.min(nanos, holdEnd - now()) : nanos);
-            while (version == seenVersion && end - now() > 0) {
-                clock.await(change, end - now());
-            }
-        } finally {
-            lock.unlock();
+    /** Gives up a seed that is unreachable or read-only, and sends new reads past an unreachable reader. */
+    synchronized void foundUnusable(Link link) {
+        route.dropSeed(link.server);
+        if (link.role == Link.Role.READER
+                && route.readers().contains(link.server)
+                && unreachableReaders.put(link.server, now() + UNREACHABLE_READER_PAUSE.toNanos()) == null) {
+            signalChange();
         }
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // It is written only under the lock.
-    void signalChange() {
-        run(() -> {
-            version++;
-            change.signalAll();
-        });
+    /** Whether the last route was ignored as outdated. It counts if the leader repeats it later. */
+    synchronized boolean doubtsLeader() {
+        return route.doubtsLeader();
     }
 
-    private void run(Runnable action) {
-        lock.lock();
-        try {
-            action.run();
-        } finally {
-            lock.unlock();
+    synchronized boolean knowsPrimary() {
+        return route.primary() != null;
+    }
+
+    synchronized boolean needsSeed() {
+        return route.needsSeed();
+    }
+
+    synchronized void useSeed(ServerKey server) {
+        route.useSeed(server);
+        if (server.equals(route.primary())) {
+            enforceRoute();
         }
     }
 
-    private <T> T get(Supplier<T> query) {
-        lock.lock();
-        try {
-            return query.get();
-        } finally {
-            lock.unlock();
+    synchronized String describeWait() {
+        if (route.primary() == null) {
+            return "no primary is known";
         }
+        return isHeld() ? "a takeover holds new transactions" : "the primary is " + route.primary();
+    }
+
+    /** Opens when waiting work should try again. Take it before the attempt, so that no change is missed. */
+    CountDownLatch nextChange() {
+        return nextChange;
+    }
+
+    /** Waits until the change has happened, a hold expires, or the time has passed. */
+    void pause(CountDownLatch change, long nanos) throws InterruptedException {
+        long hold;
+        synchronized (this) {
+            hold = route.remainingHoldNanos();
+        }
+        clock.await(change, hold > 0 ? Math.min(nanos, hold) : nanos);
+    }
+
+    synchronized void signalChange() {
+        CountDownLatch change = nextChange;
+        nextChange = new CountDownLatch(1);
+        change.countDown();
     }
 }

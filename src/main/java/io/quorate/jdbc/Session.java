@@ -1,10 +1,8 @@
 package io.quorate.jdbc;
 
-import io.quorate.jdbc.SqlEffect.Dependency;
 import io.quorate.jdbc.SqlEffect.Kind;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -34,40 +32,40 @@ final class Session {
             return true;
         }
 
-        /** Needed only for {@link Kind#SETTING}. */
+        /** Needed only for {@link Kind#SETTING} and {@link Kind#BEGIN}. */
         default String sql() {
             return "";
         }
+    }
+
+    private interface Unlock extends AutoCloseable {
+        @Override
+        void close();
     }
 
     /** ER_OPTION_PREVENTS_STATEMENT, which other options than {@code read_only} cause too, and ER_READ_ONLY_MODE. */
     private static final Set<Integer> READ_ONLY_CODES = Set.of(1290, 1836);
 
     private static final String AUTOCOMMIT = "setAutoCommit";
+    private static final String TOO_MANY_SETTINGS = "more settings than the driver can remember";
 
     private final DriverUrl url;
     private final Router router;
     private final SessionSettings settings = new SessionSettings();
+    private final SessionState state = new SessionState();
+    private final Transaction transaction;
     private final SessionLinks links;
+
+    /** Not a monitor, which would pin a virtual thread during each statement. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    private volatile boolean isAutoCommit = true;
     private volatile boolean isReadOnly;
-
-    /** The link of the open transaction. If it is aborted, every statement fails until the application ends it. */
-    private @Nullable Link transaction;
-
-    /** Whether a statement in the open transaction, such as DDL, may have committed. */
-    private boolean mayHaveCommitted;
-
-    private @Nullable Link lastWrite;
-    private @Nullable Link lastStatement;
-    private long ownStatementsAtLastStatement;
 
     private Session(DriverUrl url, Router router, Link.Connector connector, Runnable onClose) {
         this.url = url;
         this.router = router;
-        this.links = new SessionLinks(url, router, connector, settings, onClose);
+        this.transaction = new Transaction(router);
+        this.links = new SessionLinks(url, router, connector, settings, state, onClose);
     }
 
     /** @param onClose runs once, also if this method fails */
@@ -75,7 +73,7 @@ final class Session {
             throws SQLException {
         Session session = new Session(url, router, connector, onClose);
         try {
-            session.isAutoCommit = Boolean.TRUE.equals(
+            session.transaction.isAutoCommit = Boolean.TRUE.equals(
                     session.execute(SqlEffect.NEUTRAL, link -> link.connection().getAutoCommit(), limit));
             return session;
         } catch (SQLException | RuntimeException e) {
@@ -90,7 +88,7 @@ final class Session {
 
     boolean isAutoCommit() throws SQLException {
         links.requireOpen();
-        return isAutoCommit;
+        return transaction.isAutoCommit;
     }
 
     boolean isReadOnly() throws SQLException {
@@ -108,158 +106,85 @@ final class Session {
     }
 
     private <T> @Nullable T execute(SqlEffect effect, Execution<T> execution, Duration limit) throws SQLException {
-        lock.lock();
-        try {
+        Kind kind = effect.kind();
+        try (Unlock unused = lock()) {
             SessionLinks.Wait wait = links.newWait(limit);
             while (true) {
-                links.requireOpen();
-                boolean wasInTransaction = transaction != null;
-                Link link = enter(effect.kind(), wait);
+                boolean isFirst = !transaction.isOpen();
+                Link link = enter(kind, wait);
                 boolean isSent = false;
                 try {
                     execution.bind(link);
-                    requireDependency(effect.dependency(), link);
-                    if (!mayBeSent(effect.kind(), link)) {
-                        throw new SQLException("not sent");
-                    }
-                    isSent = true;
                     beforeSending(effect, link);
+                    isSent = true;
                     T result = execution.run(link);
-                    afterSuccess(effect.kind(), execution, link);
+                    afterSuccess(kind, execution.sql(), link);
                     return result;
                 } catch (SqlErrors.CannotMove e) {
-                    links.abort();
                     throw e;
                 } catch (SQLException e) {
-                    throwUnlessRepeatable(
-                            new Failure(e, effect.kind(), link, wasInTransaction, isSent), execution, wait);
+                    if (isSent && wasRefusedAsReadOnly(e, link, wait)) {
+                        undoOrThrow(e, kind, link, /* isRepeatable= */ isFirst && execution.isRepeatable());
+                    } else {
+                        throwUnlessHarmless(e, kind, link, isSent);
+                        wait.note(link.abortReason(), e);
+                    }
                 } finally {
                     router.leave(link);
                 }
                 wait.pause();
             }
-        } finally {
-            lock.unlock();
+        } catch (SqlErrors.CannotMove e) {
+            links.abort();
+            throw e;
         }
     }
 
     private Link enter(Kind kind, SessionLinks.Wait wait) throws SQLException {
-        Link link = transaction;
-        if (link != null && router.enter(link, /* mayMove= */ false)) {
-            return link;
-        }
+        links.requireOpen();
+        Link link = transaction.link();
         if (link != null) {
+            if (router.enter(link, /* mayMove= */ false)) {
+                return link;
+            }
             if (kind != Kind.ROLLBACK) {
-                throw lostTransaction(kind, link.abortReason(), /* mayHaveCommittedNow= */ false, null);
+                throw transaction.lose(kind, /* mayHaveRun= */ false, link.abortReason(), null);
             }
-            endTransaction();
+            transaction.end();
         }
-        return links.enter(links.roleFor(isReadOnly), wait);
+        return links.enter(role(), wait);
     }
 
-    private boolean mayBeSent(Kind kind, Link link) {
-        return (transaction != null && commits(kind)) ? router.beginCommit(link) : !link.isAborted();
+    /** Reads stay on a primary that has state of the session, such as a temporary table. */
+    private Link.Role role() {
+        Link link = transaction.link();
+        if (link != null) {
+            return link.role;
+        }
+        boolean usesReader = isReadOnly && url.readsFromReplicas() && !state.isPinnedTo(Link.Role.WRITER);
+        return usesReader ? Link.Role.READER : Link.Role.WRITER;
     }
 
-    /** Whether the statement commits an open transaction. */
-    private boolean commits(Kind kind) {
-        return kind == Kind.COMMIT || kind == Kind.BEGIN || (kind == Kind.AUTOCOMMIT_ON && !isAutoCommit);
+    private void beforeSending(SqlEffect effect, Link link) throws SQLException {
+        state.require(effect.dependency(), link);
+        if (transaction.isCommittedBy(effect.kind()) && transaction.isOpen()) {
+            router.beginCommit(link);
+        }
+        if (link.isAborted()) {
+            throw new SQLException("not sent");
+        }
+        state.beforeSending(effect, link);
+        transaction.beforeSending(effect.kind(), link);
     }
 
-    private static boolean touchesData(Kind kind) {
-        return kind == Kind.READ || kind == Kind.WRITE || kind == Kind.OTHER;
-    }
-
-    /** Another server would answer {@code LAST_INSERT_ID()} or {@code FOUND_ROWS()} wrongly, without an error. */
-    @SuppressWarnings("ReferenceEquality")
-    private void requireDependency(Dependency dependency, Link link) throws SQLException {
-        boolean isLost = switch (dependency) {
-            case NONE -> false;
-            case LAST_WRITE -> lastWrite != null && lastWrite != link;
-            case LAST_STATEMENT ->
-                lastStatement != null
-                        && (lastStatement != link || ownStatementsAtLastStatement != links.ownStatements());
-        };
-        if (isLost) {
-            throw SqlErrors.cannotMove("the result of an earlier statement, such as LAST_INSERT_ID(),");
+    private void afterSuccess(Kind kind, String sql, Link link) {
+        transaction.afterSuccess(kind, sql, link);
+        if (kind == Kind.SETTING) {
+            remember(sql, SessionSettings.statement(sql), link);
+        } else if (kind == Kind.AUTOCOMMIT_ON || kind == Kind.AUTOCOMMIT_OFF) {
+            transaction.isAutoCommit = kind == Kind.AUTOCOMMIT_ON;
+            remember(AUTOCOMMIT, connection -> connection.setAutoCommit(kind == Kind.AUTOCOMMIT_ON), link);
         }
-    }
-
-    /** A statement that fails may still have begun a transaction, committed one, or left state. */
-    private void beforeSending(SqlEffect effect, Link link) {
-        if (effect.state() != null) {
-            links.pin(link, effect.state());
-        }
-        if (touchesData(effect.kind())) {
-            if (!isAutoCommit) {
-                beginTransaction(link);
-            }
-            mayHaveCommitted |= transaction != null && effect.kind() == Kind.OTHER;
-            lastWrite = effect.kind() == Kind.READ ? lastWrite : link;
-            lastStatement = link;
-            ownStatementsAtLastStatement = links.ownStatements();
-        }
-    }
-
-    private void afterSuccess(Kind kind, Execution<?> execution, Link link) {
-        if (commits(kind) || kind == Kind.ROLLBACK) {
-            endTransaction();
-        }
-        switch (kind) {
-            case BEGIN -> beginTransaction(link);
-            case AUTOCOMMIT_ON, AUTOCOMMIT_OFF -> rememberAutoCommit(kind == Kind.AUTOCOMMIT_ON, link);
-            case SETTING -> {
-                String sql = execution.sql();
-                remember(
-                        sql,
-                        connection -> {
-                            try (Statement statement = connection.createStatement()) {
-                                statement.execute(sql);
-                            }
-                        },
-                        link);
-            }
-            default -> {}
-        }
-    }
-
-    private record Failure(SQLException error, Kind kind, Link link, boolean wasInTransaction, boolean isSent) {}
-
-    /** Returns if the statement certainly had no effect, and no transaction is lost with it. */
-    private void throwUnlessRepeatable(Failure failure, Execution<?> execution, SessionLinks.Wait wait)
-            throws SQLException {
-        SQLException error = failure.error();
-        Kind kind = failure.kind();
-        Link link = failure.link();
-        if (links.isClosed() && !failure.isSent()) {
-            throw error;
-        }
-        if (failure.isSent() && wasRefusedAsReadOnly(error, link, wait)) {
-            boolean isAtomic = (kind == Kind.READ || kind == Kind.WRITE) && execution.isRepeatable();
-            if (!failure.wasInTransaction() && isAtomic) {
-                rollBackTransaction();
-                return;
-            }
-            if (transaction == null) {
-                throw error;
-            }
-            link.abort(link.server + " has become read-only");
-            throw lostTransaction(kind, link.abortReason(), /* mayHaveCommittedNow= */ false, error);
-        }
-        if (!link.isLostBy(error)) {
-            throw error;
-        }
-        String reason = link.abortReason();
-        if (kind == Kind.ROLLBACK) {
-            endTransaction();
-        } else if (failure.wasInTransaction() || (transaction != null && failure.isSent())) {
-            throw lostTransaction(kind, reason, failure.isSent() && commits(kind), error);
-        } else if (failure.isSent() && touchesData(kind)) {
-            throw kind == Kind.READ
-                    ? SqlErrors.readInterrupted(reason, error)
-                    : SqlErrors.outcomeUnknown(reason, error);
-        }
-        wait.note(reason, error);
     }
 
     private boolean wasRefusedAsReadOnly(SQLException error, Link link, SessionLinks.Wait wait) {
@@ -273,135 +198,124 @@ final class Session {
         }
     }
 
-    /** An attempt to commit ends the transaction. After any other statement, the application must still end it. */
-    private SQLException lostTransaction(
-            Kind kind, String reason, boolean mayHaveCommittedNow, @Nullable SQLException cause) {
-        SQLException error = mayHaveCommitted || mayHaveCommittedNow
-                ? SqlErrors.outcomeUnknown(reason, cause)
-                : SqlErrors.rolledBack(reason, cause);
-        if (commits(kind)) {
-            endTransaction();
-        }
-        return error;
-    }
-
-    private void beginTransaction(Link link) {
-        if (transaction == null) {
-            router.retain(link);
-            transaction = link;
+    /** Returns if the refused statement was the whole of its transaction so far, and cannot have run in part. */
+    private void undoOrThrow(SQLException refusal, Kind kind, Link link, boolean isRepeatable) throws SQLException {
+        if (isRepeatable && (kind == Kind.READ || kind == Kind.WRITE)) {
+            // Connector/J refuses rollback() if SQL has turned autocommit off.
+            rollBackTransaction(SessionSettings.statement("ROLLBACK"));
+        } else if (transaction.isOpen()) {
+            link.abort(link.server + " has become read-only");
+            throw transaction.lose(kind, /* mayHaveRun= */ false, link.abortReason(), refusal);
+        } else {
+            throw refusal;
         }
     }
 
-    private void endTransaction() {
-        if (transaction != null) {
-            router.leave(transaction);
+    /** Returns if the link was lost, but the statement had no effect and no transaction was lost with it. */
+    private void throwUnlessHarmless(SQLException error, Kind kind, Link link, boolean isSent) throws SQLException {
+        if (!isSent) {
+            links.requireOpen();
         }
-        transaction = null;
-        mayHaveCommitted = false;
+        if (!link.isLostBy(error)) {
+            transaction.afterError(kind, error);
+            throw error;
+        }
+        if (kind == Kind.ROLLBACK) {
+            transaction.end();
+        } else if (transaction.isOpen()) {
+            throw transaction.lose(kind, isSent, link.abortReason(), error);
+        } else if (isSent && kind == Kind.READ) {
+            throw SqlErrors.readInterrupted(link.abortReason(), error);
+        } else if (isSent && (Transaction.touchesData(kind) || mayCommitUnseenWork(kind))) {
+            throw SqlErrors.outcomeUnknown(link.abortReason(), error);
+        }
+    }
+
+    /** A procedure or an unwrapped connection may have opened a transaction that the driver did not see. */
+    private boolean mayCommitUnseenWork(Kind kind) {
+        return transaction.isCommittedBy(kind) && state.isPinnedTo(Link.Role.WRITER);
     }
 
     void commit() throws SQLException {
-        lock.lock();
-        try {
-            if (transaction == null) {
-                applyIfConnected(Connection::commit);
-            } else {
+        try (Unlock unused = lock()) {
+            if (transaction.isOpen() || mayCommitUnseenWork(Kind.COMMIT)) {
                 execute(SqlEffect.of(Kind.COMMIT), asExecution(Connection::commit));
+            } else {
+                applyIfConnected(Connection::commit);
             }
-        } finally {
-            lock.unlock();
         }
     }
 
     /** Never waits for a server: losing the connection rolls back too. */
     void rollback() throws SQLException {
-        lock.lock();
-        try {
+        try (Unlock unused = lock()) {
             links.requireOpen();
-            if (transaction == null) {
-                applyIfConnected(Connection::rollback);
+            if (transaction.isOpen()) {
+                rollBackTransaction(Connection::rollback);
             } else {
-                rollBackTransaction();
+                applyIfConnected(Connection::rollback);
             }
-        } finally {
-            lock.unlock();
         }
     }
 
-    private void rollBackTransaction() throws SQLException {
-        if (transaction != null) {
-            var unused = apply(Connection::rollback, transaction);
-            endTransaction();
+    private void rollBackTransaction(SessionSettings.Setting rollback) throws SQLException {
+        Link link = transaction.link();
+        if (link != null) {
+            var unused = apply(rollback, link);
+            transaction.end();
         }
     }
 
     void setAutoCommit(boolean isOn) throws SQLException {
-        lock.lock();
-        try {
-            SessionSettings.Setting setting = connection -> connection.setAutoCommit(isOn);
-            if (transaction != null) {
-                execute(SqlEffect.of(isOn ? Kind.AUTOCOMMIT_ON : Kind.AUTOCOMMIT_OFF), asExecution(setting));
+        Kind kind = isOn ? Kind.AUTOCOMMIT_ON : Kind.AUTOCOMMIT_OFF;
+        SessionSettings.Setting setting = connection -> connection.setAutoCommit(isOn);
+        try (Unlock unused = lock()) {
+            if (transaction.isOpen() || mayCommitUnseenWork(kind)) {
+                execute(SqlEffect.of(kind), asExecution(setting));
             } else {
                 set(AUTOCOMMIT, setting);
-                isAutoCommit = isOn;
+                transaction.isAutoCommit = isOn;
             }
-        } finally {
-            lock.unlock();
         }
     }
 
-    private void rememberAutoCommit(boolean isOn, Link link) {
-        isAutoCommit = isOn;
-        remember(AUTOCOMMIT, connection -> connection.setAutoCommit(isOn), link);
-    }
-
+    /** A reader stays read-only, also if its transaction is still open. */
     void setReadOnly(boolean isOn) throws SQLException {
         boolean wasOn = isReadOnly;
-        lock.lock();
-        try {
+        try (Unlock unused = lock()) {
             isReadOnly = isOn;
-            set("setReadOnly", connection -> connection.setReadOnly(isOn));
+            set("setReadOnly", connection -> connection.setReadOnly(isOn || links.isReader(connection)));
         } catch (SQLException e) {
             isReadOnly = wasOn;
             throw e;
-        } finally {
-            lock.unlock();
         }
     }
 
     /** Never waits for a server, because a pool resets its connections when they are returned. */
     void set(Object key, SessionSettings.Setting setting) throws SQLException {
-        lock.lock();
-        try {
+        try (Unlock unused = lock()) {
             Optional<Link> link = applyIfConnected(setting);
             if (link.isPresent()) {
                 remember(key, setting, link.get());
             } else if (!settings.put(key, setting)) {
-                throw links.closeBecause("more settings than the driver can remember");
+                links.abort();
+                throw SqlErrors.cannotMove(TOO_MANY_SETTINGS);
             }
-        } finally {
-            lock.unlock();
         }
     }
 
     private void remember(Object key, SessionSettings.Setting setting, Link link) {
         if (!settings.put(key, setting, link)) {
-            links.pin(link, "more settings than the driver can remember");
+            state.pin(link, TOO_MANY_SETTINGS);
         }
     }
 
-    /** Returns the link on which the call succeeded. A reader never gets the settings of a writer. */
+    /** Returns the link on which the call succeeded. */
     Optional<Link> applyIfConnected(SessionSettings.Setting call) throws SQLException {
-        lock.lock();
-        try {
+        try (Unlock unused = lock()) {
             links.requireOpen();
-            Link.Role role = links.roleFor(isReadOnly);
-            Optional<Link> link = transaction != null && transaction.role == Link.Role.WRITER
-                    ? links.current(Link.Role.WRITER)
-                    : links.current(role);
+            Optional<Link> link = links.current(role());
             return link.isPresent() && apply(call, link.get()) ? link : Optional.empty();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -434,21 +348,12 @@ final class Session {
                 throw new SQLException("no answer to a ping", "08006");
             }
         };
-        lock.lock();
-        try {
-            if (transaction != null) {
-                return apply(ping, transaction);
-            }
-            return (!links.hasLostState() && applyIfConnected(ping).isPresent())
-                    || execute(
-                                    SqlEffect.NEUTRAL,
-                                    asExecution(ping),
-                                    seconds == 0 ? url.waitLimit() : Duration.ofSeconds(seconds))
-                            != null;
+        Duration limit = seconds == 0 ? url.waitLimit() : Duration.ofSeconds(seconds);
+        try (Unlock unused = lock()) {
+            return (!state.isLost() && applyIfConnected(ping).isPresent())
+                    || (!transaction.isOpen() && execute(SqlEffect.NEUTRAL, asExecution(ping), limit) != null);
         } catch (SQLException e) {
             return false;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -456,7 +361,7 @@ final class Session {
     <T> @Nullable T unwrap(Work<T> work) throws SQLException {
         return query(link -> {
             T unwrapped = work.run(link);
-            links.pin(link, "an object that unwrap returned");
+            state.pin(link, "an object that unwrap returned");
             return unwrapped;
         });
     }
@@ -475,17 +380,21 @@ final class Session {
     /** Explains an error in reading a result. */
     @SuppressWarnings("ReferenceEquality")
     SQLException explain(SQLException error, Link link) {
-        lock.lock();
-        try {
+        try (Unlock unused = lock()) {
             if (!link.isLostBy(error)) {
+                transaction.afterError(Kind.READ, error);
                 return error;
             }
-            return transaction == link
-                    ? lostTransaction(Kind.READ, link.abortReason(), /* mayHaveCommittedNow= */ false, error)
+            return transaction.link() == link
+                    ? transaction.lose(Kind.READ, /* mayHaveRun= */ true, link.abortReason(), error)
                     : SqlErrors.readInterrupted(link.abortReason(), error);
-        } finally {
-            lock.unlock();
         }
+    }
+
+    @SuppressWarnings("LockNotBeforeTry") // The caller has the try.
+    private Unlock lock() {
+        lock.lock();
+        return lock::unlock;
     }
 
     boolean isClosed() {
@@ -494,10 +403,8 @@ final class Session {
 
     void close() {
         if (lock.tryLock()) {
-            try {
+            try (Unlock unused = lock::unlock) {
                 links.close();
-            } finally {
-                lock.unlock();
             }
         }
         abort();

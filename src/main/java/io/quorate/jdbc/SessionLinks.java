@@ -2,7 +2,8 @@ package io.quorate.jdbc;
 
 import io.quorate.client.ServerKey;
 import java.io.IOException;
-import java.net.SocketException;
+import java.security.GeneralSecurityException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,7 @@ final class SessionLinks {
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
     private static final Duration MAX_PAUSE = Duration.ofMillis(500);
+    private static final int SEED_TIMEOUT_MILLIS = 5_000;
 
     /** A server that is shutting down, or in offline mode. */
     private static final Set<Integer> UNAVAILABLE_CODES = Set.of(1053, 3032);
@@ -32,30 +35,32 @@ final class SessionLinks {
     private final Router router;
     private final Link.Connector connector;
     private final SessionSettings settings;
+    private final SessionState state;
     private final Runnable onClose;
     private final AtomicBoolean isReleased = new AtomicBoolean();
     private final Map<Link.Role, Link> links = new ConcurrentHashMap<>();
-
-    /** The link that has state which cannot move, and that state. */
-    private @Nullable Link pinned;
-
-    private String pinnedState = "";
-    private long ownStatements;
     private volatile boolean isClosed;
 
-    SessionLinks(DriverUrl url, Router router, Link.Connector connector, SessionSettings settings, Runnable onClose) {
-        this.onClose = onClose;
+    SessionLinks(
+            DriverUrl url,
+            Router router,
+            Link.Connector connector,
+            SessionSettings settings,
+            SessionState state,
+            Runnable onClose) {
         this.url = url;
         this.router = router;
         this.connector = connector;
         this.settings = settings;
+        this.state = state;
+        this.onClose = onClose;
     }
 
     /** The time that one call may spend waiting, over all its attempts. */
     final class Wait {
         private final Duration limit;
         private final long start = router.now();
-        private long seenVersion = router.version();
+        private CountDownLatch change = router.nextChange();
         private long pause = FIRST_PAUSE.toNanos();
         private String problem = "";
         private @Nullable SQLException cause;
@@ -79,12 +84,12 @@ final class SessionLinks {
                         cause);
             }
             try {
-                router.pause(seenVersion, Math.min(pause, remaining));
+                router.pause(change, Math.min(pause, remaining));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw SqlErrors.noServer("interrupted while waiting for cluster '" + url.alias() + "'", e);
             }
-            seenVersion = router.version();
+            change = router.nextChange();
             pause = Math.min(2 * pause, MAX_PAUSE.toNanos());
         }
     }
@@ -93,10 +98,10 @@ final class SessionLinks {
         return new Wait(limit);
     }
 
-    /** Reads stay on a primary that has state of the session, such as a temporary table. */
-    Link.Role roleFor(boolean isReadOnly) {
-        boolean isPinnedToWriter = pinned != null && pinned.role == Link.Role.WRITER;
-        return isReadOnly && url.readsFromReplicas() && !isPinnedToWriter ? Link.Role.READER : Link.Role.WRITER;
+    @SuppressWarnings("ReferenceEquality")
+    boolean isReader(Connection connection) {
+        Link reader = links.get(Link.Role.READER);
+        return reader != null && reader.isOpen() && reader.connection() == connection;
     }
 
     /** The open link with all settings, if there is one. A hold does not matter here. */
@@ -108,37 +113,39 @@ final class SessionLinks {
     Link enter(Link.Role role, Wait wait) throws SQLException {
         while (true) {
             requireOpen();
-            Link link = links.get(role);
-            boolean isEntered = link != null && router.enter(link, /* mayMove= */ pinned == null);
-            if (pinned != null && (pinned.isAborted() || pinned.role != role)) {
-                throw closeBecause(pinnedState);
-            }
-            boolean isNew = !isEntered && (link == null || link.isAborted());
-            if (isNew) {
-                link = replace(role, wait);
-            }
-            if (link != null && (isEntered || isNew)) {
-                if (prepare(link, isNew, wait)) {
-                    return link;
-                }
-                if (isNew && role == Link.Role.READER && router.skipReader(link.server)) {
-                    continue;
-                }
+            Link link = enterOrReplace(role, wait);
+            if (link != null && prepare(link, wait)) {
+                return link;
             }
             wait.pause();
         }
     }
 
-    private @Nullable Link replace(Link.Role role, Wait wait) throws SQLException {
-        Link old = links.remove(role);
+    /** Returns null if the route allows no work now. */
+    private @Nullable Link enterOrReplace(Link.Role role, Wait wait) throws SQLException {
+        if (!state.isPinnedTo(role)) {
+            state.requireMovable();
+        }
+        Link old = links.get(role);
+        // A working reader needs no primary.
+        if (!url.seeds().isEmpty()
+                && (role == Link.Role.WRITER || old == null || old.isAborted())
+                && router.needsSeed()) {
+            searchSeeds(wait);
+        }
         if (old != null) {
+            if (router.enter(old, /* mayMove= */ !state.isPinned())) {
+                return old;
+            }
+            if (!old.isAborted()) {
+                return null;
+            }
+            state.requireMovable();
+            links.remove(role);
             router.remove(old);
             old.removeOwner();
         }
-        if (!url.seeds().isEmpty() && router.needsSeed()) {
-            searchSeeds(wait);
-        }
-        Link link = router.newLink(role).orElse(null);
+        Link link = router.newLink(role);
         if (link != null) {
             links.put(role, link);
         }
@@ -146,74 +153,79 @@ final class SessionLinks {
     }
 
     /** Leaves the link unless it is ready. */
-    private boolean prepare(Link link, boolean isNew, Wait wait) throws SQLException {
+    private boolean prepare(Link link, Wait wait) throws SQLException {
         boolean isReady = false;
-        boolean isOpen = !isNew;
         try {
-            if (isNew) {
-                if (isClosed) {
-                    router.remove(link);
-                    throw SqlErrors.closed("connection");
-                }
-                link.open(connector);
-                isOpen = true;
+            if (!link.isOpen()) {
+                open(link);
             }
-            isReady = link.role == Link.Role.READER || !router.swapNeedsCheck(link, false) || check(link, wait);
-            if (isReady && !settings.isCurrent(link)) {
-                isReady = false;
-                ownStatements++;
+            if (link.role == Link.Role.WRITER && link.needsCheck && !check(link, wait)) {
+                return false;
+            }
+            if (!settings.isCurrent(link)) {
+                state.beforeOwnStatement();
                 settings.applyTo(link);
-                isReady = true;
             }
-            return isReady;
+            isReady = true;
         } catch (SQLException e) {
-            if (!(isOpen ? link.isLostBy(e) : link.isAborted() || isUnavailable(e))) {
+            if (!isOutage(e, link)) {
                 throw e;
             }
+            if (!link.isOpen() && !link.isAborted()) {
+                router.foundUnusable(link);
+            }
             wait.note("the connection to " + link.server + " failed", e);
-            return false;
         } finally {
-            if (!isOpen) {
+            if (!link.isOpen()) {
                 link.abort("it could not be opened");
             }
             if (!isReady) {
                 router.leave(link);
             }
         }
+        return isReady;
+    }
+
+    /** The link must be in {@link #links}, so that either this method or {@link #abort} sees the other's change. */
+    private void open(Link link) throws SQLException {
+        if (isClosed) {
+            router.remove(link);
+            throw SqlErrors.closed("connection");
+        }
+        link.open(connector);
     }
 
     /** Returns whether the link's server is writable. If that is not certain, the next work asks again. */
     boolean check(Link link, Wait wait) throws SQLException {
         boolean isWritable = false;
+        state.beforeOwnStatement();
+        router.beginCheck(link);
         try {
-            ownStatements++;
             isWritable = link.isWritable();
         } finally {
             if (!isWritable) {
-                var unused = router.swapNeedsCheck(link, true);
+                link.needsCheck = true;
             }
         }
         if (!isWritable) {
             wait.note(link.server + " is read-only", null);
-            router.foundReadOnly(link.server);
+            router.foundUnusable(link);
         }
         return isWritable;
     }
 
-    /** Increases with each statement that the application did not send. */
-    long ownStatements() {
-        return ownStatements;
+    private static boolean isOutage(SQLException error, Link link) {
+        return link.isOpen() ? link.isLostBy(error) : link.isAborted() || isUnavailable(error);
     }
 
     /** Waiting does not help with a wrong password, a missing database or an untrusted certificate. */
     private static boolean isUnavailable(SQLException error) {
         boolean isNetworkError = false;
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-            if (cause instanceof java.security.GeneralSecurityException) {
+            if (cause instanceof GeneralSecurityException) {
                 return false;
             }
-            isNetworkError |= cause instanceof SocketException
-                    || (cause instanceof IOException && !(cause instanceof SSLException));
+            isNetworkError |= cause instanceof IOException && !(cause instanceof SSLException);
         }
         return isNetworkError || UNAVAILABLE_CODES.contains(error.getErrorCode());
     }
@@ -226,13 +238,14 @@ final class SessionLinks {
             Link link = new Link(seed, Link.Role.SEED);
             links.put(link.role, link);
             try {
-                requireOpen();
-                link.open(connector);
+                open(link);
+                // No route ends a call to a seed that hangs.
+                link.connection().setNetworkTimeout(Runnable::run, SEED_TIMEOUT_MILLIS);
                 if (link.isWritable()) {
                     writable.add(seed);
                 }
             } catch (SQLException e) {
-                if (!isUnavailable(e)) {
+                if (!isOutage(e, link)) {
                     throw e;
                 }
                 failure = e;
@@ -245,22 +258,6 @@ final class SessionLinks {
         if (writable.size() == 1) {
             router.useSeed(writable.get(0));
         }
-    }
-
-    void pin(Link link, String state) {
-        if (pinned == null) {
-            pinned = link;
-            pinnedState = state;
-        }
-    }
-
-    boolean hasLostState() {
-        return pinned != null && pinned.isAborted();
-    }
-
-    SQLException closeBecause(String state) {
-        abort();
-        return SqlErrors.cannotMove(state);
     }
 
     void requireOpen() throws SQLException {

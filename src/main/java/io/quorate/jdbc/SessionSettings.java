@@ -2,6 +2,7 @@ package io.quorate.jdbc;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -20,6 +21,14 @@ final class SessionSettings {
 
     private final Map<Object, Entry> entries = new LinkedHashMap<>();
     private long version;
+
+    static Setting statement(String sql) {
+        return connection -> {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute(sql);
+            }
+        };
+    }
 
     /**
      * Replaces the setting with the same key. Returns false if there is no room for it.
