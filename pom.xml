@@ -691,6 +691,7 @@
               </excludes>
             </configuration>
           </execution>
+          <!-- The demo uses the JDBC driver. packaging/client/assemble also takes the driver from this jar. -->
           <execution>
             <id>demo</id>
             <goals>
@@ -854,7 +855,8 @@
       </properties>
     </profile>
     <profile>
-      <!-- The tarball, the Debian package, the RPM, the client library, the bill of materials and the checksums: docs/install.md. -->
+      <!-- The tarball, the Debian package, the RPM, the client library, the JDBC driver, the bill of materials and the
+           checksums: docs/install.md. -->
       <id>dist</id>
       <properties>
         <deb.maintainer>Quorate maintainers &lt;quorate@example.org&gt;</deb.maintainer>

@@ -2,10 +2,10 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.quorate</groupId>
-  <artifactId>quorate-client</artifactId>
+  <artifactId>@ARTIFACT@</artifactId>
   <version>@VERSION@</version>
-  <name>Quorate client</name>
-  <description>Java client for Quorate's HTTP API, with leader discovery and safe retries.</description>
+  <name>@NAME@</name>
+  <description>@DESCRIPTION@</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -14,9 +14,9 @@
   </licenses>
   <dependencies>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <version>@JACKSON_VERSION@</version>
+      <groupId>@DEPENDENCY_GROUP@</groupId>
+      <artifactId>@DEPENDENCY_ARTIFACT@</artifactId>
+      <version>@DEPENDENCY_VERSION@</version>
     </dependency>
   </dependencies>
 </project>
