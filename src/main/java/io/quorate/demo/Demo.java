@@ -53,11 +53,11 @@ public final class Demo {
         }
     }
 
-    /** Like {@link #run}, but restarts all servers with a job while a client writes, and then exits. */
-    public void runRollingRestart(Path folder, int port, boolean usesProxy) throws IOException, InterruptedException {
+    /** Like {@link #run}, but restarts all servers with a job while a connection pool writes, and then exits. */
+    public void runRollingRestart(Path folder, int port) throws IOException, InterruptedException {
         try (Sandbox sandbox = Sandbox.open(console::println);
                 SandboxTopology servers = startServers(sandbox);
-                RollingRestartDemo demo = new RollingRestartDemo(console, raftNodes, servers, folder, usesProxy);
+                RollingRestartDemo demo = new RollingRestartDemo(console, raftNodes, servers, folder);
                 DemoNodes nodes = raftNodes) {
             startNodes(nodes, folder, port, servers, demo.settings());
             demo.run();

@@ -37,10 +37,11 @@ public final class DemoCommand implements Callable<Integer> {
 
     @Option(
             names = "--rolling-restart",
-            description = "Restart every server while a client writes, through HAProxy if it is installed, then exit.")
+            description = "Restart every server while a connection pool writes through the JDBC driver, then exit.")
     private boolean rollingRestart;
 
-    @Option(names = "--no-proxy", description = "With --rolling-restart, show what the client sees without HAProxy.")
+    /** Accepted for existing scripts. The demo never uses a proxy. */
+    @Option(names = "--no-proxy", hidden = true)
     private boolean noProxy;
 
     @Option(
@@ -70,7 +71,7 @@ public final class DemoCommand implements Callable<Integer> {
         Demo demo = new Demo(spec.commandLine().getOut());
         TemporaryFolder folder = TemporaryFolder.create("quorate-demo", demo::stop);
         if (rollingRestart) {
-            demo.runRollingRestart(folder.path(), port, !noProxy);
+            demo.runRollingRestart(folder.path(), port);
         } else {
             demo.run(folder.path(), port, new Demo.KillTargets(failover, killLeader));
         }

@@ -90,8 +90,12 @@ final class DemoNode implements AutoCloseable {
         return spec.host().address() + ":" + spec.raftPort();
     }
 
+    String httpAddress() {
+        return spec.host().address() + ":" + spec.httpPort();
+    }
+
     String baseUrl() {
-        return "http://" + spec.host().address() + ":" + spec.httpPort() + "/";
+        return "http://" + httpAddress() + "/";
     }
 
     boolean isAlive() {

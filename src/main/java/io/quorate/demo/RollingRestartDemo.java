@@ -1,8 +1,9 @@
 package io.quorate.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.model.InstanceKey;
-import io.quorate.sandbox.SandboxHaProxy;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServiceManager;
@@ -11,79 +12,80 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
 /**
- * Restarts every server with one job while a client writes, and verifies the result with queries. The client writes
- * through HAProxy if that is installed. Otherwise it follows the primary itself, and the demo reports its errors.
+ * Restarts every server with one job while clients write through HikariCP and Quorate's JDBC driver, and verifies the
+ * result with queries.
  */
 final class RollingRestartDemo implements AutoCloseable {
 
     private static final String ALIAS = "shop";
+    private static final int CLIENT_COUNT = 4;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Console console;
     private final DemoNodes nodes;
     private final SandboxTopology servers;
-    private final Optional<SandboxHaProxy> proxy;
     private final ServiceManager serviceManager;
-    private volatile InstanceKey primary;
+    private InstanceKey primary;
 
-    RollingRestartDemo(Console console, DemoNodes nodes, SandboxTopology servers, Path folder, boolean usesProxy)
-            throws IOException {
+    RollingRestartDemo(Console console, DemoNodes nodes, SandboxTopology servers, Path folder) throws IOException {
         this.console = console;
         this.nodes = nodes;
         this.servers = servers;
         this.primary = servers.primary().key();
         TransactionWriter.prepare(servers.primary());
-        this.proxy = SandboxHaProxy.findProgram()
-                .filter(program -> usesProxy)
-                .map(program -> SandboxHaProxy.start(
-                        folder.resolve("haproxy"),
-                        ALIAS,
-                        servers.servers().stream().map(SandboxServer::key).toList()));
         this.serviceManager = ServiceManager.start(servers.servers(), folder.resolve("services"), stopped -> {});
     }
 
     /** What the nodes need besides the settings of the other demos. */
     Map<String, Object> settings() {
-        Map<String, Object> settings = new HashMap<>();
-        settings.put("DetectClusterAliasQuery", "SELECT '" + ALIAS + "'");
-        settings.put("RestartProcesses", List.of(serviceManager.command() + " \"$QUORATE_TARGET_PORT\""));
-        proxy.ifPresent(haProxy -> settings.put("Proxies", Map.of("haproxy", haProxy.definition())));
-        return settings;
+        return Map.of(
+                "DetectClusterAliasQuery",
+                "SELECT '" + ALIAS + "'",
+                "RestartProcesses",
+                List.of(serviceManager.command() + " \"$QUORATE_TARGET_PORT\""));
     }
 
     void run() throws InterruptedException {
-        if (proxy.isPresent()) {
-            DemoNodes.await(
-                    "HAProxy did not reach the primary",
-                    () -> Optional.of(proxy.get().writerAddress()).filter(TransactionWriter::canConnect));
-            console.println("A client writes through HAProxy at " + proxy.get().writerAddress()
-                    + ". It connects for each transaction, and never retries.");
-        } else {
-            console.println(
-                    (SandboxHaProxy.findProgram().isEmpty() ? "HAProxy is not installed" : "There is no proxy")
-                            + ", so nothing holds connections during the takeover. A client writes"
-                            + " directly to the primary, changes its address once the takeover has ended, and will probably see errors.");
+        TransactionWriter writer;
+        try (HikariDataSource pool = openPool()) {
+            console.println(CLIENT_COUNT + " clients write through a HikariCP pool, and never retry. Its URL is");
+            console.println("  " + pool.getJdbcUrl());
+            writer = new TransactionWriter(CLIENT_COUNT, pool);
+            try (writer) {
+                awaitMoreCommits(writer);
+                console.println("Running: quorate-client rolling-restart " + ALIAS + " --warm-up 5s\n");
+                follow(startJob(), writer);
+                awaitMoreCommits(writer);
+            }
         }
-        TransactionWriter writer = new TransactionWriter(
-                1, () -> proxy.map(SandboxHaProxy::writerAddress).orElse(primary));
-        try (writer) {
-            console.println("Running: quorate-client rolling-restart " + ALIAS + " --warm-up 5s\n");
-            follow(startJob(), writer);
-            int commits = writer.commits();
-            DemoNodes.await(
-                    "the client cannot write",
-                    () -> Optional.of(writer.commits()).filter(count -> count > commits));
-        }
-        verify(writer);
+        verifyRows(writer, verifyTopology());
+    }
+
+    private HikariDataSource openPool() {
+        String addresses = nodes.nodes().stream().map(DemoNode::httpAddress).collect(Collectors.joining(","));
+        HikariConfig config = new HikariConfig();
+        config.setJdbcUrl("jdbc:quorate:mysql://" + addresses + "/" + ALIAS + "/shop");
+        config.setUsername("app");
+        config.setAutoCommit(false);
+        config.setMaximumPoolSize(CLIENT_COUNT);
+        return new HikariDataSource(config);
+    }
+
+    private static void awaitMoreCommits(TransactionWriter writer) throws InterruptedException {
+        int commits = writer.commits();
+        DemoNodes.await(
+                "the clients could not write",
+                () -> Optional.of(writer.commits()).filter(count -> count > commits + CLIENT_COUNT));
     }
 
     private long startJob() throws InterruptedException {
@@ -133,7 +135,8 @@ final class RollingRestartDemo implements AutoCloseable {
         return job.path("work").path(0).path("steps").path(index);
     }
 
-    private void verify(TransactionWriter writer) throws InterruptedException {
+    /** Returns the primary. */
+    private SandboxServer verifyTopology() throws InterruptedException {
         List<SandboxServer> restarts = serviceManager.restarts();
         if (restarts.size() != servers.servers().size() || !new HashSet<>(restarts).containsAll(servers.servers())) {
             throw new DemoFailed("each server should restart once, but these restarted: " + restarts);
@@ -143,15 +146,6 @@ final class RollingRestartDemo implements AutoCloseable {
                 .toList();
         if (writable.size() != 1 || !writable.get(0).key().equals(primary)) {
             throw new DemoFailed("only " + primary + " should be writable, but these servers are: " + writable);
-        }
-        for (SandboxServer server : servers.servers()) {
-            if (server != writable.get(0)) {
-                SandboxTopology.awaitCaughtUp(server, writable.get(0), TIMEOUT);
-            }
-            Set<Long> missing = writer.rowsMissingOn(server);
-            if (!missing.isEmpty()) {
-                throw new DemoFailed(server.key() + " lacks the committed rows " + missing);
-            }
         }
         JsonNode cluster = DemoNodes.await(
                 "the new topology was not discovered",
@@ -163,31 +157,37 @@ final class RollingRestartDemo implements AutoCloseable {
                         .findFirst());
         console.println("\nThe topology now:\n");
         console.println(DemoTree.of(cluster));
-        console.println("Each server restarted once, and has all " + writer.commits() + " committed rows.");
-        reportErrors(writer);
+        console.println("Each server restarted once.");
+        return writable.get(0);
     }
 
-    private void reportErrors(TransactionWriter writer) {
-        List<String> errors = writer.errors();
-        String gap = "The longest time between two commits was "
-                + writer.longestGap().toMillis() + " ms.";
-        if (errors.isEmpty()) {
-            console.println("The client saw no error. " + gap);
-        } else if (proxy.isPresent()) {
-            throw new DemoFailed(errors.size() + " transactions failed; the first with: " + errors.get(0));
-        } else {
-            console.println("Failed transactions: " + errors.size() + "; the first with: " + errors.get(0));
-            console.println(gap);
+    /** A row counts as lost or duplicated if it is so on any server. */
+    private void verifyRows(TransactionWriter writer, SandboxServer source) {
+        Set<Long> lost = new TreeSet<>();
+        Set<Long> duplicated = new TreeSet<>();
+        for (SandboxServer server : servers.servers()) {
+            if (server != source) {
+                SandboxTopology.awaitCaughtUp(server, source, TIMEOUT);
+            }
+            lost.addAll(writer.rowsMissingOn(server));
+            duplicated.addAll(writer.rowsDuplicatedOn(server));
         }
-        if (SandboxHaProxy.findProgram().isEmpty()) {
-            console.println(
-                    "To see a takeover that holds connections, install HAProxy (apt-get install haproxy) and run the demo again.");
+        List<String> errors = writer.errors();
+        console.println("Commits: " + writer.commits() + ", errors: " + errors.size() + ", lost rows: " + lost.size()
+                + ", duplicated rows: " + duplicated.size());
+        console.println("Longest pause between two commits of a client: "
+                + writer.longestGap().toMillis() + " ms, of which the client itself slept "
+                + TransactionWriter.PAUSE.toMillis() + " ms.");
+        if (!lost.isEmpty() || !duplicated.isEmpty()) {
+            throw new DemoFailed("the rows " + lost + " were lost, and the rows " + duplicated + " were duplicated");
+        }
+        if (!errors.isEmpty()) {
+            throw new DemoFailed(errors.size() + " transactions failed; the first with: " + errors.get(0));
         }
     }
 
     @Override
     public void close() {
         serviceManager.close();
-        proxy.ifPresent(SandboxHaProxy::close);
     }
 }

@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -16,29 +17,48 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 
 /**
- * Clients that open a connection for each transaction, insert one row, and never retry. Their account has no
- * privilege that overrides {@code read_only}. Thread-safe.
+ * Clients that get a connection for each transaction, insert one row, and never retry. Their account has no privilege
+ * that overrides {@code read_only}. Thread-safe.
  */
 public final class TransactionWriter implements AutoCloseable {
 
-    private static final Duration PAUSE = Duration.ofMillis(50);
+    /** How long a client sleeps after each transaction. */
+    public static final Duration PAUSE = Duration.ofMillis(50);
+
     private static final String OPTIONS =
             "/shop?user=app&sslMode=DISABLED&connectTimeout=30000&socketTimeout=30000" + "&useLocalSessionState=true";
 
-    private final Supplier<InstanceKey> address;
+    private final ConnectionSource connections;
     private final List<Thread> threads;
     private final AtomicLong lastId = new AtomicLong();
     private final Set<Long> committedIds = new ConcurrentSkipListSet<>();
     private final List<String> errors = new CopyOnWriteArrayList<>();
-    private final AtomicLong lastCommitNanos = new AtomicLong(System.nanoTime());
     private final AtomicLong longestGapNanos = new AtomicLong();
     private volatile boolean isClosed;
 
-    /** @param address is asked before each transaction */
+    private interface ConnectionSource {
+        Connection get() throws SQLException;
+    }
+
+    /**
+     * Clients that connect for each transaction.
+     *
+     * @param address is asked before each transaction
+     */
     public TransactionWriter(int clientCount, Supplier<InstanceKey> address) {
-        this.address = address;
+        this(() -> DriverManager.getConnection("jdbc:mysql://" + address.get() + OPTIONS), clientCount);
+    }
+
+    /** Clients that share a pool, whose connections must use the account {@code app} and the database {@code shop}. */
+    public TransactionWriter(int clientCount, DataSource pool) {
+        this(pool::getConnection, clientCount);
+    }
+
+    private TransactionWriter(ConnectionSource connections, int clientCount) {
+        this.connections = connections;
         this.threads = Stream.generate(() -> new Thread(this::run, "transaction-writer"))
                 .limit(clientCount)
                 .toList();
@@ -48,11 +68,11 @@ public final class TransactionWriter implements AutoCloseable {
         }
     }
 
-    /** Creates the clients' table and account. */
+    /** Creates the clients' table and account. The table accepts an ID twice, so that a repeated insert shows. */
     public static void prepare(SandboxServer primary) {
         primary.execute(
                 "CREATE DATABASE shop",
-                "CREATE TABLE shop.orders (id BIGINT PRIMARY KEY)",
+                "CREATE TABLE shop.orders (row_id BIGINT AUTO_INCREMENT PRIMARY KEY, id BIGINT NOT NULL)",
                 "CREATE USER app@'%'",
                 "GRANT INSERT ON shop.* TO app@'%'");
     }
@@ -67,17 +87,19 @@ public final class TransactionWriter implements AutoCloseable {
     }
 
     private void run() {
+        OptionalLong lastCommitNanos = OptionalLong.empty();
         while (!isClosed) {
             long id = lastId.incrementAndGet();
-            try (Connection connection = DriverManager.getConnection("jdbc:mysql://" + address.get() + OPTIONS);
+            try (Connection connection = connections.get();
                     Statement statement = connection.createStatement()) {
-                statement.execute("INSERT INTO orders VALUES (" + id + ")");
+                statement.execute("INSERT INTO orders (id) VALUES (" + id + ")");
+                if (!connection.getAutoCommit()) {
+                    connection.commit();
+                }
                 committedIds.add(id);
                 long now = System.nanoTime();
-                long gap = now - lastCommitNanos.getAndSet(now);
-                if (committedIds.size() > threads.size()) {
-                    longestGapNanos.accumulateAndGet(gap, Math::max);
-                }
+                longestGapNanos.accumulateAndGet(now - lastCommitNanos.orElse(now), Math::max);
+                lastCommitNanos = OptionalLong.of(now);
             } catch (SQLException e) {
                 errors.add(String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
             }
@@ -94,7 +116,7 @@ public final class TransactionWriter implements AutoCloseable {
         return List.copyOf(errors);
     }
 
-    /** The longest time between two commits, including a client's pause of 50 ms. */
+    /** The longest time between two commits of one client, including its {@link #PAUSE}. */
     public Duration longestGap() {
         return Duration.ofNanos(longestGapNanos.get());
     }
@@ -102,16 +124,27 @@ public final class TransactionWriter implements AutoCloseable {
     /** The committed rows that the server lacks. Call it after {@link #close}. */
     public Set<Long> rowsMissingOn(SandboxServer server) {
         Set<Long> missing = new TreeSet<>(committedIds);
+        missing.removeAll(queryIds(server, "SELECT id FROM shop.orders"));
+        return missing;
+    }
+
+    /** The rows that the server has more than once. */
+    public Set<Long> rowsDuplicatedOn(SandboxServer server) {
+        return queryIds(server, "SELECT id FROM shop.orders GROUP BY id HAVING COUNT(*) > 1");
+    }
+
+    private static Set<Long> queryIds(SandboxServer server, String query) {
+        Set<Long> ids = new TreeSet<>();
         try (Connection connection = server.connect();
                 Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery("SELECT id FROM shop.orders")) {
+                ResultSet rows = statement.executeQuery(query)) {
             while (rows.next()) {
-                missing.remove(rows.getLong(1));
+                ids.add(rows.getLong(1));
             }
         } catch (SQLException e) {
             throw new SandboxException(server + " returned an error: " + e.getMessage(), e);
         }
-        return missing;
+        return ids;
     }
 
     /** Waits for the open transactions. */

@@ -145,7 +145,7 @@ class InterruptedDemoIT {
         return SandboxFolders.standard().cache().resolve("..").normalize();
     }
 
-    /** The demo fails if a server restarts twice, a row is lost, or a client of HAProxy sees an error. */
+    /** The demo fails if a server restarts twice, a row is lost or duplicated, or a client sees an error. */
     @Test
     @Tag("long")
     void cleansUpAfterARollingRestart() throws IOException, InterruptedException {
@@ -154,6 +154,11 @@ class InterruptedDemoIT {
         assertThat(demo().waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(demo().exitValue()).as(Files.readString(output)).isZero();
         assertThat(workFolder.resolve("tmp")).isEmptyDirectory();
+        assertThat(output)
+                .content()
+                .contains("jdbc:quorate:mysql://")
+                .containsPattern("Commits: [1-9]\\d*, errors: 0, lost rows: 0, duplicated rows: 0")
+                .doesNotContain("WARN");
     }
 
     @Test
@@ -164,6 +169,7 @@ class InterruptedDemoIT {
         interruptWhen(() -> hasPrinted("has caught up"));
 
         assertNoProcessesOrFilesRemain();
+        assertThat(output).content().doesNotContain("WARN");
     }
 
     @Test
@@ -228,7 +234,7 @@ class InterruptedDemoIT {
         assertThat(remainingTempFiles())
                 .as("remaining temporary files; output of the demo: %s", Files.readString(output))
                 .isEmpty();
-        assertThat(output).content().doesNotContain("quorate:").doesNotContain("Exception");
+        assertThat(output).content().doesNotContain("quorate: ").doesNotContain("Exception");
     }
 
     private boolean hasPrinted(String text) {
