@@ -6,6 +6,8 @@ import io.quorate.client.Route;
 import io.quorate.client.RouteStream;
 import java.net.URI;
 import java.sql.SQLException;
+import java.sql.SQLInvalidAuthorizationSpecException;
+import java.sql.SQLNonTransientException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -29,7 +31,7 @@ final class RouteFeed {
     private static final long MAX_PAUSE_MILLIS = 1_000;
 
     /** The nodes lock out a host that keeps sending a wrong token. */
-    private static final long REFUSAL_PAUSE_MILLIS = 10_000;
+    private static final long WRONG_TOKEN_PAUSE_MILLIS = 10_000;
 
     private static final long STOP_WAIT_MILLIS = 1_000;
 
@@ -143,7 +145,7 @@ final class RouteFeed {
             }
         } catch (SQLException e) {
             fail(e);
-            return isRefusal(e) ? REFUSAL_PAUSE_MILLIS : pauseMillis;
+            return e instanceof SQLInvalidAuthorizationSpecException ? WRONG_TOKEN_PAUSE_MILLIS : pauseMillis;
         } catch (RuntimeException e) {
             fail(SqlErrors.noServer("cannot follow " + access + ": " + e, e));
         }
@@ -235,6 +237,6 @@ final class RouteFeed {
     }
 
     private static boolean isRefusal(SQLException problem) {
-        return problem instanceof java.sql.SQLNonTransientException;
+        return problem instanceof SQLNonTransientException;
     }
 }
