@@ -1,11 +1,11 @@
 package io.quorate.bench;
 
+import static io.quorate.bench.SwitchedCluster.ALIAS;
+import static io.quorate.bench.SwitchedCluster.CLIENTS;
+import static io.quorate.bench.SwitchedCluster.REPLICAS;
+
 import io.quorate.app.LocalNode;
 import io.quorate.app.ProxiedLoad;
-import io.quorate.app.WriteLoad;
-import io.quorate.model.InstanceKey;
-import io.quorate.model.RecoveryRecord;
-import io.quorate.model.proxies.ProxyStatus;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxHaProxy;
 import io.quorate.sandbox.SandboxServer;
@@ -15,10 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,26 +35,7 @@ import java.util.function.IntConsumer;
  */
 public final class ProxyBench {
 
-    private static final int REPLICAS = 2;
-    private static final int CLIENTS = 16;
-    private static final int WARM_UP_RUNS = 2;
-    private static final String ALIAS = "shop";
-    private static final Duration RETRY_INTERVAL = Duration.ofMillis(5);
-
-    private final SandboxTopology servers;
-    private final SandboxHaProxy haproxy;
-    private final LocalNode node;
-    private final int runs;
-    private IntConsumer beforeTakeover = run -> {};
-    private SandboxServer primary;
-
-    private ProxyBench(SandboxTopology servers, SandboxHaProxy haproxy, LocalNode node, int runs) {
-        this.servers = servers;
-        this.haproxy = haproxy;
-        this.node = node;
-        this.runs = runs;
-        this.primary = servers.primary();
-    }
+    private ProxyBench() {}
 
     public static void main(String[] args) throws IOException, SQLException, TimeoutException {
         String mode = args.length > 0 ? args[0] : "";
@@ -84,19 +62,21 @@ public final class ProxyBench {
                                 "Proxies",
                                 Map.of("lb", haproxy.definition())))) {
             ProxiedLoad.prepare(servers.primary());
-            ProxyBench bench = new ProxyBench(servers, haproxy, node, runs);
+            SwitchedCluster bench = new SwitchedCluster(servers, node, runs);
             bench.awaitReady();
             switch (mode) {
                 case "connect" ->
                     bench.takeOver(
                             ProxiedLoad.connectingPerTransaction(haproxy.writerAddress(), CLIENTS),
-                            "no failed transaction, longest pause under 300 ms");
-                case "reload" -> bench.takeOverWhileReloading();
+                            "no failed transaction, longest pause under 300 ms",
+                            run -> {});
+                case "reload" -> takeOverWhileReloading(bench, haproxy);
                 case "pool" ->
                     bench.takeOver(
                             ProxiedLoad.pooled(haproxy.writerAddress(), CLIENTS),
-                            "at most " + CLIENTS + " errors per takeover, no lost or duplicated row");
-                default -> bench.failOver();
+                            "at most " + CLIENTS + " errors per takeover, no lost or duplicated row",
+                            run -> {});
+                default -> bench.failOver("HAProxy", () -> ProxiedLoad.connect(haproxy.writerAddress()));
             }
         } finally {
             for (String file : List.of("haproxy.cfg", "haproxy-hold.lua", "haproxy.log", "quorate.state")) {
@@ -106,25 +86,9 @@ public final class ProxyBench {
         }
     }
 
-    private void awaitReady() throws TimeoutException {
-        replicas().forEach(replica -> SandboxTopology.awaitCaughtUp(replica, primary, Waiting.TIMEOUT));
-        Waiting.untilDiscovered(node.readModel(), REPLICAS);
-        Waiting.until(
-                "the proxy has the route",
-                () -> node.readModel().proxies().ofCluster(ALIAS).stream()
-                        .filter(status -> status.condition() == ProxyStatus.Condition.OK)
-                        .flatMap(status -> status.state().stream())
-                        .anyMatch(state -> state.writers().equals(List.of(primary.key()))));
-    }
-
-    private List<SandboxServer> replicas() {
-        return servers.servers().stream()
-                .filter(server -> !server.equals(primary))
-                .toList();
-    }
-
     /** With every core busy, reloads HAProxy just before or during every fourth takeover. */
-    private void takeOverWhileReloading() throws SQLException, TimeoutException {
+    private static void takeOverWhileReloading(SwitchedCluster cluster, SandboxHaProxy haproxy)
+            throws SQLException, TimeoutException {
         for (int core = 0; core < Runtime.getRuntime().availableProcessors(); core++) {
             Thread busy = new Thread(() -> {
                 while (!Thread.currentThread().isInterrupted()) {
@@ -138,156 +102,26 @@ public final class ProxyBench {
         // Not the common pool, because a reload waits for a task of that pool.
         Executor reloader = task -> new Thread(task, "reload").start();
         List<CompletableFuture<Void>> reloads = new ArrayList<>();
-        beforeTakeover = run -> {
+        IntConsumer beforeTakeover = run -> {
             if (run >= 0 && run % 4 == 0) {
                 reloads.add(CompletableFuture.runAsync(
-                        this::reload,
+                        () -> reload(haproxy),
                         CompletableFuture.delayedExecutor(random.nextInt(500), TimeUnit.MILLISECONDS, reloader)));
             }
         };
-        takeOver(
+        cluster.takeOver(
                 ProxiedLoad.connectingPerTransaction(haproxy.writerAddress(), CLIENTS),
-                "no failed transaction, none slower than 2 s");
+                "no failed transaction, none slower than 2 s",
+                beforeTakeover);
         reloads.forEach(CompletableFuture::join);
         Report.line("%d reloads", reloads.size());
     }
 
-    private void reload() {
+    private static void reload(SandboxHaProxy haproxy) {
         try {
             haproxy.reload();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private void takeOver(ProxiedLoad load, String target) throws SQLException, TimeoutException {
-        double[] pauses = new double[runs];
-        double[] errors = new double[runs];
-        try (load) {
-            for (int i = -WARM_UP_RUNS; i < runs; i++) {
-                awaitReady();
-                load.getAndResetLongestTransaction();
-                awaitRows(load);
-                long baseline = load.getAndResetLongestTransaction().toMillis();
-                int errorsBefore = load.errors().size();
-                beforeTakeover.accept(i);
-                List<SandboxServer> all = servers.servers();
-                primary = all.get((all.indexOf(primary) + 1) % all.size());
-                node.operator()
-                        .command("graceful-master-takeover-auto/" + ALIAS + "/"
-                                + primary.key().host() + "/" + primary.port());
-                awaitRows(load);
-                long pause = load.getAndResetLongestTransaction().toMillis();
-                int newErrors = load.errors().size() - errorsBefore;
-                Report.line(
-                        "%-8s longest transaction %4d ms (before the takeover: %3d ms), %d errors",
-                        i < 0 ? "warm-up" : "run " + (i + 1), pause, baseline, newErrors);
-                if (i >= 0) {
-                    pauses[i] = (double) pause;
-                    errors[i] = newErrors;
-                }
-            }
-        }
-        awaitReady();
-        Report.line(
-                "%d clients, median (min to max) per takeover: longest transaction %s ms, errors %s; target: %s",
-                CLIENTS, new Series(pauses).summary("%.0f"), new Series(errors).summary("%.0f"), target);
-        Report.line(
-                "in all: %d rows acknowledged, %d errors; load average %s",
-                load.acknowledgedCount(), load.errors().size(), Machine.loadAverage());
-        load.errors().stream().distinct().limit(5).forEach(error -> Report.line("error: %s", error));
-        for (SandboxServer server : servers.servers()) {
-            ProxiedLoad.Audit audit = load.audit(server);
-            Report.line("%s: %d rows lost, %d duplicated", server.key(), audit.lostRows(), audit.duplicatedRows());
-        }
-    }
-
-    private static void awaitRows(ProxiedLoad load) throws TimeoutException {
-        int rows = load.acknowledgedCount();
-        Waiting.until("the clients write", () -> load.acknowledgedCount() > rows + 10 * CLIENTS);
-    }
-
-    /**
-     * Both writers see the same failovers. The direct writer has a connection to each replica open in advance, as in
-     * {@link FailoverBench}, while the other has to connect through the proxy.
-     */
-    private void failOver() throws SQLException, TimeoutException {
-        double[] direct = new double[runs];
-        double[] proxied = new double[runs];
-        double[] lastAttempt = new double[runs];
-        Random random = new Random(1);
-        primary.execute(
-                "CREATE DATABASE app",
-                "CREATE TABLE " + WriteLoad.TABLE + " (id BIGINT PRIMARY KEY)",
-                "CREATE USER " + FirstWriter.ACCOUNT + "@'%' IDENTIFIED BY '" + FirstWriter.ACCOUNT + "'",
-                "GRANT SELECT, INSERT ON app.* TO " + FirstWriter.ACCOUNT + "@'%'");
-        for (int i = -WARM_UP_RUNS; i < runs; i++) {
-            SandboxServer failedPrimary = primary;
-            failedPrimary.execute("DELETE FROM " + WriteLoad.TABLE);
-            awaitReady();
-            try (FirstWriter directWriter = new FirstWriter(replicas())) {
-                // The random part keeps the signal from being synchronized with the node's pings.
-                Waiting.pause(Duration.ofMillis(1000 + random.nextInt(200)));
-                long startNanos = System.nanoTime();
-                failedPrimary.kill();
-                CompletableFuture<Attempt> proxiedWrite = CompletableFuture.supplyAsync(
-                        () -> awaitWrite(haproxy.writerAddress()), task -> new Thread(task).start());
-                FirstWriter.Success success = directWriter.await(Waiting.TIMEOUT);
-                primary = success.newPrimary();
-                double directMillis = (success.writtenAt() - startNanos) / 1e6;
-                Attempt attempt = proxiedWrite.join();
-                double proxiedMillis = (attempt.endedAt() - startNanos) / 1e6;
-                Report.line(
-                        "%-8s direct %5.0f ms, through HAProxy %5.0f ms",
-                        i < 0 ? "warm-up" : "run " + (i + 1), directMillis, proxiedMillis);
-                if (i >= 0) {
-                    direct[i] = directMillis;
-                    proxied[i] = proxiedMillis;
-                    lastAttempt[i] = (attempt.endedAt() - attempt.startedAt()) / 1e6;
-                }
-            }
-            rejoin(failedPrimary);
-        }
-        Report.line(
-                "SIGKILL to first write, median (min to max): direct %s ms, through HAProxy %s ms; ratio %.2f, target:"
-                        + " at most 1.2; load average %s",
-                new Series(direct).summary("%.0f"),
-                new Series(proxied).summary("%.0f"),
-                new Series(proxied).median() / new Series(direct).median(),
-                Machine.loadAverage());
-        Report.line("of which the client's login and insert: %s ms", new Series(lastAttempt).summary("%.0f"));
-    }
-
-    private record Attempt(long startedAt, long endedAt) {}
-
-    private static Attempt awaitWrite(InstanceKey address) {
-        long deadline = System.nanoTime() + Waiting.TIMEOUT.toNanos();
-        while (true) {
-            long startedAt = System.nanoTime();
-            try (Connection connection = ProxiedLoad.connect(address);
-                    Statement statement = connection.createStatement()) {
-                statement.execute("INSERT INTO " + ProxiedLoad.TABLE + " (n) VALUES (0)");
-                return new Attempt(startedAt, System.nanoTime());
-            } catch (SQLException e) {
-                if (System.nanoTime() > deadline) {
-                    throw new IllegalStateException("no write through the proxy succeeded", e);
-                }
-                Waiting.pause(RETRY_INTERVAL);
-            }
-        }
-    }
-
-    private void rejoin(SandboxServer failedPrimary) throws TimeoutException {
-        Waiting.until(
-                "the failover has ended",
-                () -> node.readModel().state().recoveries().recoveries().stream()
-                        .noneMatch(RecoveryRecord::isRunning));
-        failedPrimary.start();
-        Waiting.until("the old primary replicates", () -> FailingCluster.tryRejoin(failedPrimary, primary));
-        node.operator().command("ack-all-recoveries?comment=bench");
-        node.operator().command("discover/" + failedPrimary.key().host() + "/" + failedPrimary.port());
-        Waiting.until(
-                "the old primary has rejoined",
-                () -> !node.readModel().state().recoveries().serverStatuses().isFenced(failedPrimary.key()));
     }
 }
