@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Connection} that the application gets. */
@@ -62,6 +63,7 @@ final class ConnectionProxy extends JdbcProxy {
             case "setAutoCommit" -> session.setAutoCommit(call.first(Boolean.class));
             case "setReadOnly" -> session.setReadOnly(call.first(Boolean.class));
             case "setClientInfo" -> setClientInfo(call);
+            case "setNetworkTimeout" -> setNetworkTimeout(call);
             // Connector/J would restore settings at the end of a request, without the session knowing.
             case "beginRequest", "endRequest" -> {}
             case "clearWarnings" -> {
@@ -69,6 +71,15 @@ final class ConnectionProxy extends JdbcProxy {
             }
             default -> session.set(call.name(), connection -> call.on(connection));
         }
+    }
+
+    /**
+     * Connector/J sets the timeout through the executor. HikariCP's executor runs such tasks out of order, unless the URL
+     * begins with {@code jdbc:mysql}.
+     */
+    private void setNetworkTimeout(Invocation call) throws SQLException {
+        Invocation direct = call.withFirst((Executor) Runnable::run);
+        session.set(call.name(), connection -> direct.on(connection));
     }
 
     private boolean isValid(int seconds) throws SQLException {
@@ -118,9 +129,14 @@ final class ConnectionProxy extends JdbcProxy {
             if (call.name().equals("getConnection")) {
                 return connection;
             }
+            if (call.name().equals("unwrap")) {
+                return session.unwrap(link -> call.on(link.connection().getMetaData()));
+            }
             return session.query(link -> {
                 Object result = call.on(link.connection().getMetaData());
-                return result instanceof ResultSet rows ? ResultProxy.of(session, link, rows, null, () -> {}) : result;
+                return result instanceof ResultSet rows
+                        ? ResultProxy.of(session, link, rows, null, () -> {}, () -> {})
+                        : result;
             });
         }
     }

@@ -52,6 +52,12 @@ final class Invocation {
         return arguments[0] == object;
     }
 
+    Invocation withFirst(Object argument) {
+        @Nullable Object[] changed = arguments.clone();
+        changed[0] = argument;
+        return new Invocation(method, changed);
+    }
+
     boolean hasStream() {
         return arguments.length > 1 && (arguments[1] instanceof InputStream || arguments[1] instanceof Reader);
     }

@@ -13,6 +13,12 @@ abstract class JdbcProxy implements InvocationHandler {
         return type.cast(Proxy.newProxyInstance(JdbcProxy.class.getClassLoader(), new Class<?>[] {type}, this));
     }
 
+    /** Whether the wrapped driver would have raised the error on a working link too. */
+    static boolean isUsageError(SQLException error, Link link) throws SQLException {
+        return !String.valueOf(error.getSQLState()).startsWith("08")
+                && !link.connection().isClosed();
+    }
+
     abstract @Nullable Object handle(Object self, Invocation call) throws SQLException;
 
     @Override

@@ -13,18 +13,32 @@ final class ResultProxy extends JdbcProxy {
     private final ResultSet rows;
     private final @Nullable Statement statement;
     private final Runnable onEnd;
+    private final Runnable onClose;
 
-    private ResultProxy(Session session, Link link, ResultSet rows, @Nullable Statement statement, Runnable onEnd) {
+    private ResultProxy(
+            Session session,
+            Link link,
+            ResultSet rows,
+            @Nullable Statement statement,
+            Runnable onEnd,
+            Runnable onClose) {
         this.session = session;
         this.link = link;
         this.rows = rows;
         this.statement = statement;
         this.onEnd = onEnd;
+        this.onClose = onClose;
     }
 
     /** @param onEnd runs after the last row, and when the result is closed */
-    static ResultSet of(Session session, Link link, ResultSet rows, @Nullable Statement statement, Runnable onEnd) {
-        return new ResultProxy(session, link, rows, statement, onEnd).as(ResultSet.class);
+    static ResultSet of(
+            Session session,
+            Link link,
+            ResultSet rows,
+            @Nullable Statement statement,
+            Runnable onEnd,
+            Runnable onClose) {
+        return new ResultProxy(session, link, rows, statement, onEnd, onClose).as(ResultSet.class);
     }
 
     @Override
@@ -33,25 +47,38 @@ final class ResultProxy extends JdbcProxy {
         return switch (call.name()) {
             case "getStatement" -> statement;
             case "insertRow", "updateRow", "deleteRow" -> onSameLink(SqlEffect.Kind.WRITE, call);
+            case "close" -> close();
             case "refreshRow" -> onSameLink(SqlEffect.Kind.READ, call);
             default -> read(call);
         };
     }
 
     private @Nullable Object read(Invocation call) throws SQLException {
-        boolean isClose = call.name().equals("close");
+        boolean isNext = call.name().equals("next");
         try {
             Object result = call.on(rows);
-            if (isClose || (Boolean.FALSE.equals(result) && call.name().equals("next"))) {
+            if (isNext && Boolean.FALSE.equals(result)) {
                 onEnd.run();
             }
             return result;
         } catch (SQLException e) {
-            if (isClose && link.isLostBy(e)) {
-                return null;
-            }
-            throw session.explain(e, link);
+            // Connector/J reports some failures of a streamed result as general errors.
+            throw !isNext && isUsageError(e, link) ? e : session.explain(e, link);
         }
+    }
+
+    private @Nullable Object close() throws SQLException {
+        try {
+            rows.close();
+        } catch (SQLException e) {
+            if (!link.isLostBy(e)) {
+                throw e;
+            }
+        } finally {
+            onEnd.run();
+        }
+        onClose.run();
+        return null;
     }
 
     private @Nullable Object onSameLink(SqlEffect.Kind kind, Invocation call) throws SQLException {

@@ -25,6 +25,8 @@ final class StatementProxy extends JdbcProxy {
 
     private record Binding(Link link, Statement statement) {}
 
+    private record Result(ResultSet rows, ResultSet proxy) {}
+
     private final Session session;
     private final Connection connection;
     private final Invocation creation;
@@ -37,7 +39,14 @@ final class StatementProxy extends JdbcProxy {
     /** Stream parameters are passed on at the last moment, because they can be read only once. */
     private final Map<Object, Invocation> unreadStreams = new LinkedHashMap<>();
 
+    /** Whether the batch has a stream parameter, and is therefore passed on at the last moment too. */
+    private boolean isBatchHeldBack;
+
+    /** Whether the wrapped statement lacks a recorded call, because its link was lost. */
+    private boolean hasMissedCall;
+
     private @Nullable SqlEffect batchEffect;
+    private @Nullable Result lastResult;
     private Runnable endStreaming = () -> {};
     private volatile @Nullable Binding binding;
     private volatile boolean isClosed;
@@ -62,16 +71,18 @@ final class StatementProxy extends JdbcProxy {
     Object handle(Object self, Invocation call) throws SQLException {
         String name = call.name();
         if (name.equals("isClosed")) {
-            return isClosed
-                    || session.isClosed()
-                    || (!bound().link().isAborted() && bound().statement().isClosed());
+            return isClosed || session.isClosed() || hasClosedItself();
         }
         if (name.equals("close")) {
             close();
             return null;
         }
-        if (isClosed || session.isClosed()) {
-            throw SqlErrors.closed("statement");
+        if (session.isClosed()) {
+            throw SqlErrors.closed("connection");
+        }
+        if (isClosed) {
+            // Not of class 08, which would make a pool discard the connection.
+            throw new SQLException("Quorate: the statement is closed", "HY010");
         }
         if (name.startsWith("execute")) {
             return execute((Statement) self, call);
@@ -83,7 +94,7 @@ final class StatementProxy extends JdbcProxy {
         return switch (name) {
             case "getConnection" -> connection;
             case "unwrap" -> session.unwrap(link -> call.on(bind(link), Object.class));
-            case "getWarnings" -> passIfConnected(call);
+            case "getWarnings" -> askServer(call);
             default -> read((Statement) self, call);
         };
     }
@@ -100,10 +111,12 @@ final class StatementProxy extends JdbcProxy {
         }
         if (name.equals("cancel")) {
             isCancelled = true;
+            var unused = askServer(call);
+            return;
         }
-        var unused = passIfConnected(call);
+        pass(call);
         switch (name) {
-            case "cancel", "clearWarnings" -> {}
+            case "clearWarnings" -> {}
             case "clearParameters" -> {
                 parameters.clear();
                 unreadStreams.clear();
@@ -123,22 +136,23 @@ final class StatementProxy extends JdbcProxy {
             parameters.remove(index);
             unreadStreams.put(index, call);
         } else {
-            var unused = passIfConnected(call);
+            pass(call);
             unreadStreams.remove(index);
             parameters.put(index, call);
         }
     }
 
     private void addBatch(Invocation call) throws SQLException {
-        if (!unreadStreams.isEmpty()) {
-            passStreams(Objects.requireNonNull(session.query(this::bind)));
+        isBatchHeldBack |= !unreadStreams.isEmpty();
+        if (!isBatchHeldBack) {
+            pass(call);
         }
-        var unused = passIfConnected(call);
         boolean isPrepared = call.argumentCount() == 0;
         SqlEffect effect = isPrepared ? preparedEffect : session.effectOf(call.first(String.class));
         batchEffect = Objects.requireNonNullElse(batchEffect, effect).then(effect);
         if (isPrepared) {
             batch.addAll(parameters.values());
+            batch.addAll(unreadStreams.values());
         }
         batch.add(call);
     }
@@ -146,15 +160,20 @@ final class StatementProxy extends JdbcProxy {
     private void clearBatch() {
         batch.clear();
         batchEffect = null;
+        isBatchHeldBack = false;
     }
 
-    private void passStreams(Statement statement) throws SQLException {
-        parameters.putAll(unreadStreams);
-        List<Invocation> streams = List.copyOf(unreadStreams.values());
-        unreadStreams.clear();
-        for (Invocation stream : streams) {
-            var unused = stream.on(statement);
+    private void passStreams(Statement statement, boolean isBatch) throws SQLException {
+        if (unreadStreams.isEmpty() && !isBatchHeldBack) {
+            return;
         }
+        parameters.putAll(unreadStreams);
+        unreadStreams.clear();
+        if (isBatch && isBatchHeldBack) {
+            statement.clearBatch();
+            replay(batch, statement);
+        }
+        replay(parameters.values(), statement);
     }
 
     private @Nullable Object execute(Statement self, Invocation call) throws SQLException {
@@ -210,35 +229,74 @@ final class StatementProxy extends JdbcProxy {
     private @Nullable Object send(Statement self, Invocation call, Link link) throws SQLException {
         Statement statement = bound().statement();
         endStreaming.run();
-        if (!unreadStreams.isEmpty()) {
-            passStreams(statement);
-        }
+        passStreams(statement, call.name().endsWith("Batch"));
         boolean mayStream = statement.getFetchSize() != 0;
         Object result = call.on(statement);
         if (mayStream && (result instanceof ResultSet || Boolean.TRUE.equals(result))) {
             endStreaming = session.holdForStreaming(link);
         }
-        return result instanceof ResultSet rows ? ResultProxy.of(session, link, rows, self, endStreaming) : result;
+        return result instanceof ResultSet rows ? wrap(self, rows) : result;
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private ResultSet wrap(Statement self, ResultSet rows) {
+        if (lastResult == null || lastResult.rows() != rows) {
+            lastResult = new Result(
+                    rows, ResultProxy.of(session, bound().link(), rows, self, endStreaming, this::closeIfComplete));
+        }
+        return lastResult.proxy();
+    }
+
+    /** After {@code closeOnCompletion}, the wrapped statement closes itself. It must not return on another link. */
+    private void closeIfComplete() {
+        if (options.containsKey("closeOnCompletion")
+                && (hasClosedItself() || bound().link().isAborted())) {
+            close();
+        }
+    }
+
+    private boolean hasClosedItself() {
+        try {
+            return !bound().link().isAborted() && bound().statement().isClosed();
+        } catch (SQLException e) {
+            return false;
+        }
     }
 
     private @Nullable Object read(Statement self, Invocation call) throws SQLException {
         Binding current = bound();
+        boolean isResult = RESULT_METHODS.contains(call.name()) || call.declaringType() == CallableStatement.class;
         try {
-            Object result = call.on(current.statement());
-            return result instanceof ResultSet rows
-                    ? ResultProxy.of(session, current.link(), rows, self, endStreaming)
-                    : result;
+            if (isResult || !hasMissedCall) {
+                Object result = call.on(current.statement());
+                return result instanceof ResultSet rows ? wrap(self, rows) : result;
+            }
         } catch (SQLException e) {
-            boolean isResult = RESULT_METHODS.contains(call.name()) || call.declaringType() == CallableStatement.class;
             if (isResult || !current.link().isLostBy(e)) {
                 throw session.explain(e, current.link());
             }
-            return session.query(link -> call.on(bind(link)));
+        }
+        return session.query(link -> call.on(bind(link)));
+    }
+
+    /**
+     * Makes a call that needs no server. The wrapped statement checks it even on an aborted link, so that a wrong call is
+     * not recorded.
+     */
+    private void pass(Invocation call) throws SQLException {
+        Binding current = bound();
+        try {
+            var unused = call.on(current.statement());
+        } catch (SQLException e) {
+            if (isUsageError(e, current.link()) || !current.link().isLostBy(e)) {
+                throw e;
+            }
+            hasMissedCall = true;
         }
     }
 
-    /** A call that is skipped here is made again when the statement moves. */
-    private @Nullable Object passIfConnected(Invocation call) throws SQLException {
+    /** Without its server, a statement has no warnings and nothing to cancel. */
+    private @Nullable Object askServer(Invocation call) throws SQLException {
         Binding current = bound();
         try {
             return current.link().isAborted() ? null : call.on(current.statement());
@@ -274,18 +332,25 @@ final class StatementProxy extends JdbcProxy {
             release(old);
         }
         binding = next;
+        hasMissedCall = false;
         return statement;
     }
 
     private void replayOn(Statement statement) throws SQLException {
-        if (batch.stream().anyMatch(Invocation::hasStream)
+        if ((!isBatchHeldBack && batch.stream().anyMatch(Invocation::hasStream))
                 || parameters.values().stream().anyMatch(Invocation::hasStream)) {
             throw SqlErrors.cannotMove("a stream parameter that has been passed on");
         }
-        for (Iterable<Invocation> calls : List.of(options.values(), batch, parameters.values())) {
-            for (Invocation call : calls) {
-                var unused = call.on(statement);
-            }
+        replay(options.values(), statement);
+        if (!isBatchHeldBack) {
+            replay(batch, statement);
+        }
+        replay(parameters.values(), statement);
+    }
+
+    private static void replay(Iterable<Invocation> calls, Statement statement) throws SQLException {
+        for (Invocation call : calls) {
+            var unused = call.on(statement);
         }
     }
 
