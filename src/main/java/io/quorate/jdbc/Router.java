@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -63,14 +64,17 @@ final class Router {
     }
 
     synchronized void accept(Route next, Reporter reporter) {
+        ServerKey oldPrimary = route.primary();
         List<ServerKey> oldReaders = route.readers();
         if (route.accept(next)) {
             drain = new Drain(next.sequence(), next.draining(), reporter);
             reportedIdle = 0;
+        } else if (Objects.equals(route.primary(), oldPrimary)) {
+            return;
+        }
+        if (route.isHoldAnnounced()) {
             // The takeover may have made the primary read-only when the hold ends.
-            if (route.isHoldAnnounced()) {
-                links.forEach(link -> link.needsCheck = true);
-            }
+            links.forEach(link -> link.needsCheck = true);
         }
         if (!route.readers().equals(oldReaders)) {
             unreachableReaders.clear();

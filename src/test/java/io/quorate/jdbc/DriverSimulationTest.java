@@ -8,6 +8,7 @@ import io.quorate.TestSeed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -66,6 +67,7 @@ class DriverSimulationTest {
 
     private static void run(SimWorld world) {
         world.hasFaults = world.chance(80);
+        world.errorPercent = world.pick(List.of(0, 2, 20));
         boolean hasSeeds = world.fault(30);
         String options = "quorateReadReplicas=" + world.chance(60) + (hasSeeds ? "&quorateSeeds=db1,db2,db3" : "");
         SimCluster cluster = new SimCluster(world, /* hasNodes= */ !hasSeeds || world.chance(50));

@@ -113,6 +113,9 @@ final class FakeConnection {
 
     private void travel(long limitMillis) throws SQLException {
         world.spend(world.fault(1) ? world.duration(3_000) : world.random.nextInt(3));
+        if (world.fault(world.errorPercent) && world.chance(20)) {
+            cut();
+        }
         if (!world.waitUntil(() -> isCut || server.health != Health.HUNG, limitMillis) || isCut) {
             cut();
             isClosed = true;
@@ -218,7 +221,7 @@ final class FakeConnection {
         isInTransaction |= !isAutoCommit;
         ServerError error = nextError;
         nextError = null;
-        if (error == null && world.fault(2)) {
+        if (error == null && world.fault(world.errorPercent)) {
             error = world.chance(50) ? deadlock() : new ServerError("Query execution was interrupted", "70100", 1317);
         }
         if (error != null) {

@@ -173,12 +173,13 @@ class SessionTest {
     }
 
     @Test
-    void aSeedThatHangsAfterTheHandshakeDoesNotEndTheSearch() {
+    void aSeedThatHangsAfterTheHandshakeDoesNotBlockTheSearch() {
         db1.isWritable = false;
         db2.isWritable = true;
         world.onConnected = () -> db1.health = Health.HUNG;
 
         succeed(client.open(SEEDS), client.insert());
+        assertThat(world.millis()).as("simulated time").isLessThan(30_000);
     }
 
     @Test

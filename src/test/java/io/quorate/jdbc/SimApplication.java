@@ -78,7 +78,11 @@ final class SimApplication {
         if (isTransaction && isSql) {
             program.add(() -> client.begin());
         }
-        for (int i = world.random.nextInt(4); i >= 0; i--) {
+        boolean isUnwrapped = leavesState && world.chance(20);
+        if (isUnwrapped) {
+            program.add(() -> client.insertUnwrapped());
+        }
+        for (int i = isUnwrapped ? 0 : 1 + world.random.nextInt(4); i > 0; i--) {
             program.add(isReadOnly ? () -> client.select() : world.pick(statements()));
             if (world.fault(20)) {
                 program.add(anyCall());

@@ -25,6 +25,7 @@ final class SimCluster {
     /** Without nodes, an operator changes the primary, and the driver has only its seeds. */
     private final boolean hasNodes;
 
+    private final int lossPercent;
     private final List<Route> history = new ArrayList<>();
     private final Set<ServerKey> replicas = new TreeSet<>();
     private final Set<ServerKey> fenced = new TreeSet<>();
@@ -45,6 +46,7 @@ final class SimCluster {
     SimCluster(SimWorld world, boolean hasNodes) {
         this.world = world;
         this.hasNodes = hasNodes;
+        this.lossPercent = world.pick(List.of(0, 10, 70));
         this.primary = world.servers.get(0);
         world.servers.stream().skip(1).forEach(server -> replicas.add(server.key));
         world.feed.leader = (reported, servers) -> {
@@ -152,7 +154,15 @@ final class SimCluster {
                 promote();
                 aborted.add(old.key);
                 publish();
-                world.after(world.duration(40_000), () -> restartThenRejoin(old));
+                boolean staysDead = episodesLeft == 0 && world.chance(50);
+                world.after(world.duration(40_000), () -> {
+                    if (staysDead) {
+                        world.kill(old);
+                        nextEpisode();
+                    } else {
+                        restartThenRejoin(old);
+                    }
+                });
             });
         });
     }
@@ -281,7 +291,7 @@ final class SimCluster {
         }
         if (world.fault(10)) {
             world.after(world.duration(5_000), () -> world.feed.deliver(route));
-        } else if (!world.fault(10)) {
+        } else if (!world.fault(lossPercent)) {
             lastDelivery = Math.max(lastDelivery, world.millis() + world.random.nextInt(4));
             world.after(lastDelivery - world.millis(), () -> world.feed.deliver(route));
         }

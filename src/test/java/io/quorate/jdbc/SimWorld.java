@@ -51,6 +51,9 @@ final class SimWorld implements Router.Clock {
     /** Whether servers fail, announcements get lost and applications misbehave. */
     boolean hasFaults;
 
+    /** How often a statement fails. A fifth as many messages end their connection. */
+    int errorPercent;
+
     /** Lets a scripted case act right after a handshake. */
     Runnable onConnected = () -> {};
 
