@@ -65,6 +65,12 @@ final class ReplicationPlanner {
         }
         unjoined.forEach(this::join);
         if (!primary.isWritable()) {
+            if (primary.canPersist()
+                    && primary.startsReadOnly().orElse(false)
+                    && primary.settings().persistedBoolean("read_only").isEmpty()) {
+                // After SET GLOBAL, the server no longer tells what its option file says.
+                plan.run(primary, "SET PERSIST_ONLY read_only = ON");
+            }
             plan.run(primary, "SET GLOBAL read_only = OFF");
         }
     }

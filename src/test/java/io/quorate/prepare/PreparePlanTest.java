@@ -42,6 +42,21 @@ class PreparePlanTest {
                         Optional.of("the table shop.orders"), Set.of("shop"), Set.of(), true, Optional.empty()));
     }
 
+    private static Server empty(Server server) {
+        return new Server(
+                server.key(),
+                server.version(),
+                server.settings(),
+                true,
+                server.startsReadOnly(),
+                server.channels(),
+                server.replicaCount(),
+                Map.of(),
+                Map.of(),
+                Set.of(),
+                new Server.Contents(Optional.empty(), Set.of(), Set.of(), false, Optional.empty()));
+    }
+
     private static InstanceKey key(int number) {
         return new InstanceKey("db" + number, 3306);
     }
@@ -87,6 +102,20 @@ class PreparePlanTest {
     void logsNothingOnAReadOnlyPrimary() {
         Plan plan = plan(server(1, "8.4.2", 0, 1, "read_only=ON"), server(2, "8.4.2", 1, 0));
         assertThat(steps(plan, "SET")).hasSize(2).allMatch(step -> step.endsWith("sql_log_bin = 0"));
+    }
+
+    /** After {@code SET GLOBAL}, the server no longer tells what its option file says. */
+    @Test
+    void persistsReadOnlyBeforeItMakesThePrimaryWritable() {
+        Fleet fleet =
+                new Fleet(List.of(empty(server(1, "8.4.2", 0, 1, "read_only=ON")), empty(server(2, "8.4.2", 1, 0))));
+        Goal.Account account = new Goal.Account("q", Secret.of("x"), "Key", List.of(), Map.of());
+        Goal goal =
+                new Goal(List.of(key(1), key(2)), account, Optional.of(account), false, false, Goal.Gtids.REPORT, true);
+
+        assertThat(steps(Plan.of(goal, fleet), "SET"))
+                .filteredOn(step -> step.contains("read_only"))
+                .containsExactly("db1: SET PERSIST_ONLY read_only = ON", "db1: SET GLOBAL read_only = OFF");
     }
 
     @Test
