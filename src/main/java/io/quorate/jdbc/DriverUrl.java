@@ -25,7 +25,8 @@ final class DriverUrl {
     private static final Pattern SHAPE =
             Pattern.compile("jdbc:quorate:(mysql|mariadb)://([^/?]+)/([^/?=]+)(?:/([^/?=]*))?(?:\\?(.*))?");
     private static final Pattern ADDRESS = Pattern.compile("([\\w.-]+|\\[[0-9a-fA-F:.]+])(:[0-9]{1,5})?");
-    private static final Pattern NAME = Pattern.compile("[a-zA-Z]{1,28}");
+    private static final Pattern NAME =
+            Pattern.compile("(?!quorate(Token|Password).)[a-zA-Z]{1,28}", Pattern.CASE_INSENSITIVE);
     private static final int DEFAULT_NODE_PORT = 3000;
 
     /** A driver that reconnects by itself would silently lose the session, and may reach a former primary. */
@@ -145,6 +146,8 @@ final class DriverUrl {
                     alias,
                     token,
                     text(Option.TOKEN_FILE),
+                    text(Option.USER),
+                    options.getOrDefault(Option.PASSWORD, ""),
                     text(Option.CA_FILE),
                     text(Option.CERTIFICATE_FILE),
                     text(Option.KEY_FILE));
@@ -190,7 +193,7 @@ final class DriverUrl {
                 return option;
             }
         }
-        // Without its "=", a token would be part of the name.
+        // Without its "=", a secret would be part of the name.
         throw SqlErrors.badSetting("unknown setting" + (NAME.matcher(name).matches() ? " " + name : "") + "; use "
                 + Arrays.stream(Option.values()).map(option -> option.key).collect(Collectors.joining(", ")));
     }

@@ -18,6 +18,8 @@ record NodeAccess(
         String alias,
         String token,
         String tokenFile,
+        String user,
+        String password,
         String caFile,
         String certificateFile,
         String keyFile) {
@@ -34,6 +36,9 @@ record NodeAccess(
         try {
             if (!caFile.isEmpty() || !certificateFile.isEmpty()) {
                 settings = settings.withTls(ClientTls.context(path(caFile), "", path(certificateFile), path(keyFile)));
+            }
+            if (!user.isEmpty()) {
+                return settings.with(Credentials.basic(user, password));
             }
             if (tokenFile.isEmpty()) {
                 return token.isEmpty() ? settings : settings.with(Credentials.apiToken(token));

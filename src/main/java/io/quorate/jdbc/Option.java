@@ -4,6 +4,8 @@ package io.quorate.jdbc;
 enum Option {
     TOKEN("quorateToken", "", "An API token with the role viewer. The default is the variable QUORATE_TOKEN."),
     TOKEN_FILE("quorateTokenFile", "", "A file with the token. It is read again for each new stream."),
+    USER("quorateUser", "", "The user for nodes with basic authentication, in place of a token."),
+    PASSWORD("quoratePassword", "", "The password of that user."),
     TLS("quorateTls", "false", "Whether the nodes use HTTPS."),
     CA_FILE("quorateCaFile", "", "A PEM file with the CA of the nodes. Implies HTTPS."),
     CERTIFICATE_FILE("quorateCertificateFile", "", "A PEM file with a client certificate. Implies HTTPS."),

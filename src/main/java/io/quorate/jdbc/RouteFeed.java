@@ -194,7 +194,8 @@ final class RouteFeed {
         for (QuorateException refusal : failures) {
             if (refusal instanceof QuorateException.NotAllowed) {
                 throw SqlErrors.notAllowed(refusal.getMessage() + " Set " + Option.TOKEN.key + " or "
-                        + Option.TOKEN_FILE.key + " to an API token with the role viewer.");
+                        + Option.TOKEN_FILE.key + " to an API token with the role viewer, or "
+                        + Option.USER.key + " and " + Option.PASSWORD.key + " for basic authentication.");
             }
             if (refusal instanceof QuorateException.Refused) {
                 throw SqlErrors.badSetting("the nodes have no route for " + access + ": " + refusal.getMessage()

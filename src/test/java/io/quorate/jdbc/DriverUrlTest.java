@@ -101,6 +101,17 @@ class DriverUrlTest {
     }
 
     @Test
+    void aUserReplacesTheToken() throws SQLException {
+        NodeAccess nodes = new DriverUrl(
+                        "jdbc:quorate:mysql://n1/shop?quorateToken=t&quorateUser=readonly&quoratePassword=+s3cr3t",
+                        new Properties())
+                .nodes();
+
+        assertThat(nodes.load().credentials()).containsExactly(Credentials.basic("readonly", " " + SECRET));
+        assertThat(nodes.toString()).doesNotContain(SECRET);
+    }
+
+    @Test
     void theDriverIsFoundByItsUrlAndLeavesOtherUrlsAlone() throws SQLException {
         assertThat(DriverManager.getDriver("jdbc:quorate:mysql://n1/shop")).isInstanceOf(QuorateDriver.class);
         assertThat(new QuorateDriver().connect("jdbc:mysql://db1/", null)).isNull();
