@@ -66,7 +66,7 @@
     <!-- Integration tests that do none of that, but need much CPU, mostly for nodes that are processes. They also run
          one at a time, but .ci/run can run them beside the serial tests. This list takes precedence. -->
     <test.heavy>
-      **/soak/*IT.java, **/raft/**/*IT.java, **/demo/*IT.java, **/InterruptedDemoIT.java, **/ClientRaftClusterIT.java,
+      **/soak/*IT.java, **/raft/actor/**/*IT.java, **/demo/*IT.java, **/InterruptedDemoIT.java, **/ClientRaftClusterIT.java,
       **/AuthenticationIT.java, **/DashboardsIT.java, **/DebianPackageIT.java, **/GettingStartedIT.java,
       **/HttpsRaftClusterIT.java, **/MembershipIT.java, **/MysqlBackendRaftClusterIT.java, **/ReplacementIT.java,
       **/RpmPackageIT.java, **/StoreLimitsIT.java, **/TarballIT.java
