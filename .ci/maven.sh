@@ -9,6 +9,7 @@ readonly max_passed_when_repeated=3
 # With more failures than this in one Maven run, repeating them would only delay the result.
 readonly max_repetitions=10
 readonly reports=target/failsafe-reports
+readonly aside_folder=$logs/aside
 readonly max_message_lines=25
 readonly max_summary_lines=120
 touch "$logs/passed-when-repeated" "$logs/failed" "$logs/durations" "$logs/messages" "$logs/results"
@@ -81,6 +82,11 @@ read_reports() {
             for (rest = $0; (at = index(rest, quoted ? "]]>" : "<![CDATA[")) > 0; quoted = !quoted) rest = substr(rest, at + 3)
         }
         END { flush() }' {} +
+}
+
+# Adds the output of read_reports to the totals of the summary.
+count_results() {
+    awk -F '\t' '$1 ~ /^(passed|failed|skipped)$/ { print $1 }' >>"$logs/results"
 }
 
 # Saves the failure messages in the reports below a directory for the summary, under a label.
@@ -163,6 +169,19 @@ verify() {
     judge_reports "$@"
 }
 
+# verify_without "PATTERN,..." OPTION...
+# Leaves out the unit tests that run_aside runs for the same patterns. Nested classes are Surefire's default exclusion.
+verify_without() {
+    verify "-Dsurefire.excludes=$1,**/*\$*" "${@:2}"
+}
+
+# run_aside "PATTERN,..." OPTION...
+# Runs unit tests of a project that is built. They get a build folder of their own, so other tests can run at the same time.
+run_aside() {
+    mkdir -p "$aside_folder" && cp -a target/classes target/test-classes "$aside_folder" &&
+        maven_log=$logs/maven-aside maven surefire:test -DfailIfNoTests "-Dbuild.folder=$aside_folder" "-Dsurefire.includes=$1" "${@:2}"
+}
+
 # run_executions "EXECUTION..." OPTION...
 # Runs executions of Failsafe at the same time, in a project that is built. $selected_tests, in the syntax of
 # -Dit.test, replaces the tests of the execution. See judge_reports for the status.
@@ -188,7 +207,7 @@ judge_reports() {
     local execution class method
     { read_reports target/surefire-reports && read_reports "$reports"; } >"$logs/reported"
     awk -F '\t' '$1 == "duration"' "$logs/reported" >>"$logs/durations"
-    awk -F '\t' '$1 ~ /^(passed|failed|skipped)$/ { print $1 }' "$logs/reported" >>"$logs/results"
+    count_results <"$logs/reported"
     read_reports "$reports" |
         awk -F '\t' -v OFS='\t' '$1 == "failed" { method = $4; sub(/[([{].*/, "", method); print $2, $3, method == "" ? "-" : method, $4 }' \
             >"$logs/failures"
@@ -226,6 +245,9 @@ judge_reports() {
 # Lists the slowest classes, the repeated tests and the failure messages of all Maven runs. Fails if the integration tests did.
 summarize_tests() {
     local status=0 count
+    # The durations of these tests mean little, because they may have run at a low priority.
+    read_reports "$aside_folder/surefire-reports" | count_results
+    keep_messages "$aside_folder/surefire-reports" "unit test"
     echo "Slowest test classes:"
     awk -F '\t' '{ sum[$3] += $2 } END { for (class in sum) printf "%7.1f s  %s\n", sum[class], class }' "$logs/durations" |
         sort -rn | sed -n 1,20p

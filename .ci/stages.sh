@@ -35,8 +35,21 @@ record_failure() {
 # stage NAME COMMAND...
 # Bash ignores `set -e` in the command, so a function must return the status of each step that can fail.
 stage() {
+    local before
     section "$1"
+    before=$(head -n 1 /proc/stat)
     "${@:2}" || record_failure "$1"
+    print_cpu_use "$before"
+}
+
+# Compares the first line of /proc/stat with an earlier copy. A stage that leaves no time idle or to the background gets
+# shorter only by doing less work.
+print_cpu_use() {
+    awk -v earlier="$1" 'NR == 1 {
+        split(earlier, before)
+        for (i = 2; i <= 9; i++) total += ticks[i] = $i - before[i]
+        if (total > 0) printf "CPU: %d%% idle, %d%% background\n", 100 * (ticks[5] + ticks[6]) / total, 100 * ticks[3] / total
+    }' /proc/stat
 }
 
 # Starts a stage whose output is printed when it ends.

@@ -32,8 +32,9 @@ public final class EventLoop implements AutoCloseable {
 
     /**
      * If no event runs for this long in real time, the running thread is assumed to be stuck on a real lock or future.
+     * Generous, because CI runs the simulations at the lowest priority.
      */
-    private static final Duration HANG_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration HANG_TIMEOUT = Duration.ofMinutes(5);
 
     private static final Deque<Carrier> IDLE_CARRIERS = new ConcurrentLinkedDeque<>();
     private static final ThreadLocal<EventLoop> CURRENT = new ThreadLocal<>();

@@ -125,7 +125,8 @@ class SimulationTest {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            assertThat(otherJvm.waitFor(5, TimeUnit.MINUTES))
+            // Generous, because CI runs the simulations at the lowest priority.
+            assertThat(otherJvm.waitFor(30, TimeUnit.MINUTES))
                     .as("the other JVM has ended")
                     .isTrue();
         } finally {
