@@ -51,6 +51,7 @@ final class Link {
     private final AtomicReference<@Nullable String> abortReason = new AtomicReference<>();
     private volatile Runnable aborter = () -> {};
     private volatile @Nullable Connection connection;
+    private boolean hasInsertId;
 
     Link(ServerKey server, Role role) {
         this.server = server;
@@ -111,9 +112,19 @@ final class Link {
     }
 
     boolean isWritable() throws SQLException {
+        return ask("@@global.read_only IN (0, 'OFF')");
+    }
+
+    /** Whether a statement on this connection has generated an ID. */
+    boolean hasInsertId() throws SQLException {
+        hasInsertId = hasInsertId || ask("LAST_INSERT_ID() <> 0");
+        return hasInsertId;
+    }
+
+    private boolean ask(String condition) throws SQLException {
         // The explicit limit overrides the session's sql_select_limit.
         try (Statement statement = connection().createStatement();
-                ResultSet result = statement.executeQuery("SELECT @@global.read_only IN (0, 'OFF') LIMIT 1")) {
+                ResultSet result = statement.executeQuery("SELECT " + condition + " LIMIT 1")) {
             return result.next() && result.getBoolean(1);
         }
     }

@@ -26,6 +26,7 @@ final class SessionLinks {
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
     private static final Duration MAX_PAUSE = Duration.ofMillis(500);
+    private static final Duration SLOW_LOGIN = Duration.ofMillis(500);
     private static final int SEED_TIMEOUT_MILLIS = 5_000;
 
     /** A server that is shutting down, or in offline mode. */
@@ -192,7 +193,16 @@ final class SessionLinks {
             router.remove(link);
             throw SqlErrors.closed("connection");
         }
-        link.open(connector);
+        long start = router.now();
+        try {
+            link.open(connector);
+        } catch (SQLException e) {
+            // MariaDB Connector/J reports a login that timed out like a refused one, without a cause.
+            boolean isTimeout = e.getCause() == null
+                    && String.valueOf(e.getSQLState()).startsWith("08")
+                    && router.now() - start >= SLOW_LOGIN.toNanos();
+            throw isTimeout ? new SQLException(e.getMessage(), e.getSQLState(), new IOException(e)) : e;
+        }
     }
 
     /** Returns whether the link's server is writable. If that is not certain, the next work asks again. */

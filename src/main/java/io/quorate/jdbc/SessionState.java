@@ -13,6 +13,7 @@ final class SessionState {
     private @Nullable Link lastWrite;
     private @Nullable Link lastStatement;
     private boolean hasOwnStatementSince;
+    private boolean hasWrittenOnTwoLinks;
 
     void pin(Link link, String state) {
         if (pinned == null) {
@@ -43,7 +44,9 @@ final class SessionState {
     void require(SqlEffect.Dependency dependency, Link link) throws SQLException {
         boolean isLost = switch (dependency) {
             case NONE -> false;
-            case LAST_WRITE -> lastWrite != null && lastWrite != link;
+            // Not every write generates an ID, so the last one may be older than the move.
+            case INSERT_ID -> lastWrite != null && (lastWrite != link || (hasWrittenOnTwoLinks && !link.hasInsertId()));
+            case SEQUENCE_VALUE -> lastWrite != null && (lastWrite != link || hasWrittenOnTwoLinks);
             case LAST_STATEMENT -> lastStatement != null && (lastStatement != link || hasOwnStatementSince);
         };
         if (isLost) {
@@ -57,7 +60,10 @@ final class SessionState {
             pin(link, effect.state());
         }
         if (Transaction.touchesData(effect.kind())) {
-            lastWrite = effect.kind() == Kind.READ ? lastWrite : link;
+            if (effect.kind() != Kind.READ) {
+                hasWrittenOnTwoLinks |= lastWrite != null && lastWrite != link;
+                lastWrite = link;
+            }
             lastStatement = link;
             hasOwnStatementSince = false;
         }

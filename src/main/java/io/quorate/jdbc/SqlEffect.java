@@ -32,7 +32,8 @@ record SqlEffect(Kind kind, @Nullable String state, Dependency dependency) {
     /** The earlier statement whose result this one asks the server for. */
     enum Dependency {
         NONE,
-        LAST_WRITE,
+        INSERT_ID,
+        SEQUENCE_VALUE,
         LAST_STATEMENT
     }
 
@@ -78,7 +79,7 @@ record SqlEffect(Kind kind, @Nullable String state, Dependency dependency) {
             batchState = "the effect of SET, USE or BEGIN in a list of statements";
         }
         boolean keepsDependency =
-                dependency != Dependency.NONE || kind == Kind.WRITE || next.dependency != Dependency.LAST_WRITE;
+                dependency != Dependency.NONE || kind == Kind.WRITE || next.dependency == Dependency.LAST_STATEMENT;
         return new SqlEffect(
                 kind == Kind.WRITE && next.kind == Kind.WRITE ? Kind.WRITE : Kind.OTHER,
                 batchState,
@@ -114,14 +115,14 @@ record SqlEffect(Kind kind, @Nullable String state, Dependency dependency) {
                 case "GET_LOCK", "SERVICE_GET_READ_LOCKS", "SERVICE_GET_WRITE_LOCKS" ->
                     state = isCall ? "a named lock" : state;
                 case "LAST_INSERT_ID", "IDENTITY" -> {
-                    dependency = hasNoArgument || isSystemVariable ? Dependency.LAST_WRITE : dependency;
+                    dependency = hasNoArgument || isSystemVariable ? Dependency.INSERT_ID : dependency;
                     kind = isCall && !hasNoArgument ? asWrite(kind) : kind;
                 }
-                case "LASTVAL", "CURRVAL" -> dependency = Dependency.LAST_WRITE;
+                case "LASTVAL", "CURRVAL" -> dependency = Dependency.SEQUENCE_VALUE;
                 case "NEXTVAL", "SETVAL" -> kind = asWrite(kind);
                 case "VALUE" -> {
                     kind = previous.equals("NEXT") ? asWrite(kind) : kind;
-                    dependency = previous.equals("PREVIOUS") ? Dependency.LAST_WRITE : dependency;
+                    dependency = previous.equals("PREVIOUS") ? Dependency.SEQUENCE_VALUE : dependency;
                 }
                 case "FOUND_ROWS", "ROW_COUNT", "WARNING_COUNT", "ERROR_COUNT" ->
                     dependency = hasNoArgument || isSystemVariable ? Dependency.LAST_STATEMENT : dependency;

@@ -76,6 +76,7 @@ final class FakeConnection {
     private final List<Write> uncommitted = new ArrayList<>();
     private int savepoint = -1;
     private int lastInsertId;
+    private boolean hasInserted;
     private long timeoutMillis = NEVER;
     private boolean isCut;
 
@@ -151,6 +152,9 @@ final class FakeConnection {
                 isCheckedSinceHold = server.isWritable && !world.feed.isHeld();
                 return server.isWritable ? 1 : 0;
             }
+            case "SELECT LAST_INSERT_ID() <> 0 LIMIT 1" -> {
+                return hasInserted ? 1 : 0;
+            }
             case LAST_INSERT_ID -> {
                 return lastInsertId;
             }
@@ -213,6 +217,7 @@ final class FakeConnection {
             commit();
         } else {
             lastInsertId = value;
+            hasInserted = true;
             endStatement();
         }
     }

@@ -7,10 +7,13 @@ import io.quorate.client.Route;
 import io.quorate.client.ServerKey;
 import io.quorate.jdbc.SimWorld.Health;
 import io.quorate.jdbc.SimWorld.Server;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Scripted cases in the driver's simulation. Each call of a {@link SimClient} also checks the invariants. */
@@ -45,6 +48,36 @@ class SessionTest {
         moveTo(db2);
 
         assertThat(client.commit(/* asSql= */ true)).isEqualTo("08007");
+    }
+
+    @Test
+    void onlyAWriteThatGeneratesAnIdReplacesALostInsertId() {
+        connect();
+        SimClient other = new SimClient(world, "other");
+        succeed(client.insert(), other.open(""), other.insert());
+
+        moveTo(db2);
+
+        succeed(client.createTable(), other.insert(), other.selectLastInsertId());
+        assertThat(client.selectLastInsertId()).isEqualTo("08006");
+    }
+
+    @Test
+    void aLoginThatTimesOutIsRepeatedEvenIfTheErrorHasNoCause() throws SQLException {
+        world.feed.deliver(route(1, 1, Optional.of(db1.key), List.of(), Duration.ZERO));
+        AtomicInteger attempts = new AtomicInteger();
+        Link.Connector slowOnce = link -> {
+            if (attempts.getAndIncrement() == 0) {
+                world.spend(5_000);
+                throw new SQLException("timed out during authentication", "08000");
+            }
+            return FakeConnection.open(world, client, link);
+        };
+        DriverUrl url = new DriverUrl("jdbc:quorate:mariadb://node/shop", new Properties());
+
+        Session.open(url, world.router, slowOnce, url.waitLimit(), () -> {}).close();
+
+        assertThat(attempts).hasValue(2);
     }
 
     @Test

@@ -100,13 +100,13 @@ class SqlEffectTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            LAST_WRITE     | SELECT LAST_INSERT_ID()
-            LAST_WRITE     | INSERT INTO child VALUES (last_insert_id ( ))
-            LAST_WRITE     | SELECT @@identity
-            LAST_WRITE     | SELECT @@session.identity
-            LAST_WRITE     | SELECT @@session.last_insert_id
-            LAST_WRITE     | SELECT PREVIOUS VALUE FOR s
-            LAST_WRITE     | SELECT s.currval
+            INSERT_ID      | SELECT LAST_INSERT_ID()
+            INSERT_ID      | INSERT INTO child VALUES (last_insert_id ( ))
+            INSERT_ID      | SELECT @@identity
+            INSERT_ID      | SELECT @@session.identity
+            INSERT_ID      | SELECT @@session.last_insert_id
+            SEQUENCE_VALUE | SELECT PREVIOUS VALUE FOR s
+            SEQUENCE_VALUE | SELECT s.currval
             LAST_STATEMENT | SELECT FOUND_ROWS()
             LAST_STATEMENT | SELECT @@warning_count
             LAST_STATEMENT | SHOW COUNT(*) WARNINGS
@@ -125,7 +125,7 @@ class SqlEffectTest {
                 .isEqualTo(Dependency.NONE);
         assertThat(SqlEffect.of("SELECT a FROM t; SELECT LAST_INSERT_ID()", false)
                         .dependency())
-                .isEqualTo(Dependency.LAST_WRITE);
+                .isEqualTo(Dependency.INSERT_ID);
     }
 
     @Test
