@@ -17,7 +17,7 @@
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-client</artifactId>
+      <artifactId>quorate-jdbc</artifactId>
       <version>${quorate.version}</version>
     </dependency>
   </dependencies>

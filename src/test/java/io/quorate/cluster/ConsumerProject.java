@@ -1,12 +1,17 @@
 package io.quorate.cluster;
 
 import java.io.IOException;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Driver;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A separate Maven project that depends on the client library. It builds offline, in its own local repository. */
+/**
+ * A separate Maven project that depends on the JDBC driver, and through it on the client library. It builds offline, in
+ * its own local repository.
+ */
 final class ConsumerProject {
 
     private final Path folder;
@@ -50,17 +55,27 @@ final class ConsumerProject {
         }
     }
 
-    Process start(String nodeUrls, String serverKey) throws IOException {
-        return new ProcessBuilder(
-                        System.getProperty("java.home") + "/bin/java",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        "target/classes:target/dependency/*",
-                        "example.Tagger",
-                        nodeUrls,
-                        serverKey)
-                .directory(folder.toFile())
+    Process startTagger(String nodeUrls, String serverKey) throws IOException {
+        return new ProcessBuilder(javaCommand("", "example.Tagger", nodeUrls, serverKey))
                 .redirectErrorStream(true)
                 .start();
+    }
+
+    /** The port of the server that the URL leads to. The class path has no other vendor's driver than the given one. */
+    String primaryPort(Class<? extends Driver> vendorDriver, String url) throws URISyntaxException {
+        Path jar = Path.of(
+                vendorDriver.getProtectionDomain().getCodeSource().getLocation().toURI());
+        return Commands.run(javaCommand(":" + jar, "example.PrimaryPort", url)).strip();
+    }
+
+    private String[] javaCommand(String classPathSuffix, String... arguments) {
+        return Stream.concat(
+                        Stream.of(
+                                System.getProperty("java.home") + "/bin/java",
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                folder + "/target/classes:" + folder + "/target/dependency/*" + classPathSuffix),
+                        Stream.of(arguments))
+                .toArray(String[]::new);
     }
 }

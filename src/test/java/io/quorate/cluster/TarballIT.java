@@ -7,33 +7,40 @@ import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;
 import java.io.IOException;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Runs nodes from a read-only installation of the tarball, as a user without a home directory. Also tests the packaged
- * client library against those nodes.
+ * client library and JDBC driver against those nodes.
  */
 class TarballIT {
 
     private static final String INSTALLATION_DIRECTORY = "/opt/with space/quorate";
 
     @Test
-    void tarballNodesFailOverAndServeTheClientLibraryAcrossALeaderChange(@TempDir Path project) throws IOException {
+    void tarballNodesFailOverAndServeTheClientLibraryAcrossALeaderChange(@TempDir Path project)
+            throws IOException, URISyntaxException {
         try (PrivateRoot root = new PrivateRoot()) {
             root.unpackTarball(INSTALLATION_DIRECTORY);
             root.run("root", "test ! -e '" + Path.of("pom.xml").toRealPath() + "'; ! command -v mvn javac");
             ConsumerProject consumer = new ConsumerProject(project);
             assertThat(consumer.dependencies())
                     .containsExactlyInAnyOrder(
+                            "quorate-jdbc.jar",
                             "quorate-client.jar",
                             "jackson-databind.jar",
                             "jackson-core.jar",
@@ -41,7 +48,7 @@ class TarballIT {
 
             NodeOptions options = new NodeOptions(
                     root.command("nobody", Distribution.JAVA_OPTIONS, INSTALLATION_DIRECTORY + "/bin/quorate"),
-                    Map.of());
+                    Map.of("DetectClusterAliasQuery", NodeConfigFile.jsonString("SELECT 'shop'")));
             try (MonitoredCluster monitoredCluster = new MonitoredCluster(
                     TestServers.topology(ServerDistribution.MYSQL_8_0), "quorate-raft.conf.json", options)) {
                 QuorateCluster quorateCluster = monitoredCluster.raftCluster();
@@ -63,18 +70,43 @@ class TarballIT {
                                         .formatted(INSTALLATION_DIRECTORY, nodeUrls)))
                         .contains(primary.key().toString());
 
-                tagAcrossALeaderChange(consumer.start(nodeUrls, primary.key().toString()), quorateCluster);
+                primary.execute("CREATE USER app@'%'");
+                String location = "://" + nodeUrls.replace("http://", "").replace(' ', ',') + "/shop?user=app";
+                assertThat(consumer.primaryPort(com.mysql.cj.jdbc.Driver.class, "jdbc:quorate:mysql" + location))
+                        .isEqualTo(String.valueOf(primary.port()));
+                assertThat(consumer.primaryPort(org.mariadb.jdbc.Driver.class, "jdbc:quorate:mariadb" + location))
+                        .isEqualTo(String.valueOf(primary.port()));
+
+                tagAcrossALeaderChange(
+                        consumer.startTagger(nodeUrls, primary.key().toString()), quorateCluster);
             }
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"client, QuorateClient", "jdbc, QuorateDriver"})
+    void aLibraryHasSourcesAndJavadocAndOnlyItsOwnPackage(String library, String className) throws IOException {
+        String folder = "io/quorate/" + library + "/";
+        assertThat(entries(artifact(library, ".jar")))
+                .contains(folder + className + ".class")
+                .allMatch(name -> name.startsWith(folder) || name.startsWith("META-INF/"));
+        assertThat(entries(artifact(library, "-sources.jar"))).contains(folder + className + ".java");
+        assertThat(entries(artifact(library, "-javadoc.jar"))).contains(folder + className + ".html");
+        try (JarFile jar = new JarFile(artifact(library, ".jar").toFile())) {
+            Attributes manifest = jar.getManifest().getMainAttributes();
+            assertThat(manifest.getValue("Automatic-Module-Name")).isEqualTo("io.quorate." + library);
+            assertThat(manifest.getValue("Implementation-Version")).isEqualTo(Distribution.VERSION);
+        }
+    }
+
     @Test
-    void theClientLibraryHasSourcesAndJavadocAndNoServerClasses() throws IOException {
-        assertThat(clientJarEntries(".jar"))
-                .contains("io/quorate/client/QuorateClient.class")
-                .allMatch(name -> name.startsWith("io/quorate/client/") || name.startsWith("META-INF/"));
-        assertThat(clientJarEntries("-sources.jar")).contains("io/quorate/client/QuorateClient.java");
-        assertThat(clientJarEntries("-javadoc.jar")).contains("io/quorate/client/QuorateClient.html");
+    void theServerAndTheClientContainNoJdbcDriver() throws IOException {
+        for (Path jar : List.of(
+                artifact("client", ".jar"), Path.of("target/quorate.jar"), Path.of("target/quorate-client.jar"))) {
+            assertThat(entries(jar))
+                    .as(jar.toString())
+                    .noneMatch(name -> name.startsWith("io/quorate/jdbc/") || name.endsWith("/java.sql.Driver"));
+        }
     }
 
     @Test
@@ -114,10 +146,13 @@ class TarballIT {
                 + node.httpAddress().getPort();
     }
 
-    private static List<String> clientJarEntries(String suffix) throws IOException {
-        Path jar = Distribution.clientRepository()
-                .resolve("io/quorate/quorate-client/%1$s/quorate-client-%1$s%2$s"
-                        .formatted(Distribution.VERSION, suffix));
+    private static Path artifact(String library, String suffix) {
+        return Distribution.clientRepository()
+                .resolve("io/quorate/quorate-%1$s/%2$s/quorate-%1$s-%2$s%3$s"
+                        .formatted(library, Distribution.VERSION, suffix));
+    }
+
+    private static List<String> entries(Path jar) throws IOException {
         try (ZipFile zip = new ZipFile(jar.toFile())) {
             return zip.stream()
                     .filter(entry -> !entry.isDirectory())
