@@ -1,50 +1,592 @@
 package io.quorate.app;
 
 import static io.quorate.app.FailoverFixture.awaitThat;
+import static io.quorate.app.JdbcFixture.assertFails;
+import static io.quorate.app.JdbcFixture.assertRefused;
+import static io.quorate.app.JdbcFixture.execute;
+import static io.quorate.app.JdbcFixture.inBackground;
+import static io.quorate.app.JdbcFixture.insert;
+import static io.quorate.app.JdbcFixture.portOf;
+import static io.quorate.app.JdbcFixture.resultOf;
+import static io.quorate.app.JdbcFixture.startBlockedCall;
+import static io.quorate.app.JdbcFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
+import io.quorate.app.JdbcFixture.Vendor;
+import io.quorate.jdbc.QuorateDataSource;
 import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
-import java.net.URI;
+import io.quorate.sandbox.StallableLink;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.CallableStatement;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.sql.Types;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** A node, real servers, and HikariCP on Quorate's JDBC driver. */
+/** Quorate's JDBC driver with a node and real servers. The tests share one cluster for each vendor. */
 class JdbcDriverIT {
 
-    private static final Map<String, ?> SETTINGS = Map.of(
-            "InstancePollSeconds", 1,
-            "DetectClusterAliasQuery", "SELECT 'shop'",
-            "RecoveryPeriodBlockSeconds", 1,
-            // Generous, so that a busy machine aborts no transaction.
-            "ProxyDrainMilliseconds", 20_000);
+    private static final String SERVER_SIDE = "useServerPrepStmts=true&cachePrepStmts=true";
+    private static final String CLIENT_SIDE = "useServerPrepStmts=false";
+    private static final String INSERT = "INSERT INTO orders.item (n) VALUES (?)";
+    private static final Map<Vendor, JdbcFixture> FIXTURES = new EnumMap<>(Vendor.class);
+
+    @TempDir
+    private static Path folder;
+
+    private final List<AutoCloseable> resources = new ArrayList<>();
+
+    private static JdbcFixture fixture(Vendor vendor) throws IOException {
+        return FIXTURES.computeIfAbsent(vendor, key -> new JdbcFixture(key, folder))
+                .reset();
+    }
+
+    private <T extends AutoCloseable> T closeLater(T resource) {
+        resources.add(0, resource);
+        return resource;
+    }
+
+    @AfterEach
+    void closeResources() throws Exception {
+        for (AutoCloseable resource : resources) {
+            resource.close();
+        }
+    }
+
+    @AfterAll
+    static void stopClusters() {
+        FIXTURES.values().forEach(JdbcFixture::close);
+        FIXTURES.clear();
+    }
+
+    // ---- takeovers
+
+    @ParameterizedTest
+    @EnumSource
+    void poolsFollowTakeoversWithoutErrors(Vendor vendor) throws Exception {
+        assertNoErrorsIn(2, fixture(vendor));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void poolsFollowManyTakeoversWithoutErrors(Vendor vendor) throws Exception {
+        assertNoErrorsIn(12, fixture(vendor));
+    }
+
+    private void assertNoErrorsIn(int takeovers, JdbcFixture fixture) throws Exception {
+        JdbcLoad load = closeLater(new JdbcLoad())
+                .addPool(fixture.url(CLIENT_SIDE, "rewriteBatchedStatements=true", fixture.vendor.noTls))
+                .addPool(fixture.url(SERVER_SIDE, "quorateReadReplicas=true", fixture.vendor.tls));
+        load.awaitProgress();
+        for (int i = 0; i < takeovers; i++) {
+            fixture.takeOver();
+            load.awaitProgress();
+        }
+        assertThat(load.stopWithoutErrors()).isEqualTo(fixture.rows());
+    }
 
     @Test
-    void poolsFollowTakeoversWithoutErrors() throws Exception {
-        try (FailoverFixture fixture =
-                FailoverFixture.start(ServerDistribution.MYSQL_8_4, builder -> builder.replicas(2), SETTINGS)) {
-            fixture.load().stop();
-            ProxiedLoad.prepare(fixture.primary());
-            for (String vendor : List.of("mysql", "mariadb")) {
-                SandboxServer target = vendor.equals("mysql") ? fixture.server("replica1") : fixture.primary();
-                String url = "jdbc:quorate:" + vendor + "://"
-                        + URI.create(fixture.operator().uri()).getAuthority()
-                        + "/shop?allowPublicKeyRetrieval=true";
-                try (ProxiedLoad load = ProxiedLoad.pooled(url, 8)) {
-                    awaitThat("the clients write").until(() -> load.acknowledgedCount() > 300);
-                    fixture.operator()
-                            .command("graceful-master-takeover-auto/shop/"
-                                    + target.key().host() + "/" + target.port());
-                    int rows = load.acknowledgedCount();
-                    awaitThat("the clients write again").until(() -> load.acknowledgedCount() > rows + 50);
-                    load.stop();
+    void springAndHibernateFollowATakeover() throws Exception {
+        assertSpringFollowsATakeover(fixture(Vendor.MYSQL));
+    }
 
-                    assertThat(load.errors()).isEmpty();
-                    assertThat(load.audit(target)).isEqualTo(new ProxiedLoad.Audit(0, 0));
-                    target.execute("TRUNCATE " + ProxiedLoad.TABLE);
-                }
-            }
+    @Test
+    @Tag("long")
+    void springAndHibernateFollowATakeoverOnMariaDb() throws Exception {
+        assertSpringFollowsATakeover(fixture(Vendor.MARIADB));
+    }
+
+    private void assertSpringFollowsATakeover(JdbcFixture fixture) throws Exception {
+        JdbcLoad load = closeLater(new JdbcLoad());
+        JdbcSpringApplication application =
+                closeLater(new JdbcSpringApplication(load.newPool(fixture.url("quorateReadReplicas=true"), 4)));
+        load.addClient(application::saveTwoItems);
+        load.addClient(application::saveTwoItems);
+        load.addClient(first -> {
+            application.readOnlyPort();
+            return List.of();
+        });
+        load.awaitProgress();
+        fixture.takeOver();
+        load.awaitProgress();
+
+        assertThat(load.stopWithoutErrors()).isEqualTo(fixture.rows());
+        awaitThat("read-only transactions use a replica")
+                .until(() -> application.readOnlyPort() != fixture.primary().port());
+    }
+
+    /** One takeover serves all checks. Each method prepares a connection, and returns its check. */
+    @ParameterizedTest
+    @EnumSource
+    void connectionsMoveWithTheirStateOrFail(Vendor vendor) throws Exception {
+        JdbcFixture fixture = fixture(vendor);
+        List<Check> checks = new ArrayList<>(List.of(settingsMove(fixture), lastInsertIdFails(fixture)));
+        for (String mode : List.of(CLIENT_SIDE, SERVER_SIDE)) {
+            checks.add(statementsMove(closeLater(fixture.connect(mode, "quorateMoveAfterCall=true"))));
+            checks.add(batchesMove(closeLater(fixture.connect(mode)), 1_000L * checks.size()));
+            checks.add(resultsStayReadable(closeLater(fixture.connect(mode))));
         }
+        checks.add(metadataStaysReadable(closeLater(fixture.connect())));
+        for (String sql : List.of(
+                "CREATE TEMPORARY TABLE scratch (n INT)",
+                "SET @total = 1",
+                "SELECT GET_LOCK('job', 0)",
+                "CALL twice(1, @b)")) {
+            checks.add(stateFails(closeLater(fixture.connect()), sql));
+        }
+
+        fixture.takeOver();
+
+        assertAll(checks.stream().map(check -> check::run));
+    }
+
+    @FunctionalInterface
+    private interface Check {
+        void run() throws Exception;
+    }
+
+    private Check settingsMove(JdbcFixture fixture) throws SQLException {
+        Connection connection = closeLater(fixture.connect());
+        connection.setAutoCommit(false);
+        connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+        connection.setReadOnly(true);
+        connection.setCatalog("other");
+        // A pool's executor may run the task late or never.
+        connection.setNetworkTimeout(task -> {}, 123_000);
+        execute(connection, "SET time_zone = '+03:00', SESSION sql_mode = 'ANSI_QUOTES'");
+        String sql = "SELECT CONCAT_WS(' ', @@autocommit, @@transaction_isolation, @@transaction_read_only,"
+                + " DATABASE(), @@time_zone, @@sql_mode)";
+        String before = value(connection, sql);
+        connection.commit();
+        return () -> {
+            assertThat(portOf(connection)).isEqualTo(fixture.primary().port());
+            assertThat(value(connection, sql)).isEqualTo(before).contains("SERIALIZABLE", "other +03:00 ANSI_QUOTES");
+            assertThat(connection.getAutoCommit()).isFalse();
+            assertThat(connection.isReadOnly()).isTrue();
+            assertThat(connection.getCatalog()).isEqualTo("other");
+            assertThat(connection.getNetworkTimeout()).isEqualTo(123_000);
+        };
+    }
+
+    private static Check statementsMove(Connection connection) throws SQLException {
+        PreparedStatement select = connection.prepareStatement("SELECT CONCAT(?, ?, ?) UNION ALL SELECT 'too many'");
+        byte[] reusedBuffer = {'a'};
+        select.setBytes(1, reusedBuffer);
+        reusedBuffer[0] = 'x';
+        select.setBinaryStream(2, new ByteArrayInputStream(new byte[] {'b'}));
+        select.setMaxRows(1);
+        CallableStatement call = connection.prepareCall("{call twice(?, ?)}");
+        call.setInt(1, 21);
+        call.registerOutParameter(2, Types.INTEGER);
+        call.execute();
+        Statement completed = connection.createStatement();
+        completed.closeOnCompletion();
+        completed.executeQuery("SELECT 1").close();
+        boolean wasClosed = completed.isClosed();
+        return () -> {
+            select.setString(3, "c");
+            select.setQueryTimeout(77);
+            assertThat(select.getQueryTimeout()).isEqualTo(77);
+            assertThatThrownBy(() -> select.setMaxRows(-1)).isInstanceOf(SQLException.class);
+            assertThat(remainingRows(select.executeQuery())).containsExactly("abc");
+            assertThat(call.getInt(2)).isEqualTo(42);
+            call.setInt(1, 4);
+            call.execute();
+            assertThat(call.getInt(2)).isEqualTo(8);
+            assertThat(completed.isClosed()).isEqualTo(wasClosed);
+        };
+    }
+
+    private static Check batchesMove(Connection connection, long first) throws SQLException {
+        PreparedStatement insert = connection.prepareStatement("INSERT INTO item (n, data) VALUES (?, ?)");
+        insert.setLong(1, first);
+        insert.setString(2, "a");
+        insert.addBatch();
+        insert.setBinaryStream(2, new ByteArrayInputStream(new byte[] {'b'}));
+        insert.addBatch();
+        insert.setString(2, "c");
+        Statement statement = connection.createStatement();
+        statement.addBatch("INSERT INTO item (n, data) VALUES (" + first + ", 'd')");
+        return () -> {
+            insert.addBatch();
+            assertThat(insert.executeBatch()).hasSize(3);
+            assertThat(statement.executeBatch()).containsExactly(1);
+            assertThat(value(connection, "SELECT GROUP_CONCAT(data ORDER BY id) FROM item WHERE n = " + first))
+                    .isEqualTo("a,b,c,d");
+        };
+    }
+
+    private static Check resultsStayReadable(Connection connection) throws SQLException {
+        PreparedStatement insert = connection.prepareStatement(INSERT, Statement.RETURN_GENERATED_KEYS);
+        insert.setLong(1, 1);
+        insert.executeUpdate();
+        String key = value(connection, "SELECT LAST_INSERT_ID()");
+        PreparedStatement other = connection.prepareStatement("SELECT 7");
+        other.executeQuery().close();
+        ResultSet rows = connection
+                .prepareStatement("SELECT 1 UNION ALL SELECT 2 UNION ALL SELECT 3")
+                .executeQuery();
+        rows.next();
+        return () -> {
+            assertThat(remainingRows(other.executeQuery())).containsExactly("7");
+            assertThatThrownBy(() -> rows.getInt("missing"))
+                    .isInstanceOfSatisfying(
+                            SQLException.class,
+                            error -> assertThat(String.valueOf(error.getSQLState()))
+                                    .doesNotStartWith("08"));
+            assertThat(remainingRows(rows)).containsExactly("2", "3");
+            assertThat(insert.getUpdateCount()).isOne();
+            assertThat(remainingRows(insert.getGeneratedKeys())).containsExactly(key);
+        };
+    }
+
+    private static Check metadataStaysReadable(Connection connection) throws SQLException {
+        ResultSet columns = connection.getMetaData().getColumns("orders", null, "item", "%");
+        columns.next();
+        return () -> {
+            execute(connection, "SELECT 1");
+            assertThat(remainingRows(columns)).hasSize(2);
+        };
+    }
+
+    private Check lastInsertIdFails(JdbcFixture fixture) throws SQLException {
+        Connection connection = closeLater(fixture.connect());
+        insert(connection, 1);
+        return () -> {
+            assertFails("08006", () -> value(connection, "SELECT LAST_INSERT_ID()"));
+        };
+    }
+
+    private static Check stateFails(Connection connection, String sql) throws SQLException {
+        execute(connection, sql);
+        return () -> {
+            assertFails("08006", () -> value(connection, "SELECT 1"));
+            assertThat(connection.isClosed()).as(sql).isTrue();
+        };
+    }
+
+    private static List<String> remainingRows(ResultSet rows) throws SQLException {
+        List<String> values = new ArrayList<>();
+        while (rows.next()) {
+            values.add(rows.getString(1));
+        }
+        return values;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aTakeoverWaitsForOpenTransactionsAndHoldsNewOnes(Vendor vendor) throws Exception {
+        JdbcFixture fixture = fixture(vendor);
+        SandboxServer oldPrimary = fixture.primary();
+        Connection open = closeLater(fixture.connect());
+        Connection idle = closeLater(fixture.connect());
+        open.setAutoCommit(false);
+        insert(open, 1);
+
+        Future<?> takeover = inBackground(() -> {
+            fixture.takeOver();
+            return true;
+        });
+        Future<Integer> held = startHeldCall(() -> {
+            int port;
+            do {
+                port = portOf(idle);
+            } while (port == oldPrimary.port());
+            return port;
+        });
+        insert(open, 2);
+        open.commit();
+
+        resultOf(takeover);
+        assertThat(resultOf(held)).isEqualTo(fixture.primary().port()).isNotEqualTo(oldPrimary.port());
+        assertThat(fixture.rows()).containsExactly(1L, 2L);
+    }
+
+    /** Returns when the driver makes the call wait. */
+    private static <T> Future<T> startHeldCall(Callable<T> call) {
+        FutureTask<T> task = new FutureTask<>(call);
+        Thread thread = new Thread(task, "jdbc-test-call");
+        thread.start();
+        awaitThat("the driver holds the call")
+                .until(() -> task.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
+        return task;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void workThatOutlastsTheDrainDeadlineFails(Vendor vendor) throws Exception {
+        JdbcFixture fixture = fixture(vendor);
+        fixture.configure("ProxyDrainMilliseconds", 1_000);
+        Connection continuing = closeLater(fixture.connect());
+        Connection committing = closeLater(fixture.connect());
+        Connection switching = closeLater(fixture.connect());
+        for (Connection connection : List.of(continuing, committing, switching)) {
+            connection.setAutoCommit(false);
+            insert(connection, 1);
+        }
+        Connection streaming = closeLater(fixture.connect());
+        Statement statement = streaming.createStatement();
+        statement.setFetchSize(JdbcSamples.streamingFetchSize(streaming));
+        ResultSet rows = statement.executeQuery("WITH RECURSIVE s (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM s"
+                + " WHERE n < 100) SELECT REPEAT('x', 10000) FROM s");
+        rows.next();
+
+        fixture.takeOver();
+
+        assertFails("40001", () -> insert(continuing, 2));
+        assertFails("40001", () -> insert(continuing, 3));
+        continuing.rollback();
+        assertFails("40001", committing::commit);
+        assertFails("40001", () -> switching.setAutoCommit(true));
+        assertFails("08006", () -> remainingRows(rows));
+        statement.close();
+        insert(streaming, 4);
+        for (Connection connection : List.of(continuing, committing, switching)) {
+            insert(connection, 5);
+            connection.commit();
+        }
+        assertThat(fixture.rows()).containsExactly(4L, 5L, 5L, 5L);
+    }
+
+    /** The driver hears nothing of the takeover, so the old primary refuses its write. */
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void aSilentDriverDoesNotBlockATakeover(Vendor vendor) throws Exception {
+        JdbcFixture fixture = fixture(vendor);
+        fixture.configure("ProxyDrainMilliseconds", 1_000);
+        StallableLink network = closeLater(StallableLink.to(fixture.nodePort()));
+        Connection idle = closeLater(JdbcFixture.open(vendor.url("127.0.0.1:" + network.port())));
+        Connection open = closeLater(JdbcFixture.open(vendor.url("127.0.0.1:" + network.port())));
+        open.setAutoCommit(false);
+        insert(open, 1);
+        network.stall();
+
+        fixture.takeOver();
+
+        assertThatThrownBy(open::commit)
+                .isInstanceOfSatisfying(
+                        SQLException.class,
+                        error -> assertThat(error.getSQLState()).isIn("40001", "08007"));
+        Future<?> write = startHeldCall(() -> {
+            // The takeover may have closed the connection, and a write would then fail with 08007.
+            execute(idle, "SELECT 1");
+            insert(idle, 2);
+            return true;
+        });
+        network.resume();
+        resultOf(write);
+        assertThat(fixture.rows()).containsExactly(2L);
+    }
+
+    /** A slow write of another client keeps the primary from becoming read-only. */
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void aTakeoverThatRollsBackRaisesNoError(Vendor vendor) throws Exception {
+        JdbcFixture fixture = fixture(vendor);
+        SandboxServer primary = fixture.primary();
+        JdbcLoad load = closeLater(new JdbcLoad()).addPool(fixture.url());
+        Connection pinned = closeLater(fixture.connect());
+        execute(pinned, "SET @total = 5");
+        load.awaitProgress();
+        try (Connection other = JdbcFixture.open(vendor.plainUrl(primary));
+                Statement slow = other.createStatement()) {
+            slow.execute("CREATE TABLE IF NOT EXISTS other.slow (id INT PRIMARY KEY)");
+            Future<String> write = startBlockedCall(() -> slow.execute("INSERT INTO other.slow SELECT SLEEP(60)"));
+
+            assertThat(fixture.tryTakeover().path("Message").asText()).contains("rolled back");
+
+            slow.cancel();
+            resultOf(write);
+        }
+        load.awaitProgress();
+
+        assertThat(load.stopWithoutErrors()).isEqualTo(fixture.rows());
+        assertThat(portOf(pinned)).isEqualTo(primary.port());
+        assertThat(value(pinned, "SELECT @total")).isEqualTo("5");
+    }
+
+    // ---- failures
+
+    @ParameterizedTest
+    @EnumSource
+    void aKilledPrimaryFailsOnlyTheWorkInProgress(Vendor vendor) throws Exception {
+        assertFailover(fixture(vendor), /* staysHung= */ false);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void callsToAHungPrimaryAreAborted(Vendor vendor) throws Exception {
+        assertFailover(fixture(vendor), /* staysHung= */ true);
+    }
+
+    private void assertFailover(JdbcFixture fixture, boolean staysHung) throws Exception {
+        SandboxServer oldPrimary = fixture.primary();
+        fixture.awaitReadyForFailover();
+        List<BlockedCall> calls = new ArrayList<>();
+        List<Connection> untouched = new ArrayList<>();
+        for (String transport : List.of(fixture.vendor.noTls, fixture.vendor.tls)) {
+            calls.add(new BlockedCall(inTransaction(fixture, transport), Connection::commit, "08007"));
+            calls.add(new BlockedCall(inTransaction(fixture, transport), open -> insert(open, 2), "40001"));
+            calls.add(new BlockedCall(inTransaction(fixture, transport), Connection::rollback, "success"));
+            calls.add(new BlockedCall(closeLater(fixture.connect(transport)), idle -> insert(idle, 3), "08007"));
+            calls.add(new BlockedCall(
+                    closeLater(fixture.connect(transport)), idle -> value(idle, "SELECT MAX(n) FROM item"), "08006"));
+            untouched.add(inTransaction(fixture, transport));
+            assertThat(value(untouched.get(untouched.size() - 1), "SHOW STATUS LIKE 'Ssl_cipher'")
+                            .isEmpty())
+                    .isEqualTo(transport.equals(fixture.vendor.noTls));
+        }
+        Connection idle = closeLater(fixture.connect());
+        try {
+            oldPrimary.pause();
+            List<Future<String>> states = calls.stream()
+                    .map(call -> startBlockedCall(() -> call.action().accept(call.connection())))
+                    .toList();
+            Future<Connection> opening = inBackground(() -> fixture.connect("quorateWaitMilliseconds=100000"));
+            if (!staysHung) {
+                oldPrimary.kill();
+            }
+            for (int i = 0; i < calls.size(); i++) {
+                assertThat(resultOf(states.get(i)))
+                        .as("call %d", i)
+                        .isEqualTo(calls.get(i).state());
+            }
+            assertThat(portOf(closeLater(resultOf(opening)))).isNotEqualTo(oldPrimary.port());
+            insert(idle, 9);
+            for (Connection connection : untouched) {
+                assertFails("40001", connection::commit);
+            }
+            for (BlockedCall call : calls) {
+                if (call.state().equals("40001")) {
+                    call.connection().rollback();
+                }
+                insert(call.connection(), 9);
+                call.connection().setAutoCommit(true);
+            }
+        } finally {
+            oldPrimary.kill();
+            oldPrimary.start();
+        }
+        fixture.awaitHealthy();
+        assertThat(fixture.rows()).hasSize(calls.size() + 1).containsOnly(9L);
+    }
+
+    @FunctionalInterface
+    private interface Action {
+        void accept(Connection connection) throws SQLException;
+    }
+
+    private record BlockedCall(Connection connection, Action action, String state) {}
+
+    private Connection inTransaction(JdbcFixture fixture, String... parameters) throws SQLException {
+        Connection connection = closeLater(fixture.connect(parameters));
+        connection.setAutoCommit(false);
+        insert(connection, 1);
+        return connection;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aKilledConnectionFailsLikeALostServer(Vendor vendor) throws Exception {
+        JdbcFixture fixture = fixture(vendor);
+        Connection connection = inTransaction(fixture);
+        String id = value(connection, "SELECT CONNECTION_ID()");
+        Future<String> call = startBlockedCall(() -> execute(connection, "UPDATE item SET n = SLEEP(60)"));
+
+        fixture.primary().execute("KILL " + id);
+
+        assertThat(resultOf(call)).isEqualTo("40001");
+        connection.rollback();
+        insert(connection, 2);
+        connection.commit();
+        assertThat(fixture.rows()).containsExactly(2L);
+    }
+
+    // ---- ordinary use
+
+    @ParameterizedTest
+    @EnumSource
+    void ordinaryCallsBehaveAsWithThePlainDriver(Vendor vendor) throws Exception {
+        JdbcFixture fixture = fixture(vendor);
+        for (String mode : List.of(CLIENT_SIDE, SERVER_SIDE)) {
+            String parameters = mode + "&allowMultiQueries=true";
+            Map<String, String> expected = JdbcSamples.run(vendor.plainUrl(fixture.primary(), parameters));
+
+            Map<String, String> actual = JdbcSamples.run(fixture.url(parameters));
+
+            assertThat(expected.keySet().stream()
+                            .filter(name -> !Objects.equals(expected.get(name), actual.get(name)))
+                            .map(name -> name + ": " + actual.get(name) + ", not " + expected.get(name)))
+                    .as(mode)
+                    .isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void wrongSettingsNameTheCauseAndNoSecret(Vendor vendor) throws Exception {
+        JdbcFixture fixture = fixture(vendor);
+        String url = fixture.url("user=" + JdbcFixture.USER, "quorateToken=token-secret");
+        String right = url + "&password=" + JdbcFixture.PASSWORD;
+
+        assertRefused(right.replace("/shop/", "/shpo/"), "08001", "shpo");
+        assertRefused(right.replace("/orders", "/missing"), "42000", "missing");
+        assertRefused(url + "&password=wrong-secret", "28000", "Access denied");
+        assertRefused(right + "&quorateTls=true", "08001", "quorateTls");
+        assertRefused(right + "&quorateTokn=other-secret", "08001", "quorateTokn");
+        assertRefused(right.replace("//", "//app:url-secret@"), "08001", "credentials");
+    }
+
+    @Test
+    void connectionsShareOneStreamAndLeaveNoThread() throws Exception {
+        JdbcFixture fixture = fixture(Vendor.MARIADB);
+        awaitThat("earlier connections have left no thread")
+                .until(() -> driverThreads().isEmpty());
+        QuorateDataSource source = new QuorateDataSource();
+        source.setUrl(fixture.url("quorateReadReplicas=true"));
+        source.setUser(JdbcFixture.USER);
+        source.setPassword(JdbcFixture.PASSWORD);
+        try (JdbcLoad load = new JdbcLoad().addPool(fixture.url());
+                Connection connection = source.getConnection()) {
+            load.awaitProgress();
+            insert(connection, 1);
+            assertThat(driverThreads()).hasSize(1);
+            // The report of an idle server needs a thread of its own.
+            fixture.takeOver();
+        }
+        awaitThat("no thread is left")
+                .untilAsserted(() -> assertThat(driverThreads()).isEmpty());
+    }
+
+    private static List<String> driverThreads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .map(Thread::getName)
+                .filter(name -> name.matches("quorate-(jdbc|client).*"))
+                .toList();
     }
 }
