@@ -1,16 +1,35 @@
 package io.quorate.jdbc;
 
+import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Implements a JDBC interface by method name, which also covers the methods that later versions of JDBC add. */
 abstract class JdbcProxy implements InvocationHandler {
 
+    /** Looking up the proxy class would be the driver's largest cost in a short query. */
+    private static final Map<Class<?>, Constructor<?>> CONSTRUCTORS = new ConcurrentHashMap<>();
+
     final <T> T as(Class<T> type) {
-        return type.cast(Proxy.newProxyInstance(JdbcProxy.class.getClassLoader(), new Class<?>[] {type}, this));
+        try {
+            Constructor<?> constructor = CONSTRUCTORS.get(type);
+            if (constructor != null) {
+                return type.cast(constructor.newInstance(this));
+            }
+            Object proxy = Proxy.newProxyInstance(JdbcProxy.class.getClassLoader(), new Class<?>[] {type}, this);
+            constructor = proxy.getClass().getConstructor(InvocationHandler.class);
+            if (constructor.trySetAccessible()) {
+                CONSTRUCTORS.put(type, constructor);
+            }
+            return type.cast(proxy);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /** Whether the wrapped driver would have raised the error on a working link too. */

@@ -4,8 +4,10 @@ import io.quorate.jdbc.SqlEffect.Kind;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,8 @@ final class Session {
     /** ER_OPTION_PREVENTS_STATEMENT, which other options than {@code read_only} cause too, and ER_READ_ONLY_MODE. */
     private static final Set<Integer> READ_ONLY_CODES = Set.of(1290, 1836);
 
+    private static final int MAX_CACHED_EFFECTS = 256;
+    private static final int MAX_CACHED_SQL_LENGTH = 2_048;
     private static final String AUTOCOMMIT = "setAutoCommit";
     private static final String TOO_MANY_SETTINGS = "more settings than the driver can remember";
 
@@ -53,6 +57,7 @@ final class Session {
     private final Router router;
     private final SessionSettings settings = new SessionSettings();
     private final SessionState state = new SessionState();
+    private final Map<String, SqlEffect> preparedEffects = new ConcurrentHashMap<>();
     private final Transaction transaction;
     private final SessionLinks links;
 
@@ -84,6 +89,21 @@ final class Session {
 
     SqlEffect effectOf(String sql) {
         return SqlEffect.of(sql, url.movesAfterCall());
+    }
+
+    /** Applications prepare the same few statements again and again. */
+    SqlEffect effectOfPrepared(String sql) {
+        SqlEffect effect = preparedEffects.get(sql);
+        if (effect == null) {
+            effect = effectOf(sql);
+            if (preparedEffects.size() >= MAX_CACHED_EFFECTS) {
+                preparedEffects.clear();
+            }
+            if (sql.length() <= MAX_CACHED_SQL_LENGTH) {
+                preparedEffects.put(sql, effect);
+            }
+        }
+        return effect;
     }
 
     boolean isAutoCommit() throws SQLException {

@@ -57,7 +57,7 @@ final class StatementProxy extends JdbcProxy {
         this.connection = connection;
         this.creation = creation;
         this.preparedSql = creation.returnType() == Statement.class ? "" : creation.first(String.class);
-        this.preparedEffect = session.effectOf(preparedSql);
+        this.preparedEffect = session.effectOfPrepared(preparedSql);
     }
 
     static Object create(Session session, Connection connection, Invocation creation) throws SQLException {
