@@ -46,19 +46,20 @@ public final class EventBuffers {
     private static final int REFERENCE_BYTES = 8;
 
     private final long limitBytes;
-    private final Duration heartbeatInterval;
+    private final Supplier<Duration> heartbeatDelay;
     private final Executor executor;
     private final Map<Object, Event> events = new HashMap<>();
     private final Set<Client> clients = new HashSet<>();
     private long bufferedBytes;
 
     public EventBuffers(long limitBytes, Executor executor) {
-        this(limitBytes, DEFAULT_HEARTBEAT_INTERVAL, executor);
+        this(limitBytes, () -> DEFAULT_HEARTBEAT_INTERVAL, executor);
     }
 
-    public EventBuffers(long limitBytes, Duration heartbeatInterval, Executor executor) {
+    /** @param heartbeatDelay how long a client that has nothing to read now waits for a heartbeat */
+    public EventBuffers(long limitBytes, Supplier<Duration> heartbeatDelay, Executor executor) {
         this.limitBytes = limitBytes;
-        this.heartbeatInterval = heartbeatInterval;
+        this.heartbeatDelay = heartbeatDelay;
         this.executor = executor;
     }
 
@@ -229,7 +230,7 @@ public final class EventBuffers {
 
         private CompletionStage<Optional<ByteString>> awaitEvent() {
             wakeUpSignal = new CompletableFuture<Boolean>()
-                    .completeOnTimeout(false, heartbeatInterval.toMillis(), TimeUnit.MILLISECONDS);
+                    .completeOnTimeout(false, heartbeatDelay.get().toNanos(), TimeUnit.NANOSECONDS);
             return wakeUpSignal.thenComposeAsync(
                     wasSignalled -> wasSignalled
                             ? nextChunk()

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -100,6 +101,7 @@ final class DriverCosts {
     /** Each stream stands for one process. The node is a process of its own. */
     static void measureStreams(InstanceKey primary, int seconds) throws IOException, TimeoutException {
         List<RouteStream> streams = new ArrayList<>();
+        AtomicBoolean isEnding = new AtomicBoolean();
         try (NodeProcess node = NodeProcess.start(Path.of(System.getProperty("quorate.home")), List.of(primary))) {
             ClientSettings settings =
                     ClientSettings.of("http://127.0.0.1:" + node.port()).withLeaderTimeout(Duration.ofSeconds(30));
@@ -115,9 +117,7 @@ final class DriverCosts {
             for (int i = 0; i < STREAMS; i++) {
                 RouteStream stream = new RouteStream(settings, alias);
                 streams.add(stream);
-                new Thread(() -> follow(stream, settings, following)).start();
-                // Processes start at different times, so their heartbeats do not coincide.
-                Waiting.pause(Duration.ofMillis(4));
+                new Thread(() -> follow(stream, settings, following, isEnding)).start();
             }
             Waiting.until("all streams have a route", () -> following.size() == STREAMS);
             for (String period : List.of("first", "second", "third")) {
@@ -125,16 +125,20 @@ final class DriverCosts {
                         "%s %d s: %.3f cores, %.0f MB, %d streams open; target: at most 0.1 cores",
                         period, seconds, cores(node, seconds), node.residentMegabytes(), following.size());
             }
+            isEnding.set(true);
         } finally {
             streams.forEach(RouteStream::close);
         }
     }
 
-    private static void follow(RouteStream stream, ClientSettings settings, Set<RouteStream> following) {
+    private static void follow(
+            RouteStream stream, ClientSettings settings, Set<RouteStream> following, AtomicBoolean isEnding) {
         try {
             stream.follow(settings.endpoints().get(0), route -> following.add(stream));
         } catch (QuorateException e) {
-            // The report counts the streams that are still open.
+            if (!isEnding.get()) {
+                Report.line("a stream ended: %s", e.getMessage());
+            }
         } finally {
             following.remove(stream);
         }

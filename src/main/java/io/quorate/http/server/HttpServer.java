@@ -146,6 +146,8 @@ public final class HttpServer {
                 ServerSettings.create(overrides.withFallback(system.settings().config()));
         return settings.withServerHeader(Optional.empty())
                 .withMaxConnections(8192)
+                // All JDBC drivers connect to a new leader at once.
+                .withBacklog(4096)
                 .withParserSettings(settings.getParserSettings()
                         .withUriParsingMode(Uri.RELAXED)
                         .withMaxHeaderValueLength(MAX_HEADER_VALUE_LENGTH)

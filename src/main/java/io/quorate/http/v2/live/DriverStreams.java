@@ -48,7 +48,12 @@ public final class DriverStreams {
 
     public DriverStreams(Ports ports, Executor executor) {
         this.ports = ports;
-        this.buffers = new EventBuffers(BUFFER_BYTES, HEARTBEAT_INTERVAL, executor);
+        this.buffers = new EventBuffers(BUFFER_BYTES, DriverStreams::timeToNextHeartbeat, executor);
+    }
+
+    /** All streams get their heartbeat together, because waking the threads costs more than sending it. */
+    private static Duration timeToNextHeartbeat() {
+        return HEARTBEAT_INTERVAL.minusNanos(Math.floorMod(System.nanoTime(), HEARTBEAT_INTERVAL.toNanos()));
     }
 
     public void addTo(EndpointTable table) {
