@@ -137,7 +137,7 @@ final class DriverCosts {
             stream.follow(settings.endpoints().get(0), route -> following.add(stream));
         } catch (QuorateException e) {
             if (!isEnding.get()) {
-                Report.line("a stream ended: %s", e.getMessage());
+                Report.line("a stream ended: %s", e);
             }
         } finally {
             following.remove(stream);
