@@ -179,7 +179,7 @@ public final class DriverBench {
                 QuorateClient.of(ClientSettings.of(node.operator().uri()));
         Job job = QuorateClient.await(
                 client.jobs().start(JobRequest.rollingRestart().on(ALIAS).with("warmUpSeconds", "2")));
-        while (!job.hasStopped()) {
+        while (!job.hasEnded() && !job.hasStopped()) {
             Waiting.pause(Duration.ofMillis(500));
             job = QuorateClient.await(client.jobs().get(job.id()));
         }
