@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param sequence increases with each change within the epoch
  * @param primary the server for writes; empty until the leader has seen it writable
  * @param presumedPrimary the primary according to the latest probes, while {@code primary} is empty
+ * @param successor the server that is about to be promoted. Logging in to it saves time; it must get no work yet
  * @param readers the servers for reads
  * @param fenced former primaries, which must not be used any more
  * @param hold how much longer new transactions on the primary wait; zero without a hold
@@ -25,6 +26,7 @@ public record Route(
         long sequence,
         Optional<ServerKey> primary,
         Optional<ServerKey> presumedPrimary,
+        Optional<ServerKey> successor,
         List<ServerKey> readers,
         List<ServerKey> fenced,
         Duration hold,
@@ -49,6 +51,7 @@ public record Route(
                 document.path("sequence").asLong(),
                 Fields.text(document.path("primary")).map(ServerKey::parse),
                 Fields.text(document.path("presumedPrimary")).map(ServerKey::parse),
+                Fields.text(document.path("successor")).map(ServerKey::parse),
                 servers(document.path("readers")),
                 servers(document.path("fenced")),
                 Duration.ofMillis(document.path("holdMilliseconds").asLong()),

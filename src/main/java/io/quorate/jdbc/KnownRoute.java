@@ -128,6 +128,11 @@ final class KnownRoute {
         return primary;
     }
 
+    @Nullable
+    ServerKey successor() {
+        return latest == null ? null : latest.successor().orElse(null);
+    }
+
     List<ServerKey> readers() {
         return readers;
     }

@@ -33,11 +33,14 @@ final class Link {
     final ServerKey server;
     final Role role;
 
-    /** The running calls, transactions and streamed results. This field and the next two are guarded by the router. */
+    /** The running calls, transactions and streamed results. This field and the next three are guarded by the router. */
     int uses;
 
     boolean isCommitting;
     boolean mayRebalance;
+
+    /** Whether the link was opened to a successor, and has had no work yet. */
+    boolean isStandby;
 
     /** Whether to ask the server for {@code read_only} before the next work. Only the router clears this field. */
     volatile boolean needsCheck = true;

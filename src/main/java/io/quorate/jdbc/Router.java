@@ -95,8 +95,11 @@ final class Router {
             // An idle link goes at once, because the server may restart and return before the link is used again.
             return !isAllowed(link) && (link.uses == 0 || isOverdue || route.isFenced(link.server));
         }
+        if (!isOnPrimary(link)) {
+            return !(link.isStandby && link.server.equals(route.successor()));
+        }
         // A commit that has been sent ends before the primary becomes read-only.
-        return !isOnPrimary(link) || (isOverdue && route.isHoldAnnounced() && link.uses > 0 && !link.isCommitting);
+        return isOverdue && route.isHoldAnnounced() && link.uses > 0 && !link.isCommitting;
     }
 
     private void abort(Link link) {
@@ -150,6 +153,22 @@ final class Router {
         return link;
     }
 
+    synchronized boolean isSuccessor(ServerKey server) {
+        return server.equals(route.successor());
+    }
+
+    /** Returns an unconnected link to the announced successor, or null. It admits no work before the promotion. */
+    synchronized @Nullable Link newStandby() {
+        ServerKey successor = route.successor();
+        if (successor == null) {
+            return null;
+        }
+        Link link = new Link(successor, Link.Role.WRITER);
+        link.isStandby = true;
+        links.add(link);
+        return link;
+    }
+
     /**
      * Adds a use to the link if work may start on it. A link that is in use admits more work, because its session would
      * otherwise wait for itself. Aborts an idle reader link that should be elsewhere.
@@ -161,6 +180,7 @@ final class Router {
         if (link.isAborted() || (link.uses == 0 && !isAllowed(link))) {
             return false;
         }
+        link.isStandby = false;
         link.uses++;
         return true;
     }

@@ -18,9 +18,9 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The links of one session: at most one to the primary and one to a reader. It opens them when they are needed, waits
- * while the route allows none, and gives them the session's settings. Only {@link #abort} and {@link #isClosed} are
- * thread-safe.
+ * The links of one session: at most one to the primary, one to its successor and one to a reader. It opens them when
+ * they are needed, waits while the route allows none, and gives them the session's settings. Only {@link #abort} and
+ * {@link #isClosed} are thread-safe.
  */
 final class SessionLinks {
 
@@ -40,6 +40,7 @@ final class SessionLinks {
     private final Runnable onClose;
     private final AtomicBoolean isReleased = new AtomicBoolean();
     private final Map<Link.Role, Link> links = new ConcurrentHashMap<>();
+    private volatile @Nullable Link standby;
     private volatile boolean isClosed;
 
     SessionLinks(
@@ -118,7 +119,58 @@ final class SessionLinks {
             if (link != null && prepare(link, wait)) {
                 return link;
             }
+            if (role == Link.Role.WRITER && !state.isPinned()) {
+                logInToSuccessor();
+            }
             wait.pause();
+        }
+    }
+
+    /** Uses the wait for the next login. A failed attempt is not repeated before the promotion. */
+    private void logInToSuccessor() {
+        Link old = standby;
+        if (old != null) {
+            if (!old.isAborted() || router.isSuccessor(old.server)) {
+                return;
+            }
+            discard(old);
+        }
+        Link link = router.newStandby();
+        standby = link;
+        if (link != null) {
+            try {
+                open(link);
+            } catch (SQLException e) {
+                // The login after the promotion reports the error, if it remains.
+            } finally {
+                abortUnlessOpen(link);
+            }
+        }
+    }
+
+    private @Nullable Link enterNewLink(Link.Role role) {
+        Link link = standby;
+        boolean isPromoted = role == Link.Role.WRITER && link != null && router.enter(link, /* mayMove= */ false);
+        if (!isPromoted) {
+            link = router.newLink(role);
+        }
+        if (link != null) {
+            links.put(role, link);
+        }
+        if (isPromoted) {
+            standby = null;
+        }
+        return link;
+    }
+
+    private void discard(Link link) {
+        router.remove(link);
+        link.removeOwner();
+    }
+
+    private static void abortUnlessOpen(Link link) {
+        if (!link.isOpen()) {
+            link.abort("it could not be opened");
         }
     }
 
@@ -143,14 +195,9 @@ final class SessionLinks {
             }
             state.requireMovable();
             links.remove(role);
-            router.remove(old);
-            old.removeOwner();
+            discard(old);
         }
-        Link link = router.newLink(role);
-        if (link != null) {
-            links.put(role, link);
-        }
-        return link;
+        return enterNewLink(role);
     }
 
     /** Leaves the link unless it is ready. */
@@ -177,9 +224,7 @@ final class SessionLinks {
             }
             wait.note("the connection to " + link.server + " failed", e);
         } finally {
-            if (!link.isOpen()) {
-                link.abort("it could not be opened");
-            }
+            abortUnlessOpen(link);
             if (!isReady) {
                 router.leave(link);
             }
@@ -187,7 +232,7 @@ final class SessionLinks {
         return isReady;
     }
 
-    /** The link must be in {@link #links}, so that either this method or {@link #abort} sees the other's change. */
+    /** The link must be in {@link #all}, so that either this method or {@link #abort} sees the other's change. */
     private void open(Link link) throws SQLException {
         if (isClosed) {
             router.remove(link);
@@ -283,7 +328,7 @@ final class SessionLinks {
     /** Ends a call that is running or waiting. */
     void abort() {
         isClosed = true;
-        for (Link link : links.values()) {
+        for (Link link : all()) {
             link.abort("the connection was closed");
             router.remove(link);
         }
@@ -296,6 +341,16 @@ final class SessionLinks {
     /** Says goodbye to the servers. Call {@link #abort} afterwards; until then, the router can end a close that hangs. */
     void close() {
         isClosed = true;
-        links.values().forEach(Link::close);
+        all().forEach(Link::close);
+    }
+
+    /** Reads the standby first, because a promoted standby is added to the other links before its field is cleared. */
+    private List<Link> all() {
+        Link link = standby;
+        List<Link> all = new ArrayList<>(links.values());
+        if (link != null) {
+            all.add(link);
+        }
+        return all;
     }
 }

@@ -35,6 +35,9 @@ public interface Proxy extends AutoCloseable {
      */
     void route(ProxyRoute route, Guard guard) throws ProxyException;
 
+    /** Lets clients prepare for a server that will probably become the writer. Changes no route, and does not block. */
+    default void expect(InstanceKey successor) {}
+
     /** Makes new writer connections wait, and leaves open ones alone. */
     void hold(Guard guard) throws ProxyException;
 

@@ -48,6 +48,7 @@ class DriverSimulationTest {
             assertThat(coverage)
                     .contains("40001", "08001", "08006", "08007", "read-only refusal", "statement on a reader")
                     .contains("drain deadline", "takeover rolled back", "leader dies in the hold")
+                    .contains("statement on a link that was opened in advance")
                     .contains("hold left to expire", "outdated route", "failover from a primary that is HUNG");
         }
     }

@@ -62,6 +62,7 @@ final class FakeConnection {
     boolean wasFoundWritable;
     boolean isCheckedSinceHold;
     boolean isUnwrapped;
+    boolean hasSentStatement;
     boolean isClosed;
 
     /** Happens once, in place of the next statement that touches a table. */
@@ -73,6 +74,7 @@ final class FakeConnection {
 
     private final SimWorld world;
     private final SimClient client;
+    private final boolean isToSuccessor;
     private final List<Write> uncommitted = new ArrayList<>();
     private int savepoint = -1;
     private int lastInsertId;
@@ -87,6 +89,7 @@ final class FakeConnection {
         this.world = world;
         this.client = client;
         this.link = link;
+        this.isToSuccessor = link.isStandby;
         this.server = world.server(link.server);
     }
 
@@ -126,6 +129,10 @@ final class FakeConnection {
 
     private int roundTrip(String sql) throws SQLException {
         if (!link.isAborted()) {
+            if (isToSuccessor) {
+                world.coverage.add("statement on a link that was opened in advance");
+            }
+            hasSentStatement = true;
             world.log(client + " sends to " + link.server + ": " + sql);
             if (sql.startsWith("INSERT") || sql.startsWith("CREATE") || sql.equals(SELECT)) {
                 client.checkStatement(this, /* isWrite= */ sql.startsWith("INSERT") || sql.startsWith("CREATE TABLE"));

@@ -142,6 +142,36 @@ class SessionTest {
     }
 
     @Test
+    void aWaitingSessionLogsInToTheSuccessorDuringTheHold() {
+        connect();
+        world.feed.deliver(hold());
+        List<FakeConnection> beforePromotion = new ArrayList<>();
+        world.after(100, () -> {
+            beforePromotion.addAll(world.connections);
+            assertThat(client.latest().hasSentStatement).isFalse();
+            moveTo(db2);
+        });
+
+        succeed(client.insert());
+
+        assertThat(client.latest().server).isSameAs(db2);
+        assertThat(world.connections).isEqualTo(beforePromotion);
+    }
+
+    @Test
+    void aSuccessorThatHangsDoesNotOutlastARollback() {
+        connect();
+        db2.health = Health.HUNG;
+        world.feed.deliver(hold());
+        world.after(100, () -> world.feed.deliver(route(1, 3, Optional.of(db1.key), List.of(), Duration.ZERO)));
+
+        succeed(client.insert());
+
+        assertThat(world.millis()).as("simulated time").isLessThan(500);
+        assertThat(client.latest().link.isAborted()).isTrue();
+    }
+
+    @Test
     void anExpiredHoldDoesNotMakeAnOpenTransactionIdle() {
         connect();
         List<ServerKey> idle = new ArrayList<>();
@@ -245,6 +275,7 @@ class SessionTest {
                 sequence,
                 primary,
                 Optional.empty(),
+                Optional.of(db2.key).filter(successor -> !hold.isZero()),
                 List.of(db3.key),
                 fenced,
                 hold,

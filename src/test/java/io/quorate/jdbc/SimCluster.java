@@ -34,6 +34,7 @@ final class SimCluster {
     private final Map<ServerKey, Long> idleAt = new HashMap<>();
 
     private Server primary;
+    private Optional<Server> successor = Optional.empty();
     private boolean isPrimaryConfirmed = true;
     private boolean hasLeader;
     private long epoch = 1;
@@ -98,6 +99,7 @@ final class SimCluster {
     private void takeOver() {
         Server old = primary;
         world.log("takeover from " + old.key);
+        successor = Optional.of(anyReplica());
         holdEnd = world.millis() + HOLD_MILLIS;
         drainThen(old, () -> {
             if (world.fault(15)) {
@@ -121,12 +123,15 @@ final class SimCluster {
             promote();
         }
         holdEnd = 0;
+        successor = Optional.empty();
         publish();
         world.after(world.duration(200), () -> rejoin(old));
     }
 
     private void promote() {
-        primary = anyReplica();
+        // A failover may choose again.
+        primary = successor.filter(server -> !world.fault(20)).orElseGet(this::anyReplica);
+        successor = Optional.empty();
         world.log(primary.key + " becomes the primary");
         primary.isWritable = true;
         isPrimaryConfirmed = true;
@@ -144,6 +149,10 @@ final class SimCluster {
             world.kill(old);
         }
         world.after(world.duration(5_000), () -> {
+            successor = Optional.of(anyReplica());
+            if (world.chance(50)) {
+                publish();
+            }
             fenced.add(old.key);
             if (world.chance(50)) {
                 isPrimaryConfirmed = false;
@@ -272,6 +281,7 @@ final class SimCluster {
                 0,
                 Optional.empty(),
                 presumed,
+                Optional.empty(),
                 readers,
                 fenced,
                 Duration.ZERO,
@@ -306,6 +316,7 @@ final class SimCluster {
                 sequence,
                 writer,
                 Optional.empty(),
+                successor.map(server -> server.key),
                 readers,
                 List.copyOf(fenced),
                 Duration.ofMillis(Math.max(0, holdEnd - world.millis())),

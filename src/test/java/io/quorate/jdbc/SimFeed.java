@@ -8,6 +8,7 @@ import io.quorate.client.Route;
 import io.quorate.client.ServerKey;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -75,7 +76,10 @@ final class SimFeed {
         world.router.accept(route, this::report);
         for (FakeConnection open : world.connections) {
             REPLACED.require(
-                    open.link.isAborted() || !isReplaced(open.link), "a link to " + open.link.server + " lives");
+                    open.link.isAborted()
+                            || !isReplaced(open.link)
+                            || (!open.hasSentStatement && route.successor().equals(Optional.of(open.link.server))),
+                    "a link to " + open.link.server + " lives");
         }
     }
 

@@ -115,7 +115,10 @@ class DriverRoutesTest {
             assertThat(driver.heard).allMatch(route -> route.aborted().isEmpty());
             assertThat(driver.primaries()).containsExactly(sim.key("db1"), sim.key("db2"));
             assertThat(driver.last().hold()).isZero();
-            assertThat(driver.heard).anyMatch(route -> route.hold().compareTo(DRAIN_LIMIT) > 0);
+            assertThat(driver.last().successor()).isEmpty();
+            assertThat(driver.heard)
+                    .anyMatch(route -> route.hold().compareTo(DRAIN_LIMIT) > 0
+                            && route.successor().equals(Optional.of(sim.key("db2"))));
         });
     }
 
@@ -160,6 +163,27 @@ class DriverRoutesTest {
                     .isLessThan(Duration.ofSeconds(1));
             assertThat(driver.last().primary()).isEqualTo(failover.successor());
             assertThat(driver.last().aborted()).contains(sim.key("db1"));
+            assertThat(driver.heard).anyMatch(route -> route.successor().equals(failover.successor()));
+            assertThat(driver.last().successor()).isEmpty();
+        });
+    }
+
+    @Test
+    void theSuccessorOfAFailoverThatIsAbortedIsWithdrawn() {
+        Simulation.run(sim -> {
+            Driver driver = start(sim, Optional.of(Duration.ZERO));
+            sim.faults()
+                    .beforeStatement(
+                            statement -> driver.last().successor().isPresent(),
+                            () -> List.of("db2", "db3").forEach(sim.faults()::kill));
+            sim.faults().kill("db1");
+            sim.await(
+                    "a successor is announced", () -> driver.last().successor().isPresent());
+
+            sim.sleep(Duration.ofMinutes(1));
+
+            assertThat(driver.primaries()).containsExactly(sim.key("db1"));
+            assertThat(driver.last().successor()).isEmpty();
         });
     }
 

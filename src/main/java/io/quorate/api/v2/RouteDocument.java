@@ -21,6 +21,9 @@ public record RouteDocument(
         @ApiDoc("The primary according to the latest probes, while primary is null.")
         Optional<String> presumedPrimary,
 
+        @ApiDoc("The server that is about to be promoted, or null. Logging in to it saves time; send it no work yet.")
+        Optional<String> successor,
+
         @ApiDoc("The servers for reads.") List<String> readers,
 
         @ApiDoc("Former primaries, which must not be used any more.")
@@ -42,6 +45,7 @@ public record RouteDocument(
                 announcement.sequence(),
                 announcement.primary().map(InstanceKey::toUriAuthority),
                 announcement.presumedPrimary().map(InstanceKey::toUriAuthority),
+                announcement.successor().map(InstanceKey::toUriAuthority),
                 names(announcement.readers()),
                 names(announcement.fenced()),
                 announcement.hold().toMillis(),

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param sequence increases with each change within the epoch
  * @param primary the server for writes, once the leader has seen it writable
  * @param presumedPrimary the primary according to the latest probes, while {@code primary} is empty
+ * @param successor the server that is about to be promoted. A driver may log in to it, but sends it no work
  * @param fenced former primaries, which a driver must not keep using
  * @param hold how much longer new transactions on the primary wait; zero without a hold
  * @param draining a driver reports when its work on one of these servers has ended, as far as the route forbids it
@@ -25,6 +26,7 @@ public record Announcement(
         long sequence,
         Optional<InstanceKey> primary,
         Optional<InstanceKey> presumedPrimary,
+        Optional<InstanceKey> successor,
         List<InstanceKey> readers,
         List<InstanceKey> fenced,
         Duration hold,

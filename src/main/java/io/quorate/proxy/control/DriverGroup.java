@@ -45,6 +45,11 @@ final class DriverGroup implements Proxy {
     /** A driver that stays silent for this long after an abort is dropped, so that it delays no later drain. */
     private static final Duration SILENCE_LIMIT = Duration.ofSeconds(5);
 
+    /** After this time, a successor that has not become the writer is withdrawn. Its recovery has probably failed. */
+    private static final Duration SUCCESSOR_LIMIT = Duration.ofSeconds(30);
+
+    private record Successor(InstanceKey server, Deadline expiry) {}
+
     private final Tasks tasks;
     private final long epoch;
     private final LongSupplier sequences;
@@ -59,6 +64,7 @@ final class DriverGroup implements Proxy {
     private Observed observed;
     private @Nullable ProxyRoute route;
     private @Nullable Deadline hold;
+    private @Nullable Successor successor;
     private long sequence;
     private boolean isClosed;
 
@@ -86,6 +92,7 @@ final class DriverGroup implements Proxy {
                 0,
                 Optional.empty(),
                 observed.primary(),
+                Optional.empty(),
                 observed.readers(),
                 observed.fenced(),
                 Duration.ZERO,
@@ -103,6 +110,7 @@ final class DriverGroup implements Proxy {
                 sequence,
                 route.primary(),
                 route.primary().isPresent() ? Optional.empty() : observed.primary(),
+                Optional.ofNullable(successor).map(Successor::server),
                 route.readers(),
                 observed.fenced(),
                 hold == null ? Duration.ZERO : hold.remaining(),
@@ -130,6 +138,10 @@ final class DriverGroup implements Proxy {
         List.copyOf(subscribers).stream()
                 .filter(subscriber -> subscriber.answerDue != null && subscriber.answerDue.isExpired())
                 .forEach(Subscriber::drop);
+        if (successor != null && successor.expiry().isExpired()) {
+            successor = null;
+            publish();
+        }
         return new ProxyState(writer().stream().toList(), route == null ? List.of() : route.readers(), hold != null);
     }
 
@@ -148,6 +160,7 @@ final class DriverGroup implements Proxy {
             guard.check();
             if (!newRoute.primary().equals(writer())) {
                 writer().ifPresent(this::endDrain);
+                successor = null;
             }
             // As the fallback for reads, a primary that is being held is a reader too.
             newRoute.readers().stream()
@@ -162,6 +175,12 @@ final class DriverGroup implements Proxy {
     private boolean isNews(Observed nowObserved) {
         return !nowObserved.fenced().equals(observed.fenced())
                 || (writer().isEmpty() && !nowObserved.primary().equals(observed.primary()));
+    }
+
+    @Override
+    public synchronized void expect(InstanceKey server) {
+        successor = new Successor(server, tasks.deadline(SUCCESSOR_LIMIT));
+        publish();
     }
 
     @Override
@@ -188,6 +207,7 @@ final class DriverGroup implements Proxy {
         if (hold != null) {
             guard.check();
             hold = null;
+            successor = null;
             writer().ifPresent(this::endDrain);
             publish();
         }

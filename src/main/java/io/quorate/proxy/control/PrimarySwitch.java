@@ -60,6 +60,11 @@ final class PrimarySwitch implements RecoveryProxies {
     }
 
     @Override
+    public void expect(InstanceKey successor) {
+        proxies.forEach(managed -> managed.enqueue(proxy -> proxy.expect(successor)));
+    }
+
+    @Override
     public List<String> holdAndDrain(RecoveryContext recovery) {
         isHolding.set(true);
         proxies.forEach(ManagedProxy::beginHold);

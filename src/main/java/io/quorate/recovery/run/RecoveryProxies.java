@@ -39,6 +39,9 @@ public interface RecoveryProxies {
         return List.of();
     }
 
+    /** Names the server that is about to be promoted, so that clients can log in to it. Does not block. */
+    default void expect(InstanceKey successor) {}
+
     /**
      * Makes new writer connections wait, lets open ones finish, and closes those that are open at the deadline. Blocks.
      * The caller must call {@link #release} on this object afterwards, whatever the result.

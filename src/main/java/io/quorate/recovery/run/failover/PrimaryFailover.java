@@ -287,6 +287,7 @@ public final class PrimaryFailover implements Procedure {
         // Propose the intent now; its commit is awaited just before the promotion.
         intentWriter.proposePromotion(state.freeze.stoppedReplicas(), candidate.key());
         state.acknowledgers.propose(candidate.plan.semiSyncRoles());
+        context.services().activity().proxiesOf(state.failure.failed()).expect(candidate.key());
         context.recordAll(describeChoice(candidate.plan));
 
         FailedPrimary.ReturnPoll poll = oldPrimary.pollForReturn();

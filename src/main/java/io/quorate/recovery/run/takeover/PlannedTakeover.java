@@ -213,6 +213,7 @@ final class PlannedTakeover implements Procedure {
     /** Lets the applications' open connections finish while the primary is still writable. New connections wait. */
     private void holdProxies() throws Aborted {
         proxies = context.services().activity().proxiesOf(plan.primary());
+        proxies.expect(plan.target());
         List<String> failures = proxies.holdAndDrain(context);
         if (!failures.isEmpty()) {
             abortIfInterrupted(context.lease().rejectionReason());
