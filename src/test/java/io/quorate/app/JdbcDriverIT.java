@@ -10,24 +10,29 @@ import static io.quorate.app.JdbcFixture.portOf;
 import static io.quorate.app.JdbcFixture.resultOf;
 import static io.quorate.app.JdbcFixture.startBlockedCall;
 import static io.quorate.app.JdbcFixture.value;
+import static io.quorate.app.JdbcMoves.batchesMove;
+import static io.quorate.app.JdbcMoves.lastInsertIdFails;
+import static io.quorate.app.JdbcMoves.metadataStaysReadable;
+import static io.quorate.app.JdbcMoves.remainingRows;
+import static io.quorate.app.JdbcMoves.resultsStayReadable;
+import static io.quorate.app.JdbcMoves.settingsMove;
+import static io.quorate.app.JdbcMoves.stateFails;
+import static io.quorate.app.JdbcMoves.statementsMove;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.quorate.app.JdbcFixture.Vendor;
+import io.quorate.app.JdbcMoves.Check;
 import io.quorate.jdbc.QuorateDataSource;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.StallableLink;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.sql.CallableStatement;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.sql.Types;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -49,7 +54,6 @@ class JdbcDriverIT {
 
     private static final String SERVER_SIDE = "useServerPrepStmts=true&cachePrepStmts=true";
     private static final String CLIENT_SIDE = "useServerPrepStmts=false";
-    private static final String INSERT = "INSERT INTO orders.item (n) VALUES (?)";
     private static final Map<Vendor, JdbcFixture> FIXTURES = new EnumMap<>(Vendor.class);
 
     @TempDir
@@ -137,12 +141,14 @@ class JdbcDriverIT {
                 .until(() -> application.readOnlyPort() != fixture.primary().port());
     }
 
-    /** One takeover serves all checks. Each method prepares a connection, and returns its check. */
+    /** One takeover serves all checks. */
     @ParameterizedTest
     @EnumSource
     void connectionsMoveWithTheirStateOrFail(Vendor vendor) throws Exception {
         JdbcFixture fixture = fixture(vendor);
-        List<Check> checks = new ArrayList<>(List.of(settingsMove(fixture), lastInsertIdFails(fixture)));
+        List<Check> checks = new ArrayList<>(List.of(
+                settingsMove(closeLater(fixture.connect()), fixture),
+                lastInsertIdFails(closeLater(fixture.connect()))));
         for (String mode : List.of(CLIENT_SIDE, SERVER_SIDE)) {
             checks.add(statementsMove(closeLater(fixture.connect(mode, "quorateMoveAfterCall=true"))));
             checks.add(batchesMove(closeLater(fixture.connect(mode)), 1_000L * checks.size()));
@@ -160,139 +166,6 @@ class JdbcDriverIT {
         fixture.takeOver();
 
         assertAll(checks.stream().map(check -> check::run));
-    }
-
-    @FunctionalInterface
-    private interface Check {
-        void run() throws Exception;
-    }
-
-    private Check settingsMove(JdbcFixture fixture) throws SQLException {
-        Connection connection = closeLater(fixture.connect());
-        connection.setAutoCommit(false);
-        connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
-        connection.setReadOnly(true);
-        connection.setCatalog("other");
-        // A pool's executor may run the task late or never.
-        connection.setNetworkTimeout(task -> {}, 123_000);
-        execute(connection, "SET time_zone = '+03:00', SESSION sql_mode = 'ANSI_QUOTES'");
-        String sql = "SELECT CONCAT_WS(' ', @@autocommit, @@transaction_isolation, @@transaction_read_only,"
-                + " DATABASE(), @@time_zone, @@sql_mode)";
-        String before = value(connection, sql);
-        connection.commit();
-        return () -> {
-            assertThat(portOf(connection)).isEqualTo(fixture.primary().port());
-            assertThat(value(connection, sql)).isEqualTo(before).contains("SERIALIZABLE", "other +03:00 ANSI_QUOTES");
-            assertThat(connection.getAutoCommit()).isFalse();
-            assertThat(connection.isReadOnly()).isTrue();
-            assertThat(connection.getCatalog()).isEqualTo("other");
-            assertThat(connection.getNetworkTimeout()).isEqualTo(123_000);
-        };
-    }
-
-    private static Check statementsMove(Connection connection) throws SQLException {
-        PreparedStatement select = connection.prepareStatement("SELECT CONCAT(?, ?, ?) UNION ALL SELECT 'too many'");
-        byte[] reusedBuffer = {'a'};
-        select.setBytes(1, reusedBuffer);
-        reusedBuffer[0] = 'x';
-        select.setBinaryStream(2, new ByteArrayInputStream(new byte[] {'b'}));
-        select.setMaxRows(1);
-        CallableStatement call = connection.prepareCall("{call twice(?, ?)}");
-        call.setInt(1, 21);
-        call.registerOutParameter(2, Types.INTEGER);
-        call.execute();
-        Statement completed = connection.createStatement();
-        completed.closeOnCompletion();
-        completed.executeQuery("SELECT 1").close();
-        boolean wasClosed = completed.isClosed();
-        return () -> {
-            select.setString(3, "c");
-            select.setQueryTimeout(77);
-            assertThat(select.getQueryTimeout()).isEqualTo(77);
-            assertThatThrownBy(() -> select.setMaxRows(-1)).isInstanceOf(SQLException.class);
-            assertThat(remainingRows(select.executeQuery())).containsExactly("abc");
-            assertThat(call.getInt(2)).isEqualTo(42);
-            call.setInt(1, 4);
-            call.execute();
-            assertThat(call.getInt(2)).isEqualTo(8);
-            assertThat(completed.isClosed()).isEqualTo(wasClosed);
-        };
-    }
-
-    private static Check batchesMove(Connection connection, long first) throws SQLException {
-        PreparedStatement insert = connection.prepareStatement("INSERT INTO item (n, data) VALUES (?, ?)");
-        insert.setLong(1, first);
-        insert.setString(2, "a");
-        insert.addBatch();
-        insert.setBinaryStream(2, new ByteArrayInputStream(new byte[] {'b'}));
-        insert.addBatch();
-        insert.setString(2, "c");
-        Statement statement = connection.createStatement();
-        statement.addBatch("INSERT INTO item (n, data) VALUES (" + first + ", 'd')");
-        return () -> {
-            insert.addBatch();
-            assertThat(insert.executeBatch()).hasSize(3);
-            assertThat(statement.executeBatch()).containsExactly(1);
-            assertThat(value(connection, "SELECT GROUP_CONCAT(data ORDER BY id) FROM item WHERE n = " + first))
-                    .isEqualTo("a,b,c,d");
-        };
-    }
-
-    private static Check resultsStayReadable(Connection connection) throws SQLException {
-        PreparedStatement insert = connection.prepareStatement(INSERT, Statement.RETURN_GENERATED_KEYS);
-        insert.setLong(1, 1);
-        insert.executeUpdate();
-        String key = value(connection, "SELECT LAST_INSERT_ID()");
-        PreparedStatement other = connection.prepareStatement("SELECT 7");
-        other.executeQuery().close();
-        ResultSet rows = connection
-                .prepareStatement("SELECT 1 UNION ALL SELECT 2 UNION ALL SELECT 3")
-                .executeQuery();
-        rows.next();
-        return () -> {
-            assertThat(remainingRows(other.executeQuery())).containsExactly("7");
-            assertThatThrownBy(() -> rows.getInt("missing"))
-                    .isInstanceOfSatisfying(
-                            SQLException.class,
-                            error -> assertThat(String.valueOf(error.getSQLState()))
-                                    .doesNotStartWith("08"));
-            assertThat(remainingRows(rows)).containsExactly("2", "3");
-            assertThat(insert.getUpdateCount()).isOne();
-            assertThat(remainingRows(insert.getGeneratedKeys())).containsExactly(key);
-        };
-    }
-
-    private static Check metadataStaysReadable(Connection connection) throws SQLException {
-        ResultSet columns = connection.getMetaData().getColumns("orders", null, "item", "%");
-        columns.next();
-        return () -> {
-            execute(connection, "SELECT 1");
-            assertThat(remainingRows(columns)).hasSize(2);
-        };
-    }
-
-    private Check lastInsertIdFails(JdbcFixture fixture) throws SQLException {
-        Connection connection = closeLater(fixture.connect());
-        insert(connection, 1);
-        return () -> {
-            assertFails("08006", () -> value(connection, "SELECT LAST_INSERT_ID()"));
-        };
-    }
-
-    private static Check stateFails(Connection connection, String sql) throws SQLException {
-        execute(connection, sql);
-        return () -> {
-            assertFails("08006", () -> value(connection, "SELECT 1"));
-            assertThat(connection.isClosed()).as(sql).isTrue();
-        };
-    }
-
-    private static List<String> remainingRows(ResultSet rows) throws SQLException {
-        List<String> values = new ArrayList<>();
-        while (rows.next()) {
-            values.add(rows.getString(1));
-        }
-        return values;
     }
 
     @ParameterizedTest
