@@ -19,7 +19,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -36,7 +35,6 @@ import java.util.stream.Stream;
  *   <li>{@code servers} (1000): the number of simulated servers
  *   <li>{@code nodes} (1): the number of nodes; several nodes share the probes and vote on failures
  *   <li>{@code warmup} (25) and {@code seconds} (15): the seconds of warm-up and of steady-state measurement
- *   <li>{@code mass} (0): kill this many simulated primaries at once instead of the real primary
  *   <li>{@code jdk}: the nodes' JDK, by default the JDK that runs the benchmark
  *   <li>{@code flags}: JVM flags; if set, the nodes run from the benchmark's class path instead of {@code bin/quorate}
  *   <li>{@code log}: a file for the leader's output
@@ -45,54 +43,28 @@ import java.util.stream.Stream;
  * </ul>
  */
 public final class FleetBench {
-    private static final Map<String, String> DEFAULTS = Map.of(
-            "servers",
-            "1000",
-            "nodes",
-            "1",
-            "warmup",
-            "25",
-            "seconds",
-            "15",
-            "mass",
-            "0",
-            "jdk",
-            System.getProperty("java.home"),
-            "flags",
-            "",
-            "log",
-            "",
-            "against",
-            "",
-            "restart",
-            "false");
-
-    private final Map<String, String> options = new TreeMap<>(DEFAULTS);
+    private final NamedArguments options;
 
     private FleetBench(String[] args) {
-        for (String argument : args) {
-            String[] pair = argument.split("=", 2);
-            if (pair.length < 2 || options.replace(pair[0], pair[1]) == null) {
-                throw new IllegalArgumentException(
-                        "Unknown argument " + argument + "; use name=value with " + options.keySet());
-            }
-        }
+        options = new NamedArguments(
+                args,
+                "servers=1000",
+                "nodes=1",
+                "warmup=25",
+                "seconds=15",
+                "jdk=" + System.getProperty("java.home"),
+                "flags=",
+                "log=",
+                "against=",
+                "restart=false");
     }
 
     public static void main(String[] args) throws IOException, SQLException, TimeoutException {
         FleetBench bench = new FleetBench(args);
-        for (Path installation : Installations.prepare(List.of(bench.stringOption("against")))) {
+        for (Path installation : Installations.prepare(List.of(bench.options.text("against")))) {
             bench.run(installation);
         }
         System.exit(0);
-    }
-
-    private String stringOption(String name) {
-        return options.getOrDefault(name, "");
-    }
-
-    private int intOption(String name) {
-        return Integer.parseInt(stringOption(name));
     }
 
     private void run(Path installation) throws IOException, SQLException, TimeoutException {
@@ -101,9 +73,9 @@ public final class FleetBench {
                 SandboxTopology realCluster = sandbox.topology(ServerDistribution.MYSQL_8_0)
                         .replicas(3)
                         .start();
-                SimulatedFleet fleet = new SimulatedFleet(intOption("servers") / SimulatedFleet.CLUSTER_SIZE);
+                SimulatedFleet fleet = new SimulatedFleet(options.number("servers") / SimulatedFleet.CLUSTER_SIZE);
                 QuorateCluster nodeProcesses = QuorateCluster.of(
-                        new LoopbackNetwork(intOption("nodes")), nodeOptions(installation, fleet, realCluster))) {
+                        new LoopbackNetwork(options.number("nodes")), nodeOptions(installation, fleet, realCluster))) {
             realCluster
                     .primary()
                     .execute(
@@ -125,7 +97,7 @@ public final class FleetBench {
                         secondsSince(startNanos),
                         leader.number(),
                         leader.process().pid());
-                if (Boolean.parseBoolean(stringOption("restart"))) {
+                if (Boolean.parseBoolean(options.text("restart"))) {
                     nodeProcesses.nodes().forEach(ClusterNode::kill);
                     fleet.resetCounters();
                     startNanos = System.nanoTime();
@@ -136,17 +108,13 @@ public final class FleetBench {
                             "all servers probed %.1f s after a restart; pid %d",
                             secondsSince(startNanos), leader.process().pid());
                 }
-                Waiting.pause(Duration.ofSeconds(intOption("warmup")));
-                measure("steady state", fleet, nodeProcesses, intOption("seconds"));
+                Waiting.pause(Duration.ofSeconds(options.number("warmup")));
+                measure("steady state", fleet, nodeProcesses, options.number("seconds"));
                 if (installation.equals(Installations.own())) {
                     // Earlier releases have no findings.
                     measureFindings(leader);
                 }
-                if (intOption("mass") > 0) {
-                    failSimulatedPrimaries(fleet, nodeProcesses);
-                } else {
-                    failRealPrimary(fleet, realCluster);
-                }
+                failRealPrimary(fleet, realCluster);
                 measure("after the failure", fleet, nodeProcesses, 8);
                 Report.line(
                         "simulated servers promoted: %d; writable: %d; overload warnings: %d; load average: %s",
@@ -158,8 +126,8 @@ public final class FleetBench {
                                 .count(),
                         Machine.loadAverage());
             } finally {
-                if (!stringOption("log").isEmpty()) {
-                    Files.writeString(Path.of(stringOption("log")), leader.logOutput());
+                if (!options.text("log").isEmpty()) {
+                    Files.writeString(Path.of(options.text("log")), leader.logOutput());
                 }
             }
         }
@@ -175,29 +143,29 @@ public final class FleetBench {
                 .with("MySQLHostnameResolveMethod", "\"none\"")
                 .with("RecoverMasterClusterFilters", "[\"*\"]")
                 .with("DiscoverySeeds", seeds);
-        return intOption("nodes") == 1
+        return options.number("nodes") == 1
                 ? commonOptions.with("RaftEnabled", "false")
                 : commonOptions.with("ProbeAssignment", "\"shared\"").with("FailureAgreement", "\"quorum\"");
     }
 
     private List<String> nodeCommand(Path home) {
-        if (stringOption("flags").isBlank()) {
+        if (options.text("flags").isBlank()) {
             return List.of(
                     "env",
-                    "QUORATE_JAVA_HOME=" + stringOption("jdk"),
+                    "QUORATE_JAVA_HOME=" + options.text("jdk"),
                     home.resolve("bin/quorate").toString());
         }
         List<String> nodeCommand = new ArrayList<>(List.of(
-                stringOption("jdk") + "/bin/java",
+                options.text("jdk") + "/bin/java",
                 "-Dlogback.configurationFile=" + home.resolve("src/main/resources/logback.xml"),
                 "-cp",
                 System.getProperty("java.class.path")));
-        nodeCommand.addAll(List.of(stringOption("flags").strip().split("\\s+")));
+        nodeCommand.addAll(List.of(options.text("flags").strip().split("\\s+")));
         nodeCommand.add("io.quorate.app.Main");
         return nodeCommand;
     }
 
-    private static void measure(String phase, SimulatedFleet fleet, QuorateCluster nodeProcesses, int seconds) {
+    static void measure(String phase, SimulatedFleet fleet, QuorateCluster nodeProcesses, int seconds) {
         fleet.resetCounters();
         long startNanos = System.nanoTime();
         Duration simulatorCpuBefore = fleet.cpuTime();
@@ -262,19 +230,6 @@ public final class FleetBench {
         }
     }
 
-    private void failSimulatedPrimaries(SimulatedFleet fleet, QuorateCluster nodeProcesses) {
-        List<InstanceKey> failedPrimaries = fleet.primaries(cluster -> cluster < intOption("mass"));
-        long killedAt = System.nanoTime();
-        fleet.kill(failedPrimaries);
-        for (int count : List.of(1, failedPrimaries.size() / 2, failedPrimaries.size())) {
-            await(nodeProcesses, count + " promotions", () -> fleet.promotedCount() >= count);
-            Report.line(
-                    "%d of %d clusters writable after %.1f s", count, failedPrimaries.size(), secondsSince(killedAt));
-        }
-        await(nodeProcesses, "repointing", () -> fleet.repointedCount() == 2L * failedPrimaries.size());
-        Report.line("all replicas repointed after %.1f s", secondsSince(killedAt));
-    }
-
     private static void await(QuorateCluster nodeProcesses, String description, BooleanSupplier condition) {
         nodeProcesses.await(description, () -> {
             Waiting.pause(Duration.ofMillis(100));
@@ -282,11 +237,11 @@ public final class FleetBench {
         });
     }
 
-    private static double cpuSeconds(ClusterNode node) {
+    static double cpuSeconds(ClusterNode node) {
         return node.process().info().totalCpuDuration().orElseThrow().toMillis() / 1e3;
     }
 
-    private static double secondsSince(long nanoTime) {
+    static double secondsSince(long nanoTime) {
         return (System.nanoTime() - nanoTime) / 1e9;
     }
 }

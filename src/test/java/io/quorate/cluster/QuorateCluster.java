@@ -162,7 +162,7 @@ public final class QuorateCluster implements AutoCloseable {
     }
 
     /** The leader's term. */
-    long term() {
+    public long term() {
         return Long.parseLong(RaftStats.term(leader()));
     }
 

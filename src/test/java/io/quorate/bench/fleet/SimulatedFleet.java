@@ -92,7 +92,7 @@ public final class SimulatedFleet implements AutoCloseable {
         return Duration.ofNanos(sendCommand("gap").getMax());
     }
 
-    /** The number of former replicas that are writable. */
+    /** The number of former replicas that can commit. */
     public long promotedCount() {
         return sendCommand("promoted").getSum();
     }
@@ -100,6 +100,15 @@ public final class SimulatedFleet implements AutoCloseable {
     /** The number of replicas that replicate from a promoted server. */
     public long repointedCount() {
         return sendCommand("repointed").getSum();
+    }
+
+    /** Sets up semi-sync on all clusters. Call before the first node connects. */
+    public void makeLossless() {
+        sendCommand("lossless");
+    }
+
+    public long loginCount() {
+        return sendCommand("logins").getSum();
     }
 
     public long writableCount() {

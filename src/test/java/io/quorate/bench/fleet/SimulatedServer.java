@@ -1,5 +1,6 @@
 package io.quorate.bench.fleet;
 
+import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.InstanceKey;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +37,9 @@ final class SimulatedServer {
 
     /** An I/O thread notices an unresponsive source only when it is restarted. */
     boolean hasFailedToConnect;
+
+    /** Whether the replica side of semi-sync was enabled when the I/O thread started. */
+    boolean acknowledges;
 
     long probeCount;
     long lastProbeNanos;
@@ -92,12 +96,56 @@ transaction_isolation=REPEATABLE-READ
         advanceOneSecond();
     }
 
+    /** Sets semi-sync up as Quorate would: the primary waits for one of the first two replicas. */
+    void makeLossless() {
+        acknowledges = source != null && cluster.indexOf(this) <= 2;
+        variables.putAll(Map.of(
+                "rpl_semi_sync_source_enabled",
+                source == null ? "1" : "0",
+                "rpl_semi_sync_source_timeout",
+                Long.toString(DurabilityPolicy.TIMEOUT.toMillis()),
+                "rpl_semi_sync_source_wait_for_replica_count",
+                "1",
+                "rpl_semi_sync_source_wait_no_replica",
+                "1",
+                "rpl_semi_sync_source_wait_point",
+                "AFTER_SYNC",
+                "rpl_semi_sync_replica_enabled",
+                acknowledges ? "1" : "0"));
+    }
+
     String variable(String name) {
         return variables.getOrDefault(name, "");
     }
 
     boolean isWritable() {
         return health == Health.UP && variable("read_only").equals("0");
+    }
+
+    /** A semi-sync wait never times out here. */
+    boolean canCommit() {
+        return isWritable()
+                && (!isSemiSyncSource()
+                        || semiSyncClients()
+                                >= Long.parseLong(variable("rpl_semi_sync_source_wait_for_replica_count")));
+    }
+
+    private boolean isSemiSyncSource() {
+        return variable("rpl_semi_sync_source_enabled").equals("1");
+    }
+
+    private long semiSyncClients() {
+        return cluster.stream()
+                .filter(other -> equals(other.source) && other.isConnected() && other.acknowledges)
+                .count();
+    }
+
+    List<List<String>> semiSyncStatus() {
+        return List.of(
+                List.of("Rpl_semi_sync_replica_status", isIoStarted && acknowledges ? "ON" : "OFF"),
+                List.of("Rpl_semi_sync_source_clients", Long.toString(semiSyncClients())),
+                List.of("Rpl_semi_sync_source_status", isSemiSyncSource() ? "ON" : "OFF"),
+                List.of("Rpl_semi_sync_source_wait_sessions", "0"));
     }
 
     boolean isConnected() {
@@ -117,7 +165,7 @@ transaction_isolation=REPEATABLE-READ
 
     /** Simulates one second. */
     void advanceOneSecond() {
-        if (isWritable()) {
+        if (canCommit()) {
             executedCountByUuid.merge(variable("server_uuid"), 1L, Long::sum);
         }
         catchUp();

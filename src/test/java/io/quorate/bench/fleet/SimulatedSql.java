@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Simulates the SQL statements that a login, a probe, a GTID failover and a takeover use. Any other statement is printed and
- * answered with a syntax error.
+ * Simulates the SQL statements that a login, a probe, semi-sync, a GTID failover and a takeover use. Any other
+ * statement is printed and answered with a syntax error.
  */
 final class SimulatedSql {
     /** The full column list, because the driver's cost grows with the number of columns. */
@@ -121,6 +121,9 @@ Source_public_key_path Get_Source_public_key Network_Namespace
                 row(
                         List.of("Grants"),
                         "GRANT SELECT, RELOAD, PROCESS, SUPER, REPLICATION SLAVE, REPLICATION CLIENT, EVENT, SYSTEM_USER ON *.* TO `quorate`@`%`");
+            case "SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync%'" ->
+                server -> out.writeResultSet(NAME_AND_VALUE, server.semiSyncStatus());
+            case "SHOW PROCESSLIST", "SHOW FULL PROCESSLIST" -> server -> out.writeResultSet(List.of("Id"), List.of());
             case "SHOW GLOBAL STATUS LIKE 'Uptime'" -> row(NAME_AND_VALUE, "Uptime", "86400");
             // The statement of earlier releases, which the benchmarks compare with.
             case "SHOW GLOBAL STATUS LIKE 'Connection_errors_max_connections'" ->
@@ -166,6 +169,12 @@ Source_public_key_path Get_Source_public_key Network_Namespace
                 reply.run(server);
             };
         }
+        if (sql.startsWith("SELECT ROW_COUNT()")) {
+            return server -> out.writeResultSet(List.of("written"), List.of(List.of(server.isWritable() ? "1" : "0")));
+        }
+        if (sql.startsWith("SELECT CONNECTION_ID()")) {
+            return row(List.of("id", "user"), "0", "quorate");
+        }
         if (sql.startsWith("SELECT SLEEP")) {
             return row(List.of("result"), "0");
         }
@@ -201,7 +210,11 @@ Source_public_key_path Get_Source_public_key Network_Namespace
                 }
             };
         }
-        if (sql.startsWith("SET ") || sql.startsWith("DO ")) {
+        if (sql.matches("SET GLOBAL rpl_semi_sync_\\w+ = \\w+")) {
+            String[] words = sql.split(" ");
+            return server -> server.variables.put(words[2], words[4]);
+        }
+        if (sql.startsWith("SET ") || sql.startsWith("DO ") || sql.startsWith("INSERT ")) {
             return server -> {};
         }
         throw unsupported(sql);
@@ -213,6 +226,10 @@ Source_public_key_path Get_Source_public_key Network_Namespace
             server.isSqlStarted = isStart;
         }
         if (!sql.contains("SQL_THREAD")) {
+            if (!server.isIoStarted) {
+                server.acknowledges =
+                        server.variable("rpl_semi_sync_replica_enabled").equals("1");
+            }
             server.isIoStarted = isStart;
             server.hasFailedToConnect = server.source != null && server.source.health != SimulatedServer.Health.UP;
         }

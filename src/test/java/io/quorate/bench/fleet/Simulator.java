@@ -125,13 +125,18 @@ public final class Simulator {
                                 && isPromoted(server.source)
                                 && server.replicatesFrom(server.source))
                         .count();
+            case "lossless" -> {
+                servers.forEach(SimulatedServer::makeLossless);
+                yield 0;
+            }
+            case "logins" -> connectionCount;
             case "writable" -> liveServers.filter(SimulatedServer::isWritable).count();
             default -> injectFailure(SimulatedServer.Health.valueOf(words[0]), new HashSet<>(List.of(words)));
         };
     }
 
     private static boolean isPromoted(SimulatedServer server) {
-        return server.isWritable() && server.cluster.indexOf(server) > 0;
+        return server.canCommit() && server.cluster.indexOf(server) > 0;
     }
 
     /** As with SIGSTOP, the kernel still accepts connections to an unresponsive server. */

@@ -1,0 +1,205 @@
+package io.quorate.bench;
+
+import static io.quorate.bench.FleetBench.secondsSince;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.bench.fleet.SimulatedFleet;
+import io.quorate.cluster.ClusterNode;
+import io.quorate.cluster.LoopbackNetwork;
+import io.quorate.cluster.NodeOptions;
+import io.quorate.cluster.QuorateCluster;
+import io.quorate.model.InstanceKey;
+import io.quorate.sim.RecommendedConfiguration;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Measures the loss of a data center: many simulated primaries die at once, together with the Raft leader. The nodes
+ * have the recommended settings, without TLS. A cluster counts as writable when a replica acknowledges its commits.
+ *
+ * <p>Arguments, each as {@code name=value}, with defaults in parentheses:
+ *
+ * <ul>
+ *   <li>{@code clusters} (1000): each has a primary and three replicas
+ *   <li>{@code nodes} (3): a single node is not killed
+ *   <li>{@code lost} (300): how many of them lose their primary; 0 measures only the steady state
+ *   <li>{@code warmup} (5) and {@code seconds} (10): the seconds of warm-up and of steady-state measurement
+ *   <li>{@code flags}: further JVM options
+ *   <li>{@code logs}: a folder for the nodes' output
+ *   <li>{@code against}: the folder of another build, which is measured after this one
+ * </ul>
+ */
+public final class OutageBench {
+
+    private static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final Pattern PAUSE = Pattern.compile("Safepoint .* Total: (\\d+) ns");
+
+    private final NamedArguments arguments;
+    private final SimulatedFleet fleet;
+    private final QuorateCluster nodes;
+
+    /** How much of each node's output has been reported. */
+    private final Map<ClusterNode, Integer> reportedOutput = new HashMap<>();
+
+    private OutageBench(NamedArguments arguments, SimulatedFleet fleet, QuorateCluster nodes) {
+        this.arguments = arguments;
+        this.fleet = fleet;
+        this.nodes = nodes;
+    }
+
+    public static void main(String[] args) throws IOException {
+        NamedArguments arguments = new NamedArguments(
+                args, "clusters=1000", "nodes=3", "lost=300", "warmup=5", "seconds=10", "flags=", "logs=", "against=");
+        for (Path installation : Installations.prepare(List.of(arguments.text("against")))) {
+            Report.begin("Outage, " + installation + ": " + arguments);
+            try (SimulatedFleet fleet = new SimulatedFleet(arguments.number("clusters"));
+                    QuorateCluster nodes = QuorateCluster.of(
+                            new LoopbackNetwork(arguments.number("nodes")),
+                            nodeOptions(installation, fleet, arguments.text("flags")))) {
+                OutageBench bench = new OutageBench(arguments, fleet, nodes);
+                try {
+                    bench.run();
+                } finally {
+                    bench.saveLogs();
+                }
+            }
+        }
+        System.exit(0);
+    }
+
+    private static NodeOptions nodeOptions(Path installation, SimulatedFleet fleet, String flags) throws IOException {
+        Map<String, Object> values = RecommendedConfiguration.values();
+        values.putAll(Map.of(
+                "MySQLTopologyUser", "quorate",
+                "MySQLTopologyPassword", "quorate",
+                "MySQLHostnameResolveMethod", "none",
+                "DetectDataCenterQuery", "SELECT @@data_center",
+                "DiscoverySeeds",
+                        fleet.primaries(cluster -> true).stream()
+                                .map(InstanceKey::toString)
+                                .toList()));
+        Map<String, String> settings = new HashMap<>();
+        for (Map.Entry<String, Object> entry : values.entrySet()) {
+            settings.put(entry.getKey(), new ObjectMapper().writeValueAsString(entry.getValue()));
+        }
+        // Linux divides the CPU evenly among sessions. In one session, a garbage collection or the simulator would
+        // compete with all threads of the other nodes, which separate hosts would not do.
+        return new NodeOptions(
+                List.of(
+                        "setsid",
+                        "env",
+                        "QUORATE_JAVA_OPTS=-Xlog:safepoint " + flags,
+                        installation.resolve("bin/quorate").toString()),
+                settings);
+    }
+
+    private void run() {
+        fleet.makeLossless();
+        long start = System.nanoTime();
+        nodes.nodes().forEach(ClusterNode::start);
+        int serverCount = fleet.servers(cluster -> true).size();
+        await("discovery", () -> fleet.probedServerCount() == serverCount);
+        Report.line("all servers probed %.1f s after the start", secondsSince(start));
+        // The leader logs in to each cluster again to record its acknowledging replicas.
+        await("the logins end", () -> {
+            long logins = fleet.loginCount();
+            Waiting.pause(Duration.ofSeconds(3));
+            return fleet.loginCount() == logins;
+        });
+        Report.line("settled after %.1f s and %d logins", secondsSince(start), fleet.loginCount());
+        Waiting.pause(Duration.ofSeconds(arguments.number("warmup")));
+        reportPausesAndElections("start-up");
+        FleetBench.measure("steady state", fleet, nodes, arguments.number("seconds"));
+        reportPausesAndElections("steady state");
+        if (arguments.number("lost") > 0) {
+            loseDataCenter(arguments.number("lost"));
+            reportPausesAndElections("outage");
+        }
+    }
+
+    private void loseDataCenter(int lost) {
+        ClusterNode leader = nodes.leader();
+        List<ClusterNode> survivors = nodes.nodes().size() == 1 ? nodes.nodes() : nodes.others(leader);
+        long steadyMegabytes = residentMegabytes(survivors);
+        long[] peakMegabytes = {steadyMegabytes};
+        long loginsBefore = fleet.loginCount();
+        double cpuBefore = cpuSeconds(survivors);
+        long start = System.nanoTime();
+        fleet.kill(fleet.primaries(cluster -> cluster < lost));
+        if (!survivors.contains(leader)) {
+            leader.kill();
+        }
+        for (int count : List.of(1, lost / 2, lost)) {
+            await(count + " promotions", () -> {
+                peakMegabytes[0] = Math.max(peakMegabytes[0], residentMegabytes(survivors));
+                return fleet.promotedCount() >= count;
+            });
+            Report.line("%d of %d clusters writable after %.1f s", count, lost, secondsSince(start));
+        }
+        double cpu = cpuSeconds(survivors) - cpuBefore;
+        await("repointing", () -> {
+            peakMegabytes[0] = Math.max(peakMegabytes[0], residentMegabytes(survivors));
+            return fleet.repointedCount() == 2L * lost;
+        });
+        Report.line(
+                "all replicas repointed after %.1f s and %d logins",
+                secondsSince(start), fleet.loginCount() - loginsBefore);
+        Report.line(
+                "CPU time of the nodes until all were writable: %.1f s, or %.0f ms per recovery; load average %s",
+                cpu, 1e3 * cpu / lost, Machine.loadAverage());
+        Report.line(
+                "largest RSS: %d MB before, %d MB at the peak (%.2f times; target: at most 1.5)",
+                steadyMegabytes, peakMegabytes[0], (double) peakMegabytes[0] / steadyMegabytes);
+        Report.line("writable servers: %d; expected: %d", fleet.writableCount(), arguments.number("clusters"));
+    }
+
+    private void reportPausesAndElections(String phase) {
+        long longestNanos = 0;
+        for (ClusterNode node : nodes.nodes()) {
+            String all = node.logOutput();
+            String output = all.substring(reportedOutput.getOrDefault(node, 0));
+            reportedOutput.put(node, all.length());
+            for (Matcher pause = PAUSE.matcher(output); pause.find(); ) {
+                longestNanos = Math.max(longestNanos, Long.parseLong(pause.group(1)));
+            }
+        }
+        Report.line("%s: longest pause of a JVM %.0f ms; Raft term %d", phase, longestNanos / 1e6, nodes.term());
+    }
+
+    private static long residentMegabytes(List<ClusterNode> nodes) {
+        return nodes.stream()
+                        .mapToLong(node ->
+                                Machine.readProcField("/proc/" + node.process().pid() + "/status", "VmRSS"))
+                        .max()
+                        .orElseThrow()
+                / 1024;
+    }
+
+    private static double cpuSeconds(List<ClusterNode> nodes) {
+        return nodes.stream().mapToDouble(FleetBench::cpuSeconds).sum();
+    }
+
+    private void await(String description, BooleanSupplier condition) {
+        nodes.await(description, LIMIT, () -> {
+            Waiting.pause(Duration.ofMillis(100));
+            return condition.getAsBoolean();
+        });
+    }
+
+    private void saveLogs() throws IOException {
+        if (!arguments.text("logs").isEmpty()) {
+            Path folder = Files.createDirectories(Path.of(arguments.text("logs")));
+            for (ClusterNode node : nodes.nodes()) {
+                Files.writeString(folder.resolve("node" + node.number() + ".log"), node.logOutput());
+            }
+        }
+    }
+}
