@@ -16,6 +16,7 @@ import io.quorate.statemachine.FleetChange;
 import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -78,13 +79,17 @@ public final class Supervisors {
     private final InterruptedRecoveries interruptedRecoveries;
     private final SourceChanges sourceChanges = new SourceChanges();
     private final ErrantCheck errantCheck = new ErrantCheck();
-    private Set<InstanceKey> monitoredServers = Set.of();
+    private Set<InstanceKey> monitoredServers = new HashSet<>();
+
+    /** The servers that {@link #discover} is adding, once for each request. Their probers must keep running. */
+    private final List<InstanceKey> requestedServers = new ArrayList<>();
 
     /** The known servers and the filters from which {@link #monitoredServers} was computed. */
     private Set<InstanceKey> knownServers = Set.of();
 
     private DiscoverySettings appliedFilters;
     private boolean isMonitoringUpdatePending;
+    private boolean hasServersAheadOfUpdate;
 
     /** The last state of which the supervisors were notified. */
     private ReplicatedState notifiedState = ReplicatedState.EMPTY;
@@ -220,22 +225,39 @@ public final class Supervisors {
     public CompletionStage<Observation> discover(InstanceKey key) {
         CompletableFuture<Observation> reply = new CompletableFuture<>();
         // Go through the mailbox, so that the probe starts after any queued change to the set of monitored servers.
-        mailbox.execute(() -> probers.probe(key)
-                .whenComplete((observation, failure) -> mailbox.execute(() ->
-                        startMonitoring(failure == null ? observation : Observation.unprobed(key), reply::complete))));
+        mailbox.execute(() -> {
+            if (!monitoredServers.contains(key)) {
+                requestedServers.add(key);
+                var unused = reply.thenRun(() -> mailbox.execute(() -> endRequest(key)));
+            }
+            probers.probe(key)
+                    .whenComplete((observation, failure) -> mailbox.execute(() -> startMonitoring(
+                            failure == null ? observation : Observation.unprobed(key), reply::complete)));
+        });
         return reply;
+    }
+
+    /** Stops the prober that was started for the request, unless its server is monitored now. */
+    private void endRequest(InstanceKey key) {
+        requestedServers.remove(key);
+        if (!monitoredServers.contains(key)) {
+            updateProbers();
+        }
+    }
+
+    private void updateProbers() {
+        Set<InstanceKey> servers = new HashSet<>(monitoredServers);
+        servers.addAll(requestedServers);
+        probers.watch(servers);
     }
 
     private void startMonitoring(Observation observation, Consumer<Observation> reply) {
         Optional<InstanceKey> reportedKey = observation.instance().map(Instance::key);
         if (reportedKey.isEmpty() || !observation.isLastCheckValid()) {
-            // Stop the prober that was started for this probe. The prober of a monitored server keeps running.
-            probers.watch(monitoredServers);
             reply.accept(observation);
             return;
         }
         if (proposer.hasIgnoredReplicationUser(observation)) {
-            probers.watch(monitoredServers);
             reply.accept(Observation.unprobed(observation.key()));
             return;
         }
@@ -249,8 +271,12 @@ public final class Supervisors {
     }
 
     private void routeIfMonitored(Observation observation, Consumer<Observation> reply) {
-        updateMonitoredServers(log.state());
-        if (monitoredServers.contains(observation.key())) {
+        InstanceKey key = observation.key();
+        ReplicatedState state = log.state();
+        requestMonitoringUpdate(state);
+        // In a large fleet, the reply does not wait for that update.
+        if (state.fleet().known().contains(key) && !options.discovery().get().ignores(key)) {
+            hasServersAheadOfUpdate |= monitoredServers.add(key);
             route(observation, Optional.of(reply));
         } else {
             reply.accept(observation);
@@ -280,15 +306,7 @@ public final class Supervisors {
         ReplicatedState before = notifiedState;
         ReplicatedState state = log.state();
         notifiedState = state;
-        if (knownServers.size() < LARGE_FLEET_SIZE || state.fleet().known().size() <= knownServers.size()) {
-            updateMonitoredServers(state);
-        } else if (!isMonitoringUpdatePending) {
-            isMonitoringUpdatePending = true;
-            mailbox.schedule(MONITORING_UPDATE_TIMER, DISCOVERY_BATCH_DELAY, () -> {
-                isMonitoringUpdatePending = false;
-                updateMonitoredServers(log.state());
-            });
-        }
+        requestMonitoringUpdate(state);
         if (PseudoGtidClusters.areSame(before, state)) {
             router.serverMetadataChanged(state.metadata().changedSince(before.metadata()));
             router.clusterMetadataChanged(state.clusters().downtimesChangedSince(before.clusters()));
@@ -301,22 +319,33 @@ public final class Supervisors {
         }
     }
 
+    private void requestMonitoringUpdate(ReplicatedState state) {
+        if (knownServers.size() < LARGE_FLEET_SIZE || state.fleet().known().size() <= knownServers.size()) {
+            updateMonitoredServers(state);
+        } else if (!isMonitoringUpdatePending) {
+            isMonitoringUpdatePending = true;
+            mailbox.schedule(MONITORING_UPDATE_TIMER, DISCOVERY_BATCH_DELAY, () -> {
+                isMonitoringUpdatePending = false;
+                updateMonitoredServers(log.state());
+            });
+        }
+    }
+
     @SuppressWarnings("ReferenceEquality") // Unchanged filters are the same object.
     private void updateMonitoredServers(ReplicatedState state) {
         DiscoverySettings filters = options.discovery().get();
-        if (state.fleet().known().equals(knownServers) && filters == appliedFilters) {
+        if (!hasServersAheadOfUpdate && state.fleet().known().equals(knownServers) && filters == appliedFilters) {
             return;
         }
         knownServers = state.fleet().known();
         appliedFilters = filters;
-        Set<InstanceKey> serversToMonitor = proposer.withoutIgnored(knownServers);
-        if (!serversToMonitor.equals(monitoredServers)) {
-            Set<InstanceKey> removedServers = new HashSet<>(monitoredServers);
-            removedServers.removeAll(serversToMonitor);
-            monitoredServers = serversToMonitor;
-            probers.watch(monitoredServers);
-            removedServers.forEach(router::remove);
+        Set<InstanceKey> previousServers = monitoredServers;
+        monitoredServers = new HashSet<>(proposer.withoutIgnored(knownServers));
+        if (hasServersAheadOfUpdate || !monitoredServers.equals(previousServers)) {
+            updateProbers();
         }
+        hasServersAheadOfUpdate = false;
+        previousServers.stream().filter(key -> !monitoredServers.contains(key)).forEach(router::remove);
     }
 
     private void runHousekeeping() {

@@ -21,6 +21,7 @@ final class RecordingProbers implements Probers {
     final List<Set<InstanceKey>> probeNowRequests = new CopyOnWriteArrayList<>();
     final Set<InstanceKey> pingedServers = ConcurrentHashMap.newKeySet();
     final Map<InstanceKey, Observation> results = new ConcurrentHashMap<>();
+    final Map<InstanceKey, CompletableFuture<Observation>> slowProbes = new ConcurrentHashMap<>();
     volatile Set<InstanceKey> awaitedServers = Set.of();
 
     @Override
@@ -35,6 +36,9 @@ final class RecordingProbers implements Probers {
 
     @Override
     public CompletionStage<Observation> probe(InstanceKey server) {
+        if (slowProbes.containsKey(server)) {
+            return slowProbes.get(server);
+        }
         Observation result = results.get(server);
         return result == null
                 ? CompletableFuture.failedFuture(new TimeoutException())

@@ -169,6 +169,21 @@ class SupervisorsTest {
     }
 
     @Test
+    void aDiscoveryDoesNotStopTheProberOfAnotherOne() {
+        CompletableFuture<Observation> slowProbe = new CompletableFuture<>();
+        probers.slowProbes.put(PAY1, slowProbe);
+        probers.results.put(DB1, observation(DB1));
+        var slowDiscovery = supervisors.discover(PAY1).toCompletableFuture();
+
+        supervisors.discover(DB1).toCompletableFuture().join();
+        assertThat(probers.watchRequests).containsExactly(Set.of(DB1, PAY1));
+
+        slowProbe.complete(Observation.unprobed(PAY1));
+        assertThat(slowDiscovery.join()).isEqualTo(Observation.unprobed(PAY1));
+        assertThat(probers.watchRequests).last().isEqualTo(Set.of(DB1));
+    }
+
+    @Test
     void theRecoveryOfAnUnknownServerIsRefused() {
         assertThat(supervisors
                         .recover(DB1, Optional.empty(), /* skipsHooks= */ false)
