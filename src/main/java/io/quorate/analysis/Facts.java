@@ -73,7 +73,8 @@ public final class Facts {
     }
 
     private Optional<StallPolicy> stallPolicy(Topology topology) {
-        return serverRole() == ServerRole.PRIMARY || serverRole() == ServerRole.CO_PRIMARY
+        boolean takesWrites = serverRole() == ServerRole.PRIMARY || serverRole() == ServerRole.CO_PRIMARY;
+        return takesWrites && StallPolicy.hasTimedOut(member.observation())
                 ? Optional.of(StallPolicy.of(topology, key(), settings, this::isReplicaReachable))
                 : Optional.empty();
     }

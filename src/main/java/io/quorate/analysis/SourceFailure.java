@@ -28,8 +28,8 @@ final class SourceFailure {
     /**
      * Computes the timing of the failure.
      *
-     * @param stallPolicy how long to wait for an unresponsive primary; empty for a source that takes no writes, because
-     *     replacing such a source cannot lead to two primaries
+     * @param stallPolicy how long to wait for an unresponsive primary; empty unless the source has timed out, and for a
+     *     source that takes no writes, because replacing such a source cannot lead to two primaries
      */
     SourceFailure(
             Observation source,
@@ -51,9 +51,7 @@ final class SourceFailure {
         boolean mayAcknowledgeCommits = stallPolicy
                 .filter(policy -> !policy.skipsStallWait() || !isLastProbeRecent)
                 .isPresent();
-        this.stallDelay = mayAcknowledgeCommits && StallPolicy.hasTimedOut(source)
-                ? settings.confirmation().stallTimeout()
-                : Duration.ZERO;
+        this.stallDelay = mayAcknowledgeCommits ? settings.confirmation().stallTimeout() : Duration.ZERO;
     }
 
     private Stream<Instant> timesSourceWasAlive(Member replica) {

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
@@ -32,6 +33,7 @@ public final class Topology {
     private final Map<InstanceKey, List<Member>> replicas;
     private final List<Member> sortedMembers;
     private final List<Member> roots;
+    private final Map<Object, Object> derivedValues = new ConcurrentHashMap<>(2);
 
     private Topology(String name, SortedMap<InstanceKey, Member> members) {
         this.name = name;
@@ -126,6 +128,16 @@ public final class Topology {
         }
         bySource.replaceAll((source, replicas) -> List.copyOf(replicas));
         return bySource;
+    }
+
+    /** Computes an immutable value that depends only on this topology, once for each type. */
+    public <T> T derive(Class<T> type, Function<Topology, T> derivation) {
+        Object value = derivedValues.get(type);
+        if (value == null) {
+            value = derivation.apply(this);
+            derivedValues.put(type, value);
+        }
+        return type.cast(value);
     }
 
     /** The root's {@code host:port}, which orchestrator calls the cluster name. */

@@ -54,10 +54,10 @@ public record AcknowledgerChoice(DurabilityPolicy policy, Topology topology, Ins
      * server's current source, or on whether it is running.
      */
     public Optional<String> unsuitability(Member replica) {
-        return verdict(replica).obstacles(Use.ACKNOWLEDGE).stream()
-                .map(ServerVerdict.Reason::text)
-                .findFirst()
-                .or(() -> replica.instance().flatMap(this::policyObjection));
+        List<ServerVerdict.Reason> obstacles = verdict(replica).obstacles(Use.ACKNOWLEDGE);
+        return obstacles.isEmpty()
+                ? replica.instance().flatMap(this::policyObjection)
+                : Optional.of(obstacles.get(0).text());
     }
 
     private ServerVerdict verdict(Member replica) {

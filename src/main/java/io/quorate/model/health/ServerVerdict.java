@@ -19,11 +19,14 @@ import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Answers, with reasons, what one server may be used for. It detects each {@link Condition}, and looks up the answer in
@@ -50,7 +53,26 @@ public final class ServerVerdict {
             Optional<Blockage> blockage,
             Optional<ReplicationGap> gap) {}
 
-    private static final List<Condition> CONDITIONS = List.of(Condition.values());
+    /** The verdicts without further inputs, which planners ask for many times about one topology. */
+    private record PlainVerdicts(Map<InstanceKey, ServerVerdict> byServer) {
+        static PlainVerdicts of(Topology topology) {
+            Map<InstanceKey, ServerVerdict> verdicts = new HashMap<>();
+            topology.members().forEach(member -> verdicts.put(member.key(), atLastProbe(member, topology)));
+            return new PlainVerdicts(verdicts);
+        }
+    }
+
+    private static final Map<Use, List<Condition>> RELEVANT_CONDITIONS = new EnumMap<>(Use.class);
+
+    static {
+        for (Use use : Use.values()) {
+            RELEVANT_CONDITIONS.put(
+                    use,
+                    Stream.of(Condition.values())
+                            .filter(condition -> condition.answer(use) != Answer.YES)
+                            .toList());
+        }
+    }
 
     private final Member server;
     private final Topology topology;
@@ -79,7 +101,15 @@ public final class ServerVerdict {
     }
 
     /** For a planner without a clock: the time of the server's last probe stands in for the current time. */
+    @SuppressWarnings("ReferenceEquality") // A caller may pass another observation of a member.
     public static ServerVerdict of(Member server, Topology topology) {
+        ServerVerdict shared = topology.derive(PlainVerdicts.class, PlainVerdicts::of)
+                .byServer()
+                .get(server.key());
+        return shared != null && shared.server == server ? shared : atLastProbe(server, topology);
+    }
+
+    private static ServerVerdict atLastProbe(Member server, Topology topology) {
         return of(server, topology, server.observation().lastChecked().orElse(Instant.MAX));
     }
 
@@ -135,10 +165,10 @@ public final class ServerVerdict {
 
     private List<Reason> findReasons(Use use) {
         List<Reason> reasons = new ArrayList<>();
-        for (Condition condition : CONDITIONS) {
-            Answer answer = condition.answer(use);
-            if (answer != Answer.YES) {
-                detect(condition).ifPresent(text -> reasons.add(new Reason(condition, answer, text)));
+        for (Condition condition : RELEVANT_CONDITIONS.getOrDefault(use, List.of())) {
+            Optional<String> text = detect(condition);
+            if (text.isPresent()) {
+                reasons.add(new Reason(condition, condition.answer(use), text.get()));
             }
         }
         return List.copyOf(reasons);
@@ -146,7 +176,10 @@ public final class ServerVerdict {
 
     /** The reasons that rule this use out, even if an operator names the server. */
     public List<Reason> obstacles(Use use) {
-        return reasons(use).stream().filter(r -> r.answer() == Answer.NO).toList();
+        List<Reason> reasons = reasons(use);
+        return reasons.isEmpty()
+                ? reasons
+                : reasons.stream().filter(r -> r.answer() == Answer.NO).toList();
     }
 
     /** The most severe answer of the {@link #reasons}. */
@@ -172,7 +205,10 @@ public final class ServerVerdict {
             case MAINTENANCE -> when(server.annotations().isInMaintenanceAt(now), condition);
             case DOWNTIMED ->
                 server.annotations().ownDowntimeAt(now).map(downtime -> "it is downtimed: " + downtime.reason());
-            default -> server.instance().flatMap(instance -> detectInProbe(condition, instance));
+            default ->
+                server.instance().isEmpty()
+                        ? Optional.empty()
+                        : detectInProbe(condition, server.instance().get());
         };
     }
 
@@ -184,8 +220,9 @@ public final class ServerVerdict {
     }
 
     private Optional<String> detectInProbe(Condition condition, Instance instance) {
-        Optional<ReplicationChannel> channel = measured.map(Measured::channel).or(instance::channel);
-        Duration delay = channel.map(ReplicationChannel::configuredDelay).orElse(Duration.ZERO);
+        Optional<ReplicationChannel> channel =
+                measured.isPresent() ? Optional.of(measured.get().channel()) : instance.channel();
+        Duration delay = channel.isPresent() ? channel.get().configuredDelay() : Duration.ZERO;
         return switch (condition) {
             case UNREACHABLE -> when(!server.isLastCheckValid(), condition);
             case BINLOG_SERVER -> when(instance.isBinlogServer(), condition);

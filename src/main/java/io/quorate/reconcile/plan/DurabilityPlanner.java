@@ -23,6 +23,7 @@ import io.quorate.reconcile.plan.DurabilityStep.StoreRecord;
 import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +49,11 @@ public final class DurabilityPlanner {
     private final Instance primary;
     private final DurabilityPolicy policy;
 
+    /** The primary and the servers below it. A new probe can show that a member has left the cluster. */
+    private final List<Member> servers;
+
+    private final Map<InstanceKey, Boolean> changeableByServer = new HashMap<>();
+
     /**
      * @param earlier the cluster at the previous probes, if no server has been changed since. In both, the primary must
      *     have been probed after the replicas.
@@ -69,6 +75,9 @@ public final class DurabilityPlanner {
         this.now = now;
         this.primary = cluster.primary();
         this.policy = cluster.policy();
+        this.servers = cluster.topology().members().stream()
+                .filter(server -> isPrimary(server) || cluster.topology().isAncestor(primary.key(), server.key()))
+                .toList();
     }
 
     /** Empty if the cluster is as declared, or nothing more can be done for now. */
@@ -79,7 +88,7 @@ public final class DurabilityPlanner {
     }
 
     private Optional<DurabilityStep> removeObsoleteRecord() {
-        return servers()
+        return servers.stream()
                 .filter(server -> isPrimary(server) ? !policy.isLossless() : server.isLastCheckValid())
                 .filter(server ->
                         ServerFacts.tag(state, server.key(), Acknowledgers.TAG).isPresent())
@@ -179,7 +188,7 @@ public final class DurabilityPlanner {
     /** After a restart of the primary, its replicas would not connect before their retry interval ends. */
     private Optional<DurabilityStep> reconnectAfterRestart(Acknowledgers record) {
         boolean isNeeded = cluster.readyCount() < policy.countFor(primary)
-                && servers()
+                && servers.stream()
                         .filter(this::isPrimary)
                         .anyMatch(
                                 server -> Restarts.mayHaveStartedAfter(server.observation(), now.minus(CONNECT_RETRY)));
@@ -351,22 +360,18 @@ public final class DurabilityPlanner {
 
     /** A multi-source replica is left out, because its semi-sync variables also affect its other clusters. */
     private Stream<Member> changeableServers() {
-        return servers()
+        return servers.stream()
                 .filter(server -> server.observation().multiSource().isEmpty()
                         && server.instance().filter(Instance::isBinlogServer).isEmpty())
                 .filter(server -> server.isLastCheckValid() && mayChange(server.key()));
     }
 
-    /** The primary and the servers below it. A new probe can show that a member has left the cluster. */
-    private Stream<Member> servers() {
-        return cluster.topology().members().stream()
-                .filter(server -> isPrimary(server) || cluster.topology().isAncestor(primary.key(), server.key()));
-    }
-
     private boolean mayChange(InstanceKey server) {
-        return !postponedServers.contains(server)
-                && DurabilityRules.obstacle(state, cluster.topology(), server, now)
-                        .isEmpty();
+        return changeableByServer.computeIfAbsent(
+                server,
+                key -> !postponedServers.contains(key)
+                        && DurabilityRules.obstacle(state, cluster.topology(), key, now)
+                                .isEmpty());
     }
 
     private boolean isPrimary(Member server) {

@@ -241,8 +241,8 @@ public final class Mutants {
                     46,
                     new Patch(
                             "model/health/ServerVerdict",
-                            "if (answer != Answer.YES) {",
-                            "if (answer != Answer.YES && !(use == Use.COPY"
+                            "if (text.isPresent()) {",
+                            "if (text.isPresent() && !(use == Use.COPY"
                                     + " && (condition.isFilter() || condition == Condition.GAP"
                                     + " || condition == Condition.COPY_PENDING))) {"),
                     new Patch("operations/run/CopyDoubts", "tags.get(IncompleteData.TAG)", "(String) null")),
