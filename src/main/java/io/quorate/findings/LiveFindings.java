@@ -51,6 +51,10 @@ public final class LiveFindings implements FindingQueries {
     private static final long MIN_REFRESH_MILLIS = 2_000;
     private static final long MAX_REFRESH_MILLIS = 10_000;
 
+    // A slow report shows that the node is short of CPU time, which probes and recoveries need more.
+    private static final int PAUSE_PER_REPORT_TIME = 20;
+    private static final long MAX_PAUSE_MILLIS = 60_000;
+
     /** The parts of a recovery history that are costly to look up for each cluster. */
     private record HistoryIndex(RecoveryHistory history, ServerStatuses statuses, List<RecoveryRecord> active) {}
 
@@ -67,6 +71,7 @@ public final class LiveFindings implements FindingQueries {
     private volatile boolean hadQuorum = true;
     private volatile boolean hasStarted;
     private volatile Instant lastReportAt = Instant.MIN;
+    private volatile Instant earliestRefreshAt = Instant.MIN;
 
     public LiveFindings(Ports ports, Supplier<FindingSettings> settings) {
         this.readModel = ports.readModel();
@@ -106,8 +111,11 @@ public final class LiveFindings implements FindingQueries {
         long servers = readModel.lookupView().serverKeys().size();
         long intervalMillis =
                 Math.max(MIN_REFRESH_MILLIS, Math.min(servers * REFRESH_MILLIS_PER_SERVER, MAX_REFRESH_MILLIS));
-        if (lastReportAt.isBefore(clock.instant().minusMillis(intervalMillis))) {
+        Instant start = clock.instant();
+        if (lastReportAt.isBefore(start.minusMillis(intervalMillis)) && !start.isBefore(earliestRefreshAt)) {
             report();
+            long elapsedMillis = Duration.between(start, clock.instant()).toMillis();
+            earliestRefreshAt = start.plusMillis(Math.min(PAUSE_PER_REPORT_TIME * elapsedMillis, MAX_PAUSE_MILLIS));
         }
     }
 

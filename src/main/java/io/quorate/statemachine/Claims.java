@@ -41,7 +41,7 @@ public final class Claims {
             Topology cluster,
             Collection<InstanceKey> servers,
             Instant now) {
-        Stream<Claim> ofRecoveries = state.recoveries().running().stream()
+        Stream<Claim> ofRecoveries = state.recoveries().claiming(cluster, servers).stream()
                 .map(Claim::of)
                 .filter(claim -> claim.covers(cluster) || !Collections.disjoint(claim.servers(), servers));
         return Stream.concat(ofRecoveries, servers.stream().flatMap(server -> onServer(state, server, now)))
@@ -58,16 +58,14 @@ public final class Claims {
 
     /** The running recovery, failover or takeover that claims the whole topology. */
     public static Optional<RecoveryRecord> recoveryIn(ReplicatedState state, Topology cluster) {
-        return state.recoveries().running().stream()
+        return state.recoveries().claiming(cluster, List.of()).stream()
                 .filter(recovery -> Claim.of(recovery).covers(cluster))
                 .findFirst();
     }
 
     /** The running recovery whose claim names the server. For callers that know no topology of the server. */
     public static Optional<RecoveryRecord> recoveryOn(ReplicatedState state, InstanceKey server) {
-        return state.recoveries().running().stream()
-                .filter(recovery -> Claim.of(recovery).servers().contains(server))
-                .findFirst();
+        return state.recoveries().claiming(server).stream().findFirst();
     }
 
     /** Whether an operator has put the server in maintenance. An operation's lock does not count. */

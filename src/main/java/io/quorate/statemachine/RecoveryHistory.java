@@ -8,11 +8,17 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.Topology;
+import io.quorate.model.claims.Claim;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -41,6 +47,10 @@ public record RecoveryHistory(
     static final int MAX_DETECTIONS = 5_000;
     static final int MAX_RECOVERIES = 2_000;
     static final int MAX_STEPS = 40_000;
+    private static final int LARGE_OUTAGE_RECOVERIES = 10;
+
+    /** The index key of all running recoveries. */
+    private static final Object RUNNING = true;
 
     public static final RecoveryHistory EMPTY =
             new RecoveryHistory(List.of(), List.of(), List.of(), false, 1, 0, Optional.empty());
@@ -55,27 +65,61 @@ public record RecoveryHistory(
         return List.of(detection.failure().key());
     }
 
-    /** The index keys of a recovery: its UID, whether it is running, its failed server and its successor. */
-    private static List<?> recoveryKeys(RecoveryRecord recovery) {
-        InstanceKey failedServer = recovery.failure().key();
-        InstanceKey successor = recovery.successor().orElse(failedServer);
-        return successor.equals(failedServer)
-                ? List.of(recovery.uid(), recovery.isRunning(), failedServer)
-                : List.of(recovery.uid(), recovery.isRunning(), failedServer, successor);
+    /** An index key for a server or a cluster name that a running recovery claims. */
+    private record Claimed(Object target) {}
+
+    /** The index keys of a recovery: its UID, its failed server, its successor, and its claim while it runs. */
+    private static Set<Object> recoveryKeys(RecoveryRecord recovery) {
+        Set<Object> keys =
+                new HashSet<>(List.of(recovery.uid(), recovery.failure().key()));
+        recovery.successor().ifPresent(keys::add);
+        if (recovery.isRunning()) {
+            keys.add(RUNNING);
+            keys.add(new Claimed(recovery.failure().clusterName()));
+            Claim.serversOf(recovery).forEach(server -> keys.add(new Claimed(server)));
+        }
+        return keys;
     }
 
-    private List<RecoveryRecord> findByIndexKey(Object indexKey) {
-        return IndexedList.of(recoveries, RecoveryHistory::recoveryKeys).find(indexKey);
+    private IndexedList<RecoveryRecord> indexedRecoveries() {
+        return IndexedList.of(recoveries, RecoveryHistory::recoveryKeys);
+    }
+
+    private IndexedList<DetectionRecord> indexedDetections() {
+        return IndexedList.of(detections, RecoveryHistory::detectionKeys);
     }
 
     /** The recoveries that have not ended, oldest first. */
     public List<RecoveryRecord> running() {
-        return findByIndexKey(/* isRunning */ true);
+        return indexedRecoveries().find(RUNNING);
+    }
+
+    /** Whether so many recoveries are running that their bookkeeping should be batched. */
+    public boolean isLargeOutage() {
+        return running().size() > LARGE_OUTAGE_RECOVERIES;
+    }
+
+    /** The running recoveries whose claim names this server, oldest first. */
+    public List<RecoveryRecord> claiming(InstanceKey server) {
+        return indexedRecoveries().find(new Claimed(server));
+    }
+
+    /** The running recoveries whose claim names the topology, one of its members or one of these servers, oldest first. */
+    List<RecoveryRecord> claiming(Topology cluster, Collection<InstanceKey> servers) {
+        if (running().isEmpty()) {
+            return List.of();
+        }
+        List<RecoveryRecord> found = new ArrayList<>(indexedRecoveries().find(new Claimed(cluster.name())));
+        cluster.members().forEach(member -> found.addAll(claiming(member.key())));
+        servers.forEach(server -> found.addAll(claiming(server)));
+        Map<Long, RecoveryRecord> byId = new TreeMap<>();
+        found.forEach(recovery -> byId.put(recovery.id(), recovery));
+        return List.copyOf(byId.values());
     }
 
     /** The recoveries in which the server failed or was the successor, oldest first. */
     public List<RecoveryRecord> involving(InstanceKey server) {
-        return findByIndexKey(server);
+        return indexedRecoveries().find(server);
     }
 
     /**
@@ -126,7 +170,7 @@ public record RecoveryHistory(
     }
 
     public Optional<RecoveryRecord> recovery(String uid) {
-        return findByIndexKey(uid).stream().findFirst();
+        return indexedRecoveries().find(uid).stream().findFirst();
     }
 
     /**
@@ -200,16 +244,15 @@ public record RecoveryHistory(
 
     /** Returns the server's active detection whose {@code isActionable()} equals {@code actionable}. */
     public Optional<DetectionRecord> activeDetection(InstanceKey failedServer, boolean actionable, Instant now) {
-        return IndexedList.of(detections, RecoveryHistory::detectionKeys).find(failedServer).stream()
+        return indexedDetections().find(failedServer).stream()
                 .filter(d -> d.isActiveAt(now) && d.isActionable() == actionable)
                 .findFirst();
     }
 
     RecoveryHistory withDetection(DetectionRecord added) {
-        List<DetectionRecord> updatedDetections = new ArrayList<>(detections);
-        updatedDetections.add(added);
+        IndexedList<DetectionRecord> updatedDetections = indexedDetections().plus(added);
         if (updatedDetections.size() > MAX_DETECTIONS) {
-            updatedDetections.remove(0);
+            updatedDetections = updatedDetections.minus(0);
         }
         return new RecoveryHistory(
                 updatedDetections, recoveries, steps, areRecoveriesDisabled, nextId + 1, recoverySequence, statuses);
@@ -231,15 +274,13 @@ public record RecoveryHistory(
      * replica left to repoint.
      */
     private List<RecoveryRecord> appendRecovery(RecoveryRecord added) {
-        List<RecoveryRecord> updatedRecoveries = new ArrayList<>(recoveries);
-        updatedRecoveries.add(added);
+        IndexedList<RecoveryRecord> updatedRecoveries = indexedRecoveries().plus(added);
         if (updatedRecoveries.size() <= MAX_RECOVERIES) {
             return updatedRecoveries;
         }
         for (int i = 0; i < updatedRecoveries.size(); i++) {
             if (!mustRetain(updatedRecoveries.get(i))) {
-                updatedRecoveries.remove(i);
-                break;
+                return updatedRecoveries.minus(i);
             }
         }
         return updatedRecoveries;
@@ -258,17 +299,13 @@ public record RecoveryHistory(
     }
 
     RecoveryHistory withRecoveries(Predicate<RecoveryRecord> filter, UnaryOperator<RecoveryRecord> change) {
-        List<RecoveryRecord> changed = recoveries.stream()
-                .map(r -> filter.test(r) ? change.apply(r) : r)
-                .toList();
+        List<RecoveryRecord> changed = indexedRecoveries().withChanged(filter, change);
         return new RecoveryHistory(
                 detections, changed, steps, areRecoveriesDisabled, nextId, recoverySequence, statuses);
     }
 
     RecoveryHistory withDetections(Predicate<DetectionRecord> filter, UnaryOperator<DetectionRecord> change) {
-        List<DetectionRecord> changed = detections.stream()
-                .map(d -> filter.test(d) ? change.apply(d) : d)
-                .toList();
+        List<DetectionRecord> changed = indexedDetections().withChanged(filter, change);
         return new RecoveryHistory(
                 changed, recoveries, steps, areRecoveriesDisabled, nextId, recoverySequence, statuses);
     }

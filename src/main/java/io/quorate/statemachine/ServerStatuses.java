@@ -124,8 +124,8 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
      */
     ServerStatuses withPrimaryChanged(InstanceKey from, InstanceKey to) {
         ServerStatuses updatedStatuses = this;
-        for (ServerStatus status : all()) {
-            if (status.primary().equals(from) && !isFenced(to)) {
+        for (ServerStatus status : findByPrimary(from).toList()) {
+            if (!isFenced(to)) {
                 boolean wasReplaced =
                         isBeingReplacedByCandidate(status) && !status.key().equals(to);
                 updatedStatuses = updatedStatuses.withStatus(status.withPrimary(to)

@@ -55,6 +55,7 @@ final class RecoveryScheduler {
     private final RecoveryRunner runner;
     private final ClusterVotes votes;
     private final Consumer<String> onEnded;
+    private final Runnable requestReview;
     private final RecentRearrangement recentRearrangement = new RecentRearrangement();
 
     /**
@@ -77,8 +78,11 @@ final class RecoveryScheduler {
     /**
      * @param onEnded receives the UID of each ended recovery, on any thread; must arrange for {@link #onRecoveryEnded}
      *     to be called on the supervisor's thread
+     * @param requestReview called on any thread when a delayed recovery may start
      */
-    RecoveryScheduler(SupervisionServices services, ClusterVotes votes, Consumer<String> onEnded) {
+    RecoveryScheduler(
+            SupervisionServices services, ClusterVotes votes, Consumer<String> onEnded, Runnable requestReview) {
+        this.requestReview = requestReview;
         this.services = services;
         this.runner = services.runner();
         this.votes = votes;
@@ -124,6 +128,7 @@ final class RecoveryScheduler {
         Optional<RecoveryKind> requestedKind = diagnosis.actionability().recovery();
         boolean mayStart = isLeader()
                 && diagnosis.shouldRecordDetection()
+                && !runner.pacer().isWaiting(key)
                 && !isShownBelowOldPrimary(key, topology)
                 && !runner.isBusy(key, requestedKind)
                 && !hasRecoveryJustEnded(key, now);
@@ -153,7 +158,7 @@ final class RecoveryScheduler {
                 history().activeDetection(key, kind.isPresent(), now).isPresent();
         // An announcement alone would be followed by the retry delay, so it waits for the cancelled work to end.
         boolean isAboutToStart = now.minus(MAX_HANDOVER_TIME).isBefore(preemptingSince.getOrDefault(key, Instant.MIN));
-        if (isAllowed || !(isAnnounced || isAboutToStart)) {
+        if (isAllowed ? runner.pacer().tryStart(key, requestReview) : !(isAnnounced || isAboutToStart)) {
             start(RecoveryRequest.automatic(runner.newUid(), failure, kind, topologyFor(kind, key, topology)));
         }
     }
@@ -176,7 +181,7 @@ final class RecoveryScheduler {
         return topology.member(key)
                 .map(Member::observation)
                 .filter(observation -> observation.upstream().isPresent())
-                .filter(observation -> Promotions.isBeingPromoted(key, history.running())
+                .filter(observation -> Promotions.isBeingPromoted(key, history.claiming(key))
                         || Promotions.replacedPrimaryOf(observation, history.involving(key))
                                 .isPresent())
                 .isPresent();

@@ -108,7 +108,8 @@ final class Supervisor implements SupervisedCluster {
                 services.probers()::probeNow,
                 reconnect -> mailbox.execute(() -> onReconnected(reconnect)));
         this.votes = new ClusterVotes(services.agreement(), () -> mailbox.execute(this::tick));
-        this.scheduler = new RecoveryScheduler(services, votes, uid -> mailbox.execute(() -> onRecoveryEnded(uid)));
+        this.scheduler = new RecoveryScheduler(
+                services, votes, uid -> mailbox.execute(() -> onRecoveryEnded(uid)), () -> mailbox.execute(this::tick));
     }
 
     /**

@@ -28,7 +28,13 @@ public final class EventLoop implements AutoCloseable {
     private static final long NEVER = Long.MAX_VALUE / 4;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
-    private static final int MAX_EVENTS_PER_SECOND = 20_000;
+    private static final int MIN_EVENT_LIMIT = 20_000;
+
+    /** A failover takes about 140 events for each server of its cluster. */
+    private static final int EVENT_LIMIT_PER_SERVER = 300;
+
+    /** More events in one second count as a busy loop. */
+    private int eventLimit = MIN_EVENT_LIMIT;
 
     /**
      * If no event runs for this long in real time, the running thread is assumed to be stuck on a real lock or future.
@@ -243,6 +249,10 @@ public final class EventLoop implements AutoCloseable {
         }
     }
 
+    void setServerCount(int servers) {
+        eventLimit = Math.max(MIN_EVENT_LIMIT, EVENT_LIMIT_PER_SERVER * servers);
+    }
+
     /** Runs inline events until a task is due, and returns that task. */
     private Task runUntilATaskIsDue() {
         while (violation == null) {
@@ -257,7 +267,7 @@ public final class EventLoop implements AutoCloseable {
             }
             if (event.dueAtNanos / NANOS_PER_SECOND != now / NANOS_PER_SECOND) {
                 eventsThisSecond = 0;
-            } else if (++eventsThisSecond > MAX_EVENTS_PER_SECOND) {
+            } else if (++eventsThisSecond > eventLimit) {
                 fail(new InvariantViolation(Invariant.NO_DEADLOCK, event.owner + " is in a busy loop"));
             }
             now = event.dueAtNanos;

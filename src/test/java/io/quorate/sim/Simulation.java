@@ -242,6 +242,7 @@ public final class Simulation {
 
     /** Starts the nodes, and returns once they have probed every server and the leader has recorded the cluster. */
     public void start() {
+        loop.setServerCount(servers().size());
         NODES.forEach(this::startNode);
         commit(new FleetChange.Discover(
                 new TreeSet<>(servers().stream().map(SimServer::key).toList())));

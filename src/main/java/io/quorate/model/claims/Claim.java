@@ -28,18 +28,23 @@ public record Claim(
 
     /** The claim that the recovery holds while it runs. */
     public static Claim of(RecoveryRecord recovery) {
+        return new Claim(
+                ClaimPriority.of(recovery.kind()),
+                "recovery " + recovery.id() + " of " + recovery.failure().key(),
+                Optional.of(recovery.failure().clusterName()),
+                Set.copyOf(serversOf(recovery)),
+                Optional.empty());
+    }
+
+    /** The servers that the recovery claims while it runs. */
+    public static Set<InstanceKey> serversOf(RecoveryRecord recovery) {
         Set<InstanceKey> servers = new HashSet<>(recovery.failure().replicas());
         servers.add(recovery.failure().key());
         recovery.intent().ifPresent(intent -> {
             servers.addAll(intent.stoppedReplicas());
             intent.successor().ifPresent(servers::add);
         });
-        return new Claim(
-                ClaimPriority.of(recovery.kind()),
-                "recovery " + recovery.id() + " of " + recovery.failure().key(),
-                Optional.of(recovery.failure().clusterName()),
-                Set.copyOf(servers),
-                Optional.empty());
+        return servers;
     }
 
     public static Claim of(Maintenance record, Instant now) {
@@ -70,9 +75,10 @@ public record Claim(
                                         member.observation().multiSource().isEmpty()));
     }
 
-    /** Whether this server of the named cluster is claimed. */
-    public boolean covers(String clusterName, InstanceKey server) {
-        return cluster.equals(Optional.of(clusterName)) || servers.contains(server);
+    /** Whether the recovery claims this server of the named cluster while it runs. */
+    public static boolean covers(RecoveryRecord recovery, String clusterName, InstanceKey server) {
+        return recovery.failure().clusterName().equals(clusterName)
+                || serversOf(recovery).contains(server);
     }
 
     /** Whether work of the wanted priority must wait for this claim, or stop because of it. */

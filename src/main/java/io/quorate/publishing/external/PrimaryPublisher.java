@@ -126,7 +126,9 @@ public final class PrimaryPublisher implements AutoCloseable {
         if (hasNewPrimaries(state.clusters())
                 && log.leadership().isLeader()
                 && isCheckQueued.compareAndSet(false, true)) {
-            runAsync(() -> {
+            // A check visits every cluster, so the failovers of a large outage share one.
+            boolean isLargeOutage = state.recoveries().isLargeOutage();
+            schedule(isLargeOutage ? CHANGE_CHECK_INTERVAL : Duration.ZERO, () -> {
                 isCheckQueued.set(false);
                 storedPrimaryUpdater.updateClusters();
             });

@@ -1,9 +1,10 @@
 package io.quorate.recovery.run;
 
+import io.quorate.concurrent.Tasks;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.statemachine.Outcome;
 import io.quorate.statemachine.RecoveryChange.RecordSteps;
-import java.time.InstantSource;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +16,8 @@ import org.slf4j.MDC;
 
 /**
  * Writes the timeline of one recovery to the Raft log, in order and without blocking: while one batch is being
- * committed, the next one is collected. Thread-safe.
+ * committed, the next one is collected. In a large outage, a batch is collected for a few seconds, because each commit
+ * takes CPU time from the promotions. Thread-safe.
  *
  * <p>A batch that fails to commit is not retried; every step is also in this node's log file.
  */
@@ -23,18 +25,22 @@ public final class StepJournal {
 
     private static final Logger LOG = LoggerFactory.getLogger(StepJournal.class);
 
+    private static final Duration LARGE_OUTAGE_DELAY = Duration.ofSeconds(3);
+
     private final String uid;
     private final ReplicatedLog log;
-    private final InstantSource clock;
+    private final Tasks tasks;
     private final List<RecordSteps.Step> bufferedSteps = new ArrayList<>();
     private boolean isOpen;
     private boolean isWriting;
+    private boolean isDelayed;
+    private boolean isFlushAwaited;
     private CompletableFuture<Void> flushed = CompletableFuture.completedFuture(null);
 
-    public StepJournal(String uid, ReplicatedLog log, InstantSource clock) {
+    public StepJournal(String uid, ReplicatedLog log, Tasks tasks) {
         this.uid = uid;
         this.log = log;
-        this.clock = clock;
+        this.tasks = tasks;
     }
 
     public void record(String message) {
@@ -43,7 +49,7 @@ public final class StepJournal {
 
     void recordAll(List<String> messages) {
         synchronized (this) {
-            messages.forEach(message -> bufferedSteps.add(new RecordSteps.Step(clock.instant(), message)));
+            messages.forEach(message -> bufferedSteps.add(new RecordSteps.Step(tasks.instant(), message)));
         }
         write();
     }
@@ -57,11 +63,28 @@ public final class StepJournal {
     }
 
     /** Completes, never exceptionally, when all messages recorded so far have been written or lost. */
-    public synchronized CompletionStage<Void> flushed() {
-        return flushed;
+    public CompletionStage<Void> flushed() {
+        synchronized (this) {
+            isFlushAwaited = true;
+        }
+        write();
+        synchronized (this) {
+            return flushed;
+        }
     }
 
     private void write() {
+        write(/* mayDelay= */ true);
+    }
+
+    private void writeDelayed() {
+        synchronized (this) {
+            isDelayed = false;
+        }
+        write(/* mayDelay= */ false);
+    }
+
+    private void write(boolean mayDelay) {
         List<RecordSteps.Step> batch;
         synchronized (this) {
             if (!isOpen || bufferedSteps.isEmpty()) {
@@ -71,6 +94,13 @@ public final class StepJournal {
                 flushed = new CompletableFuture<>();
             }
             if (isWriting) {
+                return;
+            }
+            if (mayDelay && !isFlushAwaited && log.state().recoveries().isLargeOutage()) {
+                if (!isDelayed) {
+                    isDelayed = true;
+                    tasks.schedule(LARGE_OUTAGE_DELAY, this::writeDelayed);
+                }
                 return;
             }
             isWriting = true;

@@ -26,6 +26,8 @@ final class Voting implements Agreement {
 
     private static final Logger LOG = LoggerFactory.getLogger(Voting.class);
 
+    private static final int MAX_BALLOTS_COUNTED_EACH_TIME = 20;
+
     private final PeerChannel channel;
     private final Supplier<PeerSettings> settings;
     private final Supplier<Leadership> leadership;
@@ -33,6 +35,8 @@ final class Voting implements Agreement {
     private final Audit audit;
     private final InstantSource clock;
     private final Map<InstanceKey, Ballot> ballots = new TreeMap<>();
+    private List<Tally> tallies = List.of();
+    private Instant talliesExpiry = Instant.MIN;
     private long refutedVoteCount;
     private long overdueVoteCount;
 
@@ -136,10 +140,16 @@ final class Voting implements Agreement {
         return Optional.ofNullable(ballots.get(server)).map(ballot -> countVotes(ballot, channel.nodes()));
     }
 
+    /** For reports only. In a large outage, the findings of every cluster ask for this list, so it is reused briefly. */
     synchronized List<Tally> tallies(List<PeerNode> nodes) {
-        return ballots.values().stream()
-                .map(ballot -> countVotes(ballot, nodes))
-                .toList();
+        Instant now = clock.instant();
+        if (ballots.size() <= MAX_BALLOTS_COUNTED_EACH_TIME || !now.isBefore(talliesExpiry)) {
+            tallies = ballots.values().stream()
+                    .map(ballot -> countVotes(ballot, nodes))
+                    .toList();
+            talliesExpiry = ballots.size() <= MAX_BALLOTS_COUNTED_EACH_TIME ? Instant.MIN : now.plusSeconds(1);
+        }
+        return tallies;
     }
 
     synchronized long refutedVoteCount() {

@@ -74,7 +74,7 @@ public final class RecoveryGate {
             return new GateState(
                     areRecoveriesDisabled,
                     recoveries.stream()
-                            .filter(r -> !r.isRunning() || Claim.of(r).blocks(priority))
+                            .filter(r -> !r.isRunning() || !priority.preempts(ClaimPriority.of(r.kind())))
                             .toList(),
                     serverStatuses);
         }
@@ -148,7 +148,7 @@ public final class RecoveryGate {
 
     private Check checkRunningRecovery() {
         return gateState.recoveries().stream()
-                .filter(r -> r.isRunning() && Claim.of(r).covers(failure.clusterName(), failure.key()))
+                .filter(r -> r.isRunning() && Claim.covers(r, failure.clusterName(), failure.key()))
                 .findFirst()
                 .map(r -> Check.fail(
                         Gate.RUNNING_RECOVERY,

@@ -56,12 +56,18 @@ public final class RecoveryRunner {
      */
     private final Set<String> notResumableUids = ConcurrentHashMap.newKeySet();
 
+    private final RecoveryPacer pacer;
     private volatile Optional<String> stopReason = Optional.empty();
 
     /** @param takeoverResumer creates the procedure that finishes an interrupted takeover */
     public RecoveryRunner(RecoveryServices services, Function<RecoveryContext, Procedure> takeoverResumer) {
         this.services = services;
         this.takeoverResumer = takeoverResumer;
+        this.pacer = new RecoveryPacer(services.tasks(), completionsByUid::size);
+    }
+
+    public RecoveryPacer pacer() {
+        return pacer;
     }
 
     /** A UID in orchestrator's form: nanoseconds, a colon and 64 hexadecimal digits. */
@@ -237,10 +243,8 @@ public final class RecoveryRunner {
      */
     public Optional<String> preempt(InstanceKey failedServer, String clusterName, RecoveryKind kind) {
         List<RecoveryRecord> lowerRecoveries = history().running().stream()
-                .filter(other -> {
-                    Claim claim = Claim.of(other);
-                    return claim.covers(clusterName, failedServer) && !claim.blocks(ClaimPriority.of(kind));
-                })
+                .filter(other -> ClaimPriority.of(kind).preempts(ClaimPriority.of(other.kind()))
+                        && Claim.covers(other, clusterName, failedServer))
                 .toList();
         if (lowerRecoveries.isEmpty()) {
             return Optional.empty();

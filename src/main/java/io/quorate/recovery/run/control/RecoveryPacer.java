@@ -1,0 +1,71 @@
+package io.quorate.recovery.run.control;
+
+import io.quorate.concurrent.Tasks;
+import io.quorate.model.InstanceKey;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.IntSupplier;
+
+/**
+ * Spreads the starts of automatic recoveries in a large outage. Hundreds of recoveries that share a few cores would
+ * exceed their timeouts, and mistake healthy servers for failed ones.
+ *
+ * <p>One task admits the waiting recoveries in order, with a short sleep before each. It runs on the recoveries'
+ * executor, so it wakes up late while they use all the CPU time. A recovery that waits for a server or a hook delays no
+ * other. Thread-safe.
+ */
+public final class RecoveryPacer {
+
+    /** Up to this many recoveries run without any delay. */
+    private static final int UNPACED_RECOVERIES = 16;
+
+    private static final Duration PAUSE = Duration.ofMillis(5);
+
+    private final Tasks tasks;
+    private final IntSupplier runningCount;
+    private final Map<InstanceKey, Runnable> waiting = new LinkedHashMap<>();
+    private final Set<InstanceKey> admitted = new HashSet<>();
+
+    RecoveryPacer(Tasks tasks, IntSupplier runningCount) {
+        this.tasks = tasks;
+        this.runningCount = runningCount;
+    }
+
+    /**
+     * Whether the recovery of the server may start now. If not, it joins the queue.
+     *
+     * @param retry called on another thread when it is this server's turn; must not block
+     */
+    public synchronized boolean tryStart(InstanceKey failedServer, Runnable retry) {
+        if (admitted.remove(failedServer) || (waiting.isEmpty() && runningCount.getAsInt() < UNPACED_RECOVERIES)) {
+            return true;
+        }
+        if (waiting.isEmpty()) {
+            tasks.execute(this::admitAll);
+        }
+        waiting.putIfAbsent(failedServer, retry);
+        return false;
+    }
+
+    public synchronized boolean isWaiting(InstanceKey failedServer) {
+        return waiting.containsKey(failedServer);
+    }
+
+    private void admitAll() {
+        do {
+            tasks.sleep(PAUSE);
+        } while (admitNext());
+    }
+
+    /** Returns whether more are waiting. */
+    private synchronized boolean admitNext() {
+        InstanceKey next = waiting.keySet().iterator().next();
+        admitted.add(next);
+        Objects.requireNonNull(waiting.remove(next)).run();
+        return !waiting.isEmpty();
+    }
+}
