@@ -32,6 +32,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -181,6 +183,15 @@ class SupervisorsTest {
         slowProbe.complete(Observation.unprobed(PAY1));
         assertThat(slowDiscovery.join()).isEqualTo(Observation.unprobed(PAY1));
         assertThat(probers.watchRequests).last().isEqualTo(Set.of(DB1));
+    }
+
+    @Test
+    void aDiscoveryThatTimesOutStopsItsProber() throws InterruptedException {
+        probers.slowProbes.put(PAY1, new CompletableFuture<>());
+
+        supervisors.discover(PAY1).toCompletableFuture().completeExceptionally(new TimeoutException());
+
+        assertThat(probers.watchRequests.poll(10, TimeUnit.SECONDS)).isEqualTo(Set.of());
     }
 
     @Test
