@@ -74,7 +74,13 @@ final class SimCluster {
     void settle() {
         if (hasNodes && !world.feed.names(primary.key)) {
             elect();
-        } else if (world.feed.isHeld()) {
+        } else if (hasLeader && world.chance(10)) {
+            world.log("the leader begins a hold, and is never heard again");
+            holdEnd = world.millis() + HOLD_MILLIS;
+            sequence++;
+            world.feed.deliver(route());
+        }
+        if (world.feed.isHeld()) {
             world.coverage.add("hold left to expire");
         }
     }
