@@ -2,13 +2,16 @@ package io.quorate.log;
 
 import io.quorate.log.ChangeRejected.Reason;
 import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterRegistry;
 import io.quorate.statemachine.FleetChange;
+import io.quorate.statemachine.FleetState;
 import io.quorate.statemachine.Footprint;
 import io.quorate.statemachine.KeyValueChange;
 import io.quorate.statemachine.KeyValues;
+import io.quorate.statemachine.Registrations;
 import io.quorate.statemachine.ReplicatedState;
+import io.quorate.statemachine.ServerMetadata;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -24,6 +27,14 @@ final class QuotaGuard {
 
     /** The quota that an admitted write reserves until it completes. */
     record Reservation(long size, long keyGrowth, long metadataGrowth) {}
+
+    /** The parts of the state that count as metadata. */
+    private record Metadata(
+            FleetState fleet, ServerMetadata servers, Registrations registrations, ClusterRegistry clusters) {
+        static Metadata of(ReplicatedState state) {
+            return new Metadata(state.fleet(), state.metadata(), state.registrations(), state.clusters());
+        }
+    }
 
     /**
      * How often to measure the metadata again. Until the next measurement, the estimate misses writes from other nodes
@@ -42,6 +53,8 @@ final class QuotaGuard {
      */
     private long metadataEstimate;
 
+    private Metadata measured = Metadata.of(ReplicatedState.EMPTY);
+    private long measuredBytes = metadataBytes(ReplicatedState.EMPTY);
     private long measuredAtNanos = System.nanoTime() - REMEASURE_NANOS;
 
     QuotaGuard(Supplier<ReplicatedState> state) {
@@ -99,15 +112,18 @@ final class QuotaGuard {
         }
         // Overestimate the growth, because the state may hold a string twice: as a map key and inside the value.
         long growth = 4 * Footprint.of(change);
-        long now = System.nanoTime();
-        if (now - measuredAtNanos >= REMEASURE_NANOS || metadataEstimate + growth > quota.metadataBytes()) {
-            long usedBytes = metadataBytes(currentState);
-            measuredAtNanos = now;
-            metadataEstimate = usedBytes + reservedBytes;
+        if (System.nanoTime() - measuredAtNanos >= REMEASURE_NANOS
+                || metadataEstimate + growth > quota.metadataBytes()) {
+            Metadata current = Metadata.of(currentState);
+            measuredBytes += Footprint.growth(measured, current);
+            measured = current;
+            measuredAtNanos = System.nanoTime();
+            metadataEstimate = measuredBytes + reservedBytes;
             growth = admit(
                     "metadata (tags, downtimes, aliases, policies, pools, attributes)",
                     metadataEstimate,
-                    metadataBytes(change.applyTo(currentState).state()) - usedBytes,
+                    Footprint.growth(
+                            current, Metadata.of(change.applyTo(currentState).state())),
                     quota.metadataBytes());
         }
         metadataEstimate += growth;
@@ -115,7 +131,7 @@ final class QuotaGuard {
     }
 
     static long metadataBytes(ReplicatedState state) {
-        return Footprint.of(List.of(state.fleet(), state.metadata(), state.registrations(), state.clusters()));
+        return Footprint.of(Metadata.of(state));
     }
 
     private static long admit(String part, long usedBytes, long growth, long limit) {

@@ -3,9 +3,12 @@ package io.quorate.statemachine;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,16 +61,53 @@ public final class Footprint {
         return value == null || value instanceof Number || value instanceof Boolean ? Long.BYTES : OBJECT_BYTES;
     }
 
+    /**
+     * The same as {@code of(after) - of(before)}, but skips the parts that two versions of the state share. Walking all
+     * of a large fleet would hold up every write for a large part of a second.
+     */
+    @SuppressWarnings("ReferenceEquality")
+    public static long growth(@Nullable Object before, @Nullable Object after) {
+        if (before == after) {
+            return 0;
+        }
+        if (before instanceof Record first && after instanceof Record second && first.getClass() == second.getClass()) {
+            return ACCESSORS.get(first.getClass()).stream()
+                    .mapToLong(accessor -> growth(read(accessor, first), read(accessor, second)))
+                    .sum();
+        }
+        if (before instanceof SortedMap<?, ?> first && after instanceof SortedMap<?, ?> second) {
+            return growthOfMap(first, second);
+        }
+        return of(after) - of(before);
+    }
+
+    @SuppressWarnings("unchecked") // The sorted maps of the state have their keys in natural order.
+    private static <K extends Comparable<K>> long growthOfMap(SortedMap<?, ?> before, SortedMap<?, ?> after) {
+        Set<K> changedKeys = new HashSet<>();
+        MapDifference.collectChangedKeys(changedKeys, (SortedMap<K, Object>) before, (SortedMap<K, Object>) after);
+        return changedKeys.stream()
+                .mapToLong(key -> ofEntry(after, key) - ofEntry(before, key))
+                .sum();
+    }
+
+    private static long ofEntry(Map<?, ?> map, Object key) {
+        return map.containsKey(key) ? OBJECT_BYTES + of(key) + of(map.get(key)) : 0;
+    }
+
     private static long ofRecord(Record recordValue) {
         long bytes = OBJECT_BYTES;
         for (Method accessor : ACCESSORS.get(recordValue.getClass())) {
-            try {
-                bytes += of(accessor.invoke(recordValue));
-            } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException("cannot read " + accessor, e);
-            }
+            bytes += of(read(accessor, recordValue));
         }
         return bytes;
+    }
+
+    private static @Nullable Object read(Method accessor, Record recordValue) {
+        try {
+            return accessor.invoke(recordValue);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot read " + accessor, e);
+        }
     }
 
     /** A single character beyond Latin-1 makes the JVM store two bytes for every character of a string. */
