@@ -1,7 +1,7 @@
 package io.quorate.model;
 
-import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 
@@ -26,8 +26,7 @@ public record TimelineEntry(
         Optional<String> origin,
         String summary,
         boolean isFailure,
-        Optional<String> recoveryUid,
-        Optional<Duration> writeOutage) {
+        Optional<String> recoveryUid) {
 
     /** In the order in which events with the same time occur. */
     public enum Kind {
@@ -37,8 +36,26 @@ public record TimelineEntry(
         TAKEOVER
     }
 
+    /** The place of an entry in the timeline; no two entries have the same. */
+    public record Position(Instant at, Kind kind, long id) {
+        public static final Comparator<Position> NEWEST_FIRST = Comparator.comparing(Position::at)
+                .thenComparing(Position::kind)
+                .thenComparingLong(Position::id)
+                .reversed();
+
+        /** The text is the cursor of a page. */
+        @Override
+        public String toString() {
+            return at + " " + kind + " " + id;
+        }
+    }
+
     public TimelineEntry {
         otherServers = Set.copyOf(otherServers);
+    }
+
+    public Position position() {
+        return new Position(at, kind, id);
     }
 
     public boolean involves(InstanceKey key) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import org.pcollections.PMap;
 
 /**
@@ -74,12 +75,12 @@ public final class FleetView {
     }
 
     private Optional<String> recordedClusterName(String alias) {
-        SortedMap<String, String> manualAliases = state.metadata().aliasOverrides();
-        return state.clusters().byName().entrySet().stream()
-                .filter(entry ->
-                        entry.getValue().alias().equals(alias) || alias.equals(manualAliases.get(entry.getKey())))
-                .findFirst()
-                .map(Map.Entry::getKey);
+        Stream<String> byManualAlias = state.metadata().aliasOverrides().entrySet().stream()
+                .filter(entry -> entry.getValue().equals(alias))
+                .map(Map.Entry::getKey)
+                .filter(name -> state.clusters().findByName(name).isPresent());
+        return Stream.concat(state.clusters().namesWithAlias(alias), byManualAlias)
+                .min(Comparator.naturalOrder());
     }
 
     private Optional<ClusterView> clusterByPrimaryName(String name) {
@@ -100,6 +101,16 @@ public final class FleetView {
 
     public Optional<Member> member(InstanceKey key) {
         return clusterOf(key).flatMap(cluster -> cluster.member(key));
+    }
+
+    /** Stays the same object while no server changes its cluster. */
+    public Map<InstanceKey, String> clusterNameByServer() {
+        return clusterOf;
+    }
+
+    /** Stays the same object while only probe results change. */
+    public Map<String, String> clusterNameByAlias() {
+        return nameByAlias;
     }
 
     /** Every server that is a member of a cluster, in no particular order. */

@@ -53,7 +53,7 @@ public final class LeftBehindServers {
     private static Optional<ClusterView> groupOfDeadMember(FleetView view, ClusterView topology) {
         return topology.topology()
                 .primary()
-                .filter(root -> topology.size() == 1 && topology.id().isEmpty() && !root.isLastCheckValid())
+                .filter(root -> mayBeDeadGroupMember(topology) && !root.isLastCheckValid())
                 .flatMap(LeftBehindServers::singlePrimaryGroup)
                 .flatMap(group -> group.members().stream()
                         .flatMap(member -> view.clusterOf(member).stream())
@@ -65,6 +65,16 @@ public final class LeftBehindServers {
                                         other.isPrimary() && other.groupName().equals(group.groupName()))
                                 .isPresent())
                         .findFirst());
+    }
+
+    /** Whether the topology is a single member of a replication group, so that probes decide its owning cluster. */
+    public static boolean mayBeDeadGroupMember(ClusterView topology) {
+        return topology.size() == 1
+                && topology.id().isEmpty()
+                && topology.topology()
+                        .primary()
+                        .flatMap(LeftBehindServers::singlePrimaryGroup)
+                        .isPresent();
     }
 
     private static Optional<GroupMembership> singlePrimaryGroup(Member server) {

@@ -203,7 +203,9 @@ final class ViewBuilder {
                 .thenComparing(name -> lastSeenIn(name, key));
         clusterNameByServer = clustersByServer.namesFor(key).stream()
                 .reduce((a, b) -> byPreference.compare(b, a) < 0 ? a : b)
-                .map(name -> clusterNameByServer.plus(key, name))
+                .map(name -> name.equals(clusterNameByServer.get(key))
+                        ? clusterNameByServer
+                        : clusterNameByServer.plus(key, name))
                 .orElseGet(() -> clusterNameByServer.minus(key));
     }
 

@@ -4,13 +4,16 @@ import io.quorate.model.ClusterDowntime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
 /**
@@ -75,7 +78,18 @@ public record ClusterRegistry(SortedMap<String, Entry> byName) {
     }
 
     public ClusterRegistry {
-        byName = IndexedMap.of(byName, Entry::members);
+        byName = IndexedMap.of(byName, ClusterRegistry::indexKeys);
+    }
+
+    private record Id(String id) {}
+
+    private record Alias(String alias) {}
+
+    private static List<Object> indexKeys(Entry entry) {
+        List<Object> keys = new ArrayList<>(entry.members());
+        keys.add(new Id(entry.id()));
+        keys.add(new Alias(entry.alias()));
+        return keys;
     }
 
     public Optional<Entry> findByName(String name) {
@@ -111,19 +125,21 @@ public record ClusterRegistry(SortedMap<String, Entry> byName) {
 
     /** The cluster that the server was last recorded in. */
     public Optional<Entry> findByMember(InstanceKey member) {
-        return indexed().byServer(member).findFirst();
+        return indexed().find(member).findFirst();
     }
 
     private IndexedMap<String, Entry> indexed() {
-        return IndexedMap.of(byName, Entry::members);
+        return IndexedMap.of(byName, ClusterRegistry::indexKeys);
     }
 
     /** The current name of the cluster with this ID. */
     public Optional<String> nameOf(String id) {
-        return byName.entrySet().stream()
-                .filter(entry -> entry.getValue().id().equals(id))
-                .map(Map.Entry::getKey)
-                .findFirst();
+        return indexed().findKeys(new Id(id)).findFirst();
+    }
+
+    /** The names of the clusters that are recorded with this alias, in order. */
+    public Stream<String> namesWithAlias(String alias) {
+        return indexed().findKeys(new Alias(alias));
     }
 
     /** The names of the clusters whose downtime differs from that in the earlier state. */

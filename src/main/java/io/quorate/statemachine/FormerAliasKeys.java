@@ -28,8 +28,6 @@ public final class FormerAliasKeys {
     }
 
     private static boolean isUnusedAlias(String name, String alias, ClusterRegistry registry) {
-        return !name.equals(alias)
-                && registry.byName().values().stream()
-                        .noneMatch(entry -> entry.alias().equals(name));
+        return !name.equals(alias) && registry.namesWithAlias(name).findAny().isEmpty();
     }
 }

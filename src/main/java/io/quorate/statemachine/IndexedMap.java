@@ -1,6 +1,5 @@
 package io.quorate.statemachine;
 
-import io.quorate.model.InstanceKey;
 import java.util.AbstractMap;
 import java.util.Collection;
 import java.util.Comparator;
@@ -17,64 +16,68 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * An immutable sorted map that also finds values by the servers that they refer to. Stored and compared as a plain map.
+ * An immutable sorted map that also finds values by other keys, such as the servers that they refer to. Stored and
+ * compared as a plain map.
  */
 @SuppressWarnings(
         "JdkObsolete") // SortedMap is required, because the stored records declare their components with that type.
 final class IndexedMap<K extends Comparable<? super K>, V> extends AbstractMap<K, V> implements SortedMap<K, V> {
     private final TreePMap<K, V> entries;
-    private final PMap<InstanceKey, TreePSet<K>> index;
-    private final Function<V, Collection<InstanceKey>> serverExtractor;
+    private final PMap<Object, TreePSet<K>> index;
+    private final Function<V, Collection<?>> indexKeys;
 
-    private IndexedMap(
-            TreePMap<K, V> entries,
-            PMap<InstanceKey, TreePSet<K>> index,
-            Function<V, Collection<InstanceKey>> serverExtractor) {
+    private IndexedMap(TreePMap<K, V> entries, PMap<Object, TreePSet<K>> index, Function<V, Collection<?>> indexKeys) {
         this.entries = entries;
         this.index = index;
-        this.serverExtractor = serverExtractor;
+        this.indexKeys = indexKeys;
     }
 
     /** Returns the argument if it is indexed already. */
     static <K extends Comparable<? super K>, V> IndexedMap<K, V> of(
-            SortedMap<K, V> map, Function<V, Collection<InstanceKey>> serverExtractor) {
+            SortedMap<K, V> map, Function<V, Collection<?>> indexKeys) {
         if (map instanceof IndexedMap<K, V> indexed) {
             return indexed;
         }
-        IndexedMap<K, V> result = new IndexedMap<>(TreePMap.<K, V>empty(), HashTreePMap.empty(), serverExtractor);
+        IndexedMap<K, V> result = new IndexedMap<>(TreePMap.<K, V>empty(), HashTreePMap.empty(), indexKeys);
         for (Map.Entry<K, V> entry : map.entrySet()) {
             result = result.plus(entry.getKey(), entry.getValue());
         }
         return result;
     }
 
-    /** The values that refer to the server, in key order. */
-    Stream<V> byServer(InstanceKey server) {
-        TreePSet<K> keys = index.get(server);
-        return keys == null ? Stream.empty() : keys.stream().map(entries::get);
+    /** The keys of the values that have this index key, in order. */
+    Stream<K> findKeys(Object indexKey) {
+        TreePSet<K> keys = index.get(indexKey);
+        return keys == null ? Stream.empty() : keys.stream();
+    }
+
+    /** The values that have this index key, in key order. */
+    Stream<V> find(Object indexKey) {
+        return findKeys(indexKey).map(entries::get);
     }
 
     IndexedMap<K, V> plus(K key, V value) {
-        PMap<InstanceKey, TreePSet<K>> updatedIndex = indexWithout(key);
-        for (InstanceKey server : serverExtractor.apply(value)) {
+        PMap<Object, TreePSet<K>> updatedIndex = indexWithout(key);
+        for (Object indexKey : indexKeys.apply(value)) {
             updatedIndex = updatedIndex.plus(
-                    server, updatedIndex.getOrDefault(server, TreePSet.empty()).plus(key));
+                    indexKey,
+                    updatedIndex.getOrDefault(indexKey, TreePSet.empty()).plus(key));
         }
-        return new IndexedMap<>(entries.plus(key, value), updatedIndex, serverExtractor);
+        return new IndexedMap<>(entries.plus(key, value), updatedIndex, indexKeys);
     }
 
     IndexedMap<K, V> minus(K key) {
-        return containsKey(key) ? new IndexedMap<>(entries.minus(key), indexWithout(key), serverExtractor) : this;
+        return containsKey(key) ? new IndexedMap<>(entries.minus(key), indexWithout(key), indexKeys) : this;
     }
 
-    private PMap<InstanceKey, TreePSet<K>> indexWithout(K key) {
+    private PMap<Object, TreePSet<K>> indexWithout(K key) {
         V value = entries.get(key);
-        PMap<InstanceKey, TreePSet<K>> updatedIndex = index;
-        for (InstanceKey server : value == null ? List.<InstanceKey>of() : serverExtractor.apply(value)) {
+        PMap<Object, TreePSet<K>> updatedIndex = index;
+        for (Object indexKey : value == null ? List.of() : indexKeys.apply(value)) {
             TreePSet<K> remainingKeys =
-                    updatedIndex.getOrDefault(server, TreePSet.empty()).minus(key);
+                    updatedIndex.getOrDefault(indexKey, TreePSet.empty()).minus(key);
             updatedIndex =
-                    remainingKeys.isEmpty() ? updatedIndex.minus(server) : updatedIndex.plus(server, remainingKeys);
+                    remainingKeys.isEmpty() ? updatedIndex.minus(indexKey) : updatedIndex.plus(indexKey, remainingKeys);
         }
         return updatedIndex;
     }

@@ -35,7 +35,7 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
 
     /** The statuses whose {@link ServerStatus#primary()} is this server. */
     public Stream<ServerStatus> findByPrimary(InstanceKey primary) {
-        return indexed(byKey).byServer(primary);
+        return indexed(byKey).find(primary);
     }
 
     public Optional<ServerStatus> of(InstanceKey key) {

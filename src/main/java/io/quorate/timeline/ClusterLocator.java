@@ -27,9 +27,16 @@ final class ClusterLocator {
 
     private final Map<InstanceKey, Optional<ClusterView>> currentClusters = new HashMap<>();
 
+    private boolean dependsOnProbes;
+
     ClusterLocator(FleetView view) {
         this.view = view;
         this.history = view.state().recoveries();
+    }
+
+    /** Whether a probe could change an answer so far, even if no server changes its topology. */
+    boolean dependsOnProbes() {
+        return dependsOnProbes;
     }
 
     Optional<ClusterView> ofFailure(FailureSummary failure, Instant at) {
@@ -69,7 +76,8 @@ final class ClusterLocator {
     }
 
     /** A former primary or a lost replica forms a topology of its own, but still counts as part of its cluster. */
-    ClusterView owner(ClusterView topology) {
+    private ClusterView owner(ClusterView topology) {
+        dependsOnProbes |= LeftBehindServers.mayBeDeadGroupMember(topology);
         return LeftBehindServers.owningCluster(view, topology).orElse(topology);
     }
 

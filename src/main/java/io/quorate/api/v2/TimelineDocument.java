@@ -35,7 +35,7 @@ public record TimelineDocument(
 
         @ApiDoc(RecoveryDocument.WRITE_OUTAGE_DOC) Optional<Long> writeOutageMillis) {
 
-    public static TimelineDocument of(TimelineEntry entry) {
+    public static TimelineDocument of(TimelineEntry entry, Optional<Duration> writeOutage) {
         return new TimelineDocument(
                 entry.at(),
                 entry.kind(),
@@ -46,6 +46,6 @@ public record TimelineDocument(
                 entry.summary(),
                 entry.isFailure(),
                 entry.recoveryUid(),
-                entry.writeOutage().map(Duration::toMillis));
+                writeOutage.map(Duration::toMillis));
     }
 }

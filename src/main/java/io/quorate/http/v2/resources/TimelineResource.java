@@ -11,21 +11,25 @@ import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.TimelineEntry;
+import io.quorate.model.TimelineEntry.Position;
 import io.quorate.model.WallTime;
 import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.FleetView;
+import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.readmodel.NameLookup;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
 import io.quorate.timeline.Timeline;
+import io.quorate.timeline.TimelineCache;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What happened in a cluster: its timeline, and the history of its replication lag. */
-record TimelineResource(FleetLookup fleet) {
+record TimelineResource(FleetLookup fleet, TimelineCache timelines) {
 
     private static final QueryParameter SERVER = QueryParameter.text("server", "Only events that involve this server.");
     private static final QueryParameter USER = QueryParameter.text("user", "Only events that this user caused.");
@@ -33,33 +37,8 @@ record TimelineResource(FleetLookup fleet) {
             QueryParameter.text("from", "Only events at or after this time, such as 2026-03-01T10:00:00Z.");
     private static final QueryParameter TO = QueryParameter.text("to", "Only events before this time.");
 
-    /** The position of an entry in the timeline. Its text is the cursor. */
-    private record Position(Instant at, TimelineEntry.Kind kind, long id) {
-
-        static final Comparator<Position> NEWEST_FIRST = Comparator.comparing(Position::at)
-                .thenComparing(Position::kind)
-                .thenComparingLong(Position::id)
-                .reversed();
-
-        static Position of(TimelineEntry entry) {
-            return new Position(entry.at(), entry.kind(), entry.id());
-        }
-
-        static Optional<Position> parse(String text) {
-            String[] parts = text.split(" ", -1);
-            if (!text.matches("\\S+ \\S+ \\d{1,18}")) {
-                return Optional.empty();
-            }
-            return Arrays.stream(TimelineEntry.Kind.values())
-                    .filter(kind -> kind.name().equals(parts[1]))
-                    .findFirst()
-                    .flatMap(kind -> parseTime(parts[0]).map(at -> new Position(at, kind, Long.parseLong(parts[2]))));
-        }
-
-        @Override
-        public String toString() {
-            return at + " " + kind + " " + id;
-        }
+    TimelineResource(FleetLookup fleet) {
+        this(fleet, new TimelineCache(fleet.defaultPort()));
     }
 
     List<Endpoint> endpoints() {
@@ -67,7 +46,7 @@ record TimelineResource(FleetLookup fleet) {
                 Endpoint.get("timeline", "Audited changes, detections and recoveries of all clusters, newest first")
                         .takes(SERVER, USER, FROM, TO)
                         .returnsPage(TimelineDocument.class)
-                        .handledBy(call -> page(call, timeline().ofFleet())),
+                        .handledBy(this::fleetTimeline),
                 Endpoint.get(
                                 "clusters/:cluster/timeline",
                                 "A cluster's audited changes, detections and recoveries, newest first")
@@ -81,29 +60,56 @@ record TimelineResource(FleetLookup fleet) {
                         .handledBy(this::lag));
     }
 
-    private Timeline timeline() {
-        return new Timeline(fleet.view(), fleet.defaultPort());
+    private Reply fleetTimeline(Call call) {
+        Timeline timeline = timelines.of(fleet.view());
+        return page(call, timeline, timeline.ofFleet());
     }
 
+    /** A former primary or lost replica stands for the cluster that it belongs to. */
     private Reply clusterTimeline(Call call) {
-        ClusterView cluster = fleet.cluster(call.path("cluster"));
-        return page(call, timeline().ofCluster(cluster));
+        ClusterView topology = fleet.cluster(call.path("cluster"));
+        FleetView view = fleet.view();
+        ClusterView cluster = LeftBehindServers.owningCluster(view, topology).orElse(topology);
+        Timeline timeline = timelines.of(view);
+        return page(call, timeline, timeline.ofCluster(cluster.name()));
     }
 
-    private Reply page(Call call, List<TimelineEntry> entries) {
+    private Reply page(Call call, Timeline timeline, List<TimelineEntry> entries) {
+        return Paging.page(
+                call,
+                matching(call, entries),
+                TimelineEntry::position,
+                Position.NEWEST_FIRST,
+                TimelineResource::parsePosition,
+                entry -> TimelineDocument.of(entry, timeline.writeOutageOf(entry)));
+    }
+
+    private List<TimelineEntry> matching(Call call, List<TimelineEntry> entries) {
+        if (Stream.of(SERVER, USER, FROM, TO)
+                .allMatch(filter -> call.query(filter.name()).isEmpty())) {
+            return entries;
+        }
         Optional<InstanceKey> server = call.query(SERVER.name()).map(text -> server(text, entries));
         Optional<String> user = call.query(USER.name());
         Instant from = time(call, FROM).orElse(Instant.MIN);
         Instant to = time(call, TO).orElse(Instant.MAX);
-        List<TimelineEntry> matchingEntries = entries.stream()
+        return entries.stream()
                 .filter(entry -> server.isEmpty() || entry.involves(server.get()))
                 .filter(entry -> user.isEmpty()
                         || entry.user().filter(user.get()::equalsIgnoreCase).isPresent())
                 .filter(entry -> !entry.at().isBefore(from) && entry.at().isBefore(to))
-                .sorted(Comparator.comparing(Position::of, Position.NEWEST_FIRST))
                 .toList();
-        return Paging.page(
-                call, matchingEntries, Position::of, Position.NEWEST_FIRST, Position::parse, TimelineDocument::of);
+    }
+
+    private static Optional<Position> parsePosition(String text) {
+        String[] parts = text.split(" ", -1);
+        if (!text.matches("\\S+ \\S+ \\d{1,18}")) {
+            return Optional.empty();
+        }
+        return Arrays.stream(TimelineEntry.Kind.values())
+                .filter(kind -> kind.name().equals(parts[1]))
+                .findFirst()
+                .flatMap(kind -> parseTime(parts[0]).map(at -> new Position(at, kind, Long.parseLong(parts[2]))));
     }
 
     /** A forgotten server's name takes precedence over a monitored server whose name merely contains it. */

@@ -1,0 +1,47 @@
+package io.quorate.timeline;
+
+import io.quorate.readmodel.FleetView;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reuses the timeline until a history, or the name or membership of a cluster, changes. Every probe makes a new view,
+ * but few change the timeline. Thread-safe.
+ */
+public final class TimelineCache {
+
+    /** Keeps the parts of the view that the timeline was built from, and not the view with its probe results. */
+    private record Cached(List<Object> inputs, Timeline timeline) {}
+
+    private final int defaultPort;
+    private volatile @Nullable Cached cached;
+
+    /** @param defaultPort the port of a server that a request named without one */
+    public TimelineCache(int defaultPort) {
+        this.defaultPort = defaultPort;
+    }
+
+    public Timeline of(FleetView view) {
+        List<Object> inputs = List.of(
+                view.state().audits(),
+                view.state().recoveries(),
+                view.state().clusters(),
+                view.state().metadata().aliasOverrides(),
+                view.clusterNameByServer(),
+                view.clusterNameByAlias());
+        Cached last = cached;
+        if (last != null && areSameObjects(last.inputs(), inputs)) {
+            return last.timeline();
+        }
+        TimelineBuilder builder = new TimelineBuilder(view, defaultPort);
+        Timeline timeline = builder.build();
+        cached = builder.dependsOnProbes() ? null : new Cached(inputs, timeline);
+        return timeline;
+    }
+
+    /** The inputs are immutable, and a change replaces the object. */
+    private static boolean areSameObjects(List<Object> first, List<Object> second) {
+        return IntStream.range(0, first.size()).allMatch(i -> first.get(i) == second.get(i));
+    }
+}

@@ -1,0 +1,56 @@
+package io.quorate.timeline;
+
+import static io.quorate.model.Topologies.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.TestSeed;
+import io.quorate.findings.TestFleet;
+import io.quorate.model.InstanceKey;
+import io.quorate.readmodel.FleetView;
+import io.quorate.statemachine.AuditChange;
+import io.quorate.statemachine.MetadataChange;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class TimelineCacheTest {
+
+    private final TestFleet fleet = new TestFleet();
+    private final TimelineCache cache = new TimelineCache(InstanceKey.DEFAULT_PORT);
+
+    private FleetView view() {
+        return fleet.ports.readModel().view();
+    }
+
+    private void audit(String server) {
+        fleet.apply(new AuditChange.RecordAudits(
+                List.of(new AuditChange.Entry(fleet.now(), "refresh", Optional.of(key(server)), "alice", ""))));
+    }
+
+    @Test
+    void probesAloneDoNotRebuildTheTimeline() {
+        audit("db2");
+        Timeline timeline = cache.of(view());
+        fleet.observe(TestFleet.HEALTHY);
+        assertThat(cache.of(view())).isSameAs(timeline);
+    }
+
+    @Test
+    void alwaysEqualsANewTimeline() {
+        Random random = new Random(TestSeed.get());
+        for (int i = 0; i < 300; i++) {
+            switch (i == 200 ? -1 : random.nextInt(5)) {
+                case -1 -> fleet.failOver();
+                case 0 -> audit("db" + (1 + random.nextInt(4)));
+                case 1 -> fleet.apply(new MetadataChange.SetAliasOverride("db1:3306", "shop" + random.nextInt(3)));
+                case 2 -> fleet.observe(TestFleet.HEALTHY + "\n+ db4");
+                case 3 -> fleet.observe("db4 primary writable");
+                default -> fleet.observe(TestFleet.HEALTHY);
+            }
+            Timeline expected = new TimelineBuilder(view(), InstanceKey.DEFAULT_PORT).build();
+            assertThat(cache.of(view()).ofFleet()).isEqualTo(expected.ofFleet());
+            assertThat(cache.of(view()).ofCluster("db1:3306")).isEqualTo(expected.ofCluster("db1:3306"));
+        }
+    }
+}
