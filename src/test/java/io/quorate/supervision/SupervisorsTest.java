@@ -164,6 +164,7 @@ class SupervisorsTest {
         probers.results.put(DB1, observation(DB1));
 
         assertThat(supervisors.discover(PAY1).toCompletableFuture().join()).isEqualTo(Observation.unprobed(PAY1));
+        awaitEmptyMailbox();
         assertThat(supervisors.discover(DB1).toCompletableFuture().join()).isEqualTo(observation(DB1));
 
         assertThat(probers.watchRequests).containsExactly(Set.of(), Set.of(DB1));
@@ -182,6 +183,7 @@ class SupervisorsTest {
 
         slowProbe.complete(Observation.unprobed(PAY1));
         assertThat(slowDiscovery.join()).isEqualTo(Observation.unprobed(PAY1));
+        awaitEmptyMailbox();
         assertThat(probers.watchRequests).last().isEqualTo(Set.of(DB1));
     }
 
@@ -257,9 +259,12 @@ class SupervisorsTest {
         awaitEmptyMailbox();
     }
 
+    /** Also waits for the tasks that the running task queues, such as the cleanup after a reply. */
     private void awaitEmptyMailbox() {
-        CompletableFuture.runAsync(() -> {}, supervisors::runAfterQueuedObservations)
-                .join();
+        for (int pass = 0; pass < 2; pass++) {
+            CompletableFuture.runAsync(() -> {}, supervisors::runAfterQueuedObservations)
+                    .join();
+        }
     }
 
     private static Observation observation(InstanceKey key) {
