@@ -14,9 +14,22 @@ public final class Printable {
 
     /** Writes control characters, line separators and bidirectional overrides as JSON escapes. */
     public static String escapeLine(String text) {
+        if (isPlainAscii(text)) {
+            return text;
+        }
         return CONTROL.matcher(text)
                 .replaceAll(
                         match -> Matcher.quoteReplacement(escape(match.group().charAt(0))));
+    }
+
+    /** Far cheaper than the pattern, which would otherwise run on every log line. */
+    private static boolean isPlainAscii(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static String escape(char control) {

@@ -32,6 +32,9 @@ public final class ProbeQueue {
     /** One garbage collection can delay two consecutive measurements, and is no sign of a CPU shortage. */
     private static final int TICKS_UNTIL_THROTTLED = 3;
 
+    /** A shortage counts as lasting for this many ticks, because the lag vanishes as soon as work is postponed. */
+    private static final int SHORTAGE_TICKS = 200;
+
     private final Supplier<ProbeSettings> settings;
     private final Executor routineExecutor;
     private final Executor urgentExecutor;
@@ -43,6 +46,7 @@ public final class ProbeQueue {
     private int laggingTicks;
     private long lastTickNanos;
     private volatile boolean isOverloaded;
+    private volatile int remainingShortageTicks;
 
     /** One call, waiting or running. */
     static final class Ticket {
@@ -137,6 +141,11 @@ public final class ProbeQueue {
         return isOverloaded;
     }
 
+    /** Whether work has waited for the CPU in the last seconds. */
+    boolean isShortOfCpu() {
+        return remainingShortageTicks > 0;
+    }
+
     private synchronized void adjustCallsPerTick(Duration lag) {
         // A late tick allows extra calls for the ticks that were missed, so that a delayed timer does not stop probing.
         long now = nanoTime.getAsLong();
@@ -155,6 +164,8 @@ public final class ProbeQueue {
                     && now - lane.waitingCalls.iterator().next().queuedAt > LATE_THRESHOLD.toNanos();
         }
         laggingTicks = lag.compareTo(TOLERATED_LAG) > 0 ? Math.min(TICKS_UNTIL_THROTTLED, laggingTicks + 1) : 0;
+        remainingShortageTicks =
+                laggingTicks == TICKS_UNTIL_THROTTLED ? SHORTAGE_TICKS : Math.max(0, remainingShortageTicks - 1);
         if (laggingTicks == TICKS_UNTIL_THROTTLED) {
             maxCallsPerTick = Math.max(MIN_CALLS_PER_TICK, maxCallsPerTick * 3 / 4);
         } else if (isTickLimitReached && laggingTicks == 0) {

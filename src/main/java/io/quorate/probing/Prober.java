@@ -52,6 +52,12 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     /** While commits wait, only further probes show whether any completes. */
     private static final Duration STALL_PROBE_INTERVAL = Duration.ofSeconds(1);
 
+    /**
+     * A regular probe gives way to a large outage only while the last result is younger than this many poll intervals.
+     * The next result then arrives before the last one counts as stale.
+     */
+    private static final int MAX_POSTPONED_POLLS = 3;
+
     public sealed interface Command {}
 
     /**
@@ -180,7 +186,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
         return newReceiveBuilder()
                 .onMessage(CallEnded.class, this::onCallEnded)
                 .onMessage(PingDue.class, m -> phase == Phase.IDLE ? startPing() : this)
-                .onMessage(ProbeDue.class, m -> phase == Phase.PROBING ? this : requestProbe(Optional.empty()))
+                .onMessage(ProbeDue.class, m -> onProbeDue())
                 .onMessage(ProbeNow.class, this::onProbeNow)
                 .onMessage(PeerResult.class, this::onPeerResult)
                 .onMessage(ProbeOverdue.class, m -> onProbeOverdue())
@@ -267,6 +273,41 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     }
 
     // ---- probes
+
+    private Behavior<Command> onProbeDue() {
+        if (phase == Phase.PROBING) {
+            return this;
+        }
+        if (givesWayToOutage() && isRecentlyHealthy()) {
+            timers.startSingleTimer(ProbeDue.INSTANCE, settings().pollPeriod());
+            return this;
+        }
+        return requestProbe(Optional.empty());
+    }
+
+    /** Whether the recoveries of a large outage need the CPU time that regular calls would take. */
+    private boolean givesWayToOutage() {
+        return services.queue().isShortOfCpu()
+                && !state.isReturnAwaited()
+                && sources.isLargeOutage(services.clock().instant());
+    }
+
+    private boolean isRecentlyHealthy() {
+        Observation last = state.observation();
+        return last.isLastCheckValid()
+                && !hasCommitStall()
+                && last.isCheckedWithin(
+                        settings().pollPeriod().multipliedBy(MAX_POSTPONED_POLLS),
+                        services.clock().instant());
+    }
+
+    private boolean hasCommitStall() {
+        return !state.isFailing()
+                && state.observation()
+                        .instance()
+                        .flatMap(server -> server.impairments().commitStall())
+                        .isPresent();
+    }
 
     private Behavior<Command> onProbeNow(ProbeNow request) {
         peerResults.recordOnDemandProbe(services.clock().instant());
@@ -419,14 +460,9 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     private Behavior<Command> scheduleProbe() {
         Duration delay = peerResults.delayUntilNextProbe(state);
         delay = delay.equals(settings().pollPeriod()) ? untilSlot(delay) : delay;
-        boolean hasStall = !state.isFailing()
-                && state.observation()
-                        .instance()
-                        .flatMap(server -> server.impairments().commitStall())
-                        .isPresent();
         timers.startSingleTimer(
                 ProbeDue.INSTANCE,
-                hasStall && delay.compareTo(STALL_PROBE_INTERVAL) > 0 ? STALL_PROBE_INTERVAL : delay);
+                hasCommitStall() && delay.compareTo(STALL_PROBE_INTERVAL) > 0 ? STALL_PROBE_INTERVAL : delay);
         return schedulePing();
     }
 
@@ -449,7 +485,10 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     }
 
     private Behavior<Command> schedulePing() {
-        if (shouldPingFrequently()) {
+        if (state.consecutiveFailures() >= MAX_HIGH_PRIORITY_CALLS && givesWayToOutage()) {
+            // The regular probe, the analysis and the nodes' votes still try the server.
+            timers.cancel(PingDue.INSTANCE);
+        } else if (shouldPingFrequently()) {
             ProbeSettings settings = settings();
             boolean isRateLimited = !state.isReturnAwaited()
                     && !isDisconnected

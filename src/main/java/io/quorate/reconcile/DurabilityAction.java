@@ -88,9 +88,12 @@ final class DurabilityAction {
         this.startedAt = services.tasks().instant();
     }
 
-    /** @param probeNow receives the servers whose published state is outdated afterwards */
-    void run(Consumer<Set<InstanceKey>> probeNow) {
-        if (nextStep(Optional.empty()).isEmpty() || !schedule.tryStart(primary, startedAt)) {
+    /**
+     * @param canWait see {@link DurabilitySchedule#tryStart}
+     * @param probeNow receives the servers whose published state is outdated afterwards
+     */
+    void run(boolean canWait, Consumer<Set<InstanceKey>> probeNow) {
+        if (nextStep(Optional.empty()).isEmpty() || !schedule.tryStart(primary, canWait, startedAt)) {
             return;
         }
         try (connections) {

@@ -3,6 +3,7 @@ package io.quorate.reconcile;
 import io.quorate.model.InstanceKey;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +20,8 @@ final class DurabilitySchedule {
     /** Long, because a replica that only Quorate cannot reach just connects again. */
     private static final Duration DISCONNECT_INTERVAL = Duration.ofMinutes(2);
 
+    private static final int MAX_RUNNING_ACTIONS = 32;
+
     private record Failure(Instant retryAt, Duration delay) {}
 
     /** {@link Instant#MAX} while an action is running. */
@@ -28,8 +31,15 @@ final class DurabilitySchedule {
 
     private final Map<InstanceKey, Instant> disconnectTimes = new HashMap<>();
 
-    synchronized boolean tryStart(InstanceKey primary, Instant now) {
+    /**
+     * @param canWait refuses the start while many actions are running. Hundreds at once, as after the discovery of a
+     *     fleet, would exceed their timeouts and mistake healthy replicas for failed ones.
+     */
+    synchronized boolean tryStart(InstanceKey primary, boolean canWait, Instant now) {
         nextStartByPrimary.values().removeIf(now::isAfter);
+        if (canWait && Collections.frequency(nextStartByPrimary.values(), Instant.MAX) >= MAX_RUNNING_ACTIONS) {
+            return false;
+        }
         return nextStartByPrimary.putIfAbsent(primary, Instant.MAX) == null;
     }
 

@@ -3,6 +3,7 @@ package io.quorate.reconcile;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
+import io.quorate.model.ProbeFailure;
 import io.quorate.model.Topology;
 import io.quorate.operations.executor.LeaderLease;
 import io.quorate.operations.run.OperationReport;
@@ -10,6 +11,7 @@ import io.quorate.operations.run.OperationRequest;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.reconcile.plan.ClusterLookup;
+import io.quorate.reconcile.plan.DurabilityRules;
 import io.quorate.reconcile.plan.FenceRules;
 import io.quorate.reconcile.plan.RepairRules;
 import io.quorate.reconcile.plan.RepairRules.Trigger;
@@ -53,8 +55,10 @@ public final class Reconciler {
     /**
      * @param failedPrimaryWaitPeriod {@code AwaitFailedPrimaryHours}
      * @param isObserveOnly {@code ObserveOnly}: the reconciler does nothing
+     * @param largeFleetSize from this number of servers on, the probe of an unchanged replica is no {@link
+     *     Trigger#CLUSTER_PROBE}
      */
-    public record Settings(Duration failedPrimaryWaitPeriod, boolean isObserveOnly) {}
+    public record Settings(Duration failedPrimaryWaitPeriod, boolean isObserveOnly, int largeFleetSize) {}
 
     private final RecoveryServices services;
     private final ReplicatedLog log;
@@ -104,7 +108,7 @@ public final class Reconciler {
         this.reconnects = new ForcedReconnects(services);
         this.activity = new NodeActivity(reconnects, services.activity());
         this.actions = new RepairActions(services, reconnects, startOperation, probeNow, this::isUnreachable);
-        services.activity().fences().setRetryHandler(actions::retryFence);
+        services.activity().fences().setRetryHandler(attempt -> actions.retryFence(attempt, this::isLeftToProber));
     }
 
     public ForcedReconnects reconnects() {
@@ -116,7 +120,7 @@ public final class Reconciler {
         if (settings.isObserveOnly()) {
             return;
         }
-        observations.put(observation.key(), observation);
+        Observation previous = observations.put(observation.key(), observation);
         expectSemiSyncPlugins(observation);
         if (!log.leadership().isLeader()) {
             statuses.resetAsFollower();
@@ -124,11 +128,20 @@ public final class Reconciler {
             return;
         }
         statuses.proposeMigrationIfNeeded();
+        if (previous == null || !isUnchangedReplicaOfLargeFleet(previous, observation)) {
+            schedules.computeIfAbsent(observation.key(), RepairSchedule::new).markDue(Trigger.CLUSTER_PROBE);
+        }
         enqueue(observation.key(), Trigger.PROBE);
         statuses.of(log.state())
                 .findByPrimary(observation.key())
                 .filter(FenceRules::appliesTo)
                 .forEach(status -> enqueue(status.key(), Trigger.PRIMARY_PROBE));
+    }
+
+    private boolean isUnchangedReplicaOfLargeFleet(Observation previous, Observation latest) {
+        ReplicatedState state = log.state();
+        return state.fleet().known().size() >= settings.largeFleetSize()
+                && DurabilityRules.isUnchangedReplica(state, previous, latest);
     }
 
     /** Any node may become the leader, so each must notice at once when the leader has loaded the plugins. */
@@ -265,6 +278,24 @@ public final class Reconciler {
                 memory.startTimeWhenLastReadOnly(),
                 memory.tagFirstSeenTimes(),
                 now);
+    }
+
+    /**
+     * The prober of a fenced server tries it as often as the fence is retried, and the server is fenced as soon as it
+     * answers. In a large outage, doing both for each dead primary would take the CPU time of the remaining failovers.
+     */
+    private boolean isLeftToProber(InstanceKey key) {
+        ReplicatedState state = log.state();
+        Observation observation = observations.get(key);
+        return observation != null
+                && observation
+                        .failure()
+                        .filter(failure -> failure.kind() == ProbeFailure.Kind.REFUSED)
+                        .isPresent()
+                && !settings.failedPrimaryWaitPeriod().isZero()
+                && log.leadership().isLeader()
+                && state.recoveries().isLargeOutage(services.tasks().instant())
+                && statuses.of(state).isFenced(key);
     }
 
     /** Whether the server's latest probe failed; false for a server that was not probed yet. */

@@ -89,7 +89,8 @@ final class RepairActions {
         } else if (repair instanceof ServerRepair.RejoinServer rejoin) {
             return new RejoinAction(services, rejoin, memory, this::runAndAwait, startedAt).run();
         } else if (repair instanceof ServerRepair.MaintainDurability maintain) {
-            new DurabilityAction(services, reconnects, durabilitySchedule, maintain.cluster(), lease).run(probeNow);
+            new DurabilityAction(services, reconnects, durabilitySchedule, maintain.cluster(), lease)
+                    .run(maintain.canWait(), probeNow);
         } else if (repair instanceof ServerRepair.RepairReplication attempt) {
             return new ReplicationRepairAction(services, attempt.operation().key(), lease, this::runAndAwait)
                     .attempt(attempt);
@@ -109,11 +110,13 @@ final class RepairActions {
     /**
      * Retries fencing the old primary without waiting for its next probe, because a hung server can resume, and a
      * crashed server can be restarted, at any moment. Does not block.
+     *
+     * @param isLeftToProber matches a server for which an attempt is pointless until its prober reaches it
      */
-    void retryFence(FenceAttempt attempt) {
+    void retryFence(FenceAttempt attempt, Predicate<InstanceKey> isLeftToProber) {
         services.tasks().schedule(FENCE_RETRY_INTERVAL, () -> {
-            if (!isStopped && !attempt.run()) {
-                retryFence(attempt);
+            if (!isStopped && (isLeftToProber.test(attempt.server()) || !attempt.run())) {
+                retryFence(attempt, isLeftToProber);
             }
         });
     }

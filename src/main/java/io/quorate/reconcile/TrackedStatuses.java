@@ -62,7 +62,11 @@ final class TrackedStatuses {
     private synchronized ServerStatuses refresh(RecoveryHistory latestHistory) {
         if (latestHistory != history) {
             history = latestHistory;
+            ServerStatuses previousStatuses = statuses;
             statuses = latestHistory.serverStatuses();
+            if (statuses == previousStatuses) {
+                return statuses;
+            }
             Set<InstanceKey> fencedServers = statuses.all().stream()
                     .filter(ServerStatus::isFenced)
                     .map(ServerStatus::key)

@@ -10,6 +10,7 @@ import io.quorate.model.RecoveryStep;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.claims.Claim;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -48,6 +49,7 @@ public record RecoveryHistory(
     static final int MAX_RECOVERIES = 2_000;
     static final int MAX_STEPS = 40_000;
     private static final int LARGE_OUTAGE_RECOVERIES = 10;
+    private static final Duration LARGE_OUTAGE_PERIOD = Duration.ofSeconds(10);
 
     /** The index key of all running recoveries. */
     private static final Object RUNNING = true;
@@ -94,9 +96,23 @@ public record RecoveryHistory(
         return indexedRecoveries().find(RUNNING);
     }
 
-    /** Whether so many recoveries are running that their bookkeeping should be batched. */
-    public boolean isLargeOutage() {
-        return running().size() > LARGE_OUTAGE_RECOVERIES;
+    /**
+     * Whether the recoveries of so many failed servers have just begun that other work should give way to them. An
+     * older recovery that still runs does not count, because it is waiting for a server or a hook, and uses no CPU
+     * time.
+     */
+    public boolean isLargeOutage(Instant now) {
+        Set<InstanceKey> failedServers = new HashSet<>();
+        for (int i = recoveries.size() - 1; i >= 0 && failedServers.size() <= LARGE_OUTAGE_RECOVERIES; i--) {
+            RecoveryRecord recovery = recoveries.get(i);
+            if (Duration.between(recovery.startedAt(), now).abs().compareTo(LARGE_OUTAGE_PERIOD) > 0) {
+                break;
+            }
+            if (!recovery.isPlanned()) {
+                failedServers.add(recovery.failure().key());
+            }
+        }
+        return failedServers.size() > LARGE_OUTAGE_RECOVERIES;
     }
 
     /** The running recoveries whose claim names this server, oldest first. */

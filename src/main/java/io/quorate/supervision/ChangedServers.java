@@ -4,7 +4,9 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.statemachine.ClusterRegistry;
+import io.quorate.statemachine.MapDifference;
 import io.quorate.statemachine.ReplicatedState;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -49,12 +51,12 @@ final class ChangedServers {
     }
 
     private static void addNewPrimaries(Set<InstanceKey> keys, ClusterRegistry before, ClusterRegistry after) {
-        if (hasChanged(before.byName(), after.byName())) {
-            after.byName().keySet().stream()
-                    .filter(name -> before.findByName(name).isEmpty())
-                    .flatMap(name -> InstanceKey.parse(name).stream())
-                    .forEach(keys::add);
-        }
+        Set<String> changedNames = new HashSet<>();
+        MapDifference.collectChangedKeys(changedNames, before.byName(), after.byName());
+        changedNames.stream()
+                .filter(name -> before.findByName(name).isEmpty())
+                .flatMap(name -> InstanceKey.parse(name).stream())
+                .forEach(keys::add);
     }
 
     private static void addServersOf(RecoveryRecord endedRecovery, Set<InstanceKey> keys) {

@@ -66,6 +66,9 @@ final class RecoveryScheduler {
     private final Map<InstanceKey, Instant> earliestRetryAt = new HashMap<>();
     private final Map<InstanceKey, String> blockReasons = new HashMap<>();
 
+    /** The servers for which the last diagnoses call for a recovery. */
+    private Set<InstanceKey> recoverableServers = Set.of();
+
     /** When the failover of each server first cancelled other work. */
     private final Map<InstanceKey, Instant> preemptingSince = new HashMap<>();
 
@@ -98,6 +101,22 @@ final class RecoveryScheduler {
         return startedRecoveries.isEmpty();
     }
 
+    /** Whether a recovery is called for that is neither running nor queued. */
+    boolean hasRecoveryToStart() {
+        return recoverableServers.stream()
+                .anyMatch(key ->
+                        !startedRecoveries.containsValue(key) && !runner.pacer().isWaiting(key));
+    }
+
+    /** Leaves out the failures whose recovery is queued. The nodes vote on them again when it is their turn. */
+    List<Diagnosis> withoutQueued(List<Diagnosis> diagnoses) {
+        return recoverableServers.isEmpty()
+                ? diagnoses
+                : diagnoses.stream()
+                        .filter(diagnosis -> !runner.pacer().isWaiting(diagnosis.key()))
+                        .toList();
+    }
+
     // ---- automatic recoveries
 
     /**
@@ -107,12 +126,13 @@ final class RecoveryScheduler {
     void scheduleRecoveries(List<Diagnosis> diagnoses, Topology topology, Instant now) {
         recentRearrangement.update(topology, now);
         if (diagnoses.isEmpty()) {
+            recoverableServers = Set.of();
             blockReasons.clear();
             preemptingSince.clear();
             noSettingToChangeSince.clear();
             return;
         }
-        Set<InstanceKey> recoverableServers = diagnoses.stream()
+        recoverableServers = diagnoses.stream()
                 .filter(d -> d.actionability().recovery().isPresent())
                 .map(Diagnosis::key)
                 .collect(Collectors.toSet());
@@ -158,7 +178,9 @@ final class RecoveryScheduler {
                 history().activeDetection(key, kind.isPresent(), now).isPresent();
         // An announcement alone would be followed by the retry delay, so it waits for the cancelled work to end.
         boolean isAboutToStart = now.minus(MAX_HANDOVER_TIME).isBefore(preemptingSince.getOrDefault(key, Instant.MIN));
-        if (isAllowed ? runner.pacer().tryStart(key, requestReview) : !(isAnnounced || isAboutToStart)) {
+        if (isAllowed && !runner.pacer().tryStart(key, requestReview)) {
+            votes.close(key);
+        } else if (isAllowed || !(isAnnounced || isAboutToStart)) {
             start(RecoveryRequest.automatic(runner.newUid(), failure, kind, topologyFor(kind, key, topology)));
         }
     }

@@ -9,6 +9,7 @@ import io.quorate.analysis.DiagnosisCode;
 import io.quorate.analysis.ForcedReconnect;
 import io.quorate.analysis.WaitingReplicas;
 import io.quorate.concurrent.Mailbox;
+import io.quorate.log.ReplicatedLog;
 import io.quorate.model.Annotations;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -53,7 +54,10 @@ final class Supervisor implements SupervisedCluster {
 
     private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
 
-    /** For a healthy cluster of a large fleet, whose ticks would otherwise outnumber its probes. */
+    /**
+     * For a healthy cluster of a large fleet, whose ticks would otherwise outnumber its probes, and for a failed cluster
+     * that waits in a large outage.
+     */
     private static final Duration SLOW_TICK_INTERVAL = Duration.ofSeconds(5);
 
     private static final Duration CHANGELOG_EXPIRY_INTERVAL = Duration.ofMinutes(1);
@@ -80,8 +84,8 @@ final class Supervisor implements SupervisedCluster {
     private final Map<InstanceKey, Observation> observations = new TreeMap<>();
     private final Set<Urgency> queuedReviews = EnumSet.noneOf(Urgency.class);
 
-    /** The replicas whose latest observation is not in {@link #topology} yet. */
-    private final Set<InstanceKey> batchedReplicas = new HashSet<>();
+    /** The servers whose latest observation is not in {@link #topology} yet. */
+    private final Set<InstanceKey> batchedServers = new HashSet<>();
 
     private AnalysisMemory memory;
     private AnalysisChangelog changelog = AnalysisChangelog.EMPTY;
@@ -89,6 +93,9 @@ final class Supervisor implements SupervisedCluster {
 
     /** The analysis settings used in the last review; null if that review found a problem. */
     private @Nullable AnalysisSettings lastHealthySettings;
+
+    /** Whether a diagnosis of the last review waits for more time or more evidence. */
+    private boolean needsEvidence;
 
     private boolean isTickSlow;
     private Instant lastReviewAt = Instant.MIN;
@@ -107,9 +114,10 @@ final class Supervisor implements SupervisedCluster {
                 services.readModel(),
                 services.probers()::probeNow,
                 reconnect -> mailbox.execute(() -> onReconnected(reconnect)));
-        this.votes = new ClusterVotes(services.agreement(), () -> mailbox.execute(this::tick));
-        this.scheduler = new RecoveryScheduler(
-                services, votes, uid -> mailbox.execute(() -> onRecoveryEnded(uid)), () -> mailbox.execute(this::tick));
+        Runnable reviewSoon = () -> mailbox.execute(this::reviewIfNeeded);
+        this.votes = new ClusterVotes(services.agreement(), reviewSoon);
+        this.scheduler =
+                new RecoveryScheduler(services, votes, uid -> mailbox.execute(() -> onRecoveryEnded(uid)), reviewSoon);
     }
 
     /**
@@ -130,7 +138,12 @@ final class Supervisor implements SupervisedCluster {
     @Override
     public void observe(Observation observation, Optional<Consumer<Observation>> onPublished) {
         mailbox.execute(() -> {
-            if (batchedReplicas.contains(observation.key())) {
+            if (onPublished.isEmpty() && repeatsFailure(observation) && isWaitingInLargeOutage()) {
+                observations.put(observation.key(), observation);
+                batchedServers.add(observation.key());
+                return;
+            }
+            if (batchedServers.contains(observation.key())) {
                 rebuildTopology();
             }
             observations.put(observation.key(), observation);
@@ -146,6 +159,32 @@ final class Supervisor implements SupervisedCluster {
         });
     }
 
+    private boolean repeatsFailure(Observation observation) {
+        Observation previous = observations.get(observation.key());
+        return previous != null
+                && observation.failure().isPresent()
+                && observation.failingSince().equals(previous.failingSince())
+                && observation
+                        .failure()
+                        .map(ProbeFailure::kind)
+                        .equals(previous.failure().map(ProbeFailure::kind));
+    }
+
+    /**
+     * Whether the next review of a cluster with an unreachable primary can wait, so that the CPU time goes to the
+     * promotions. It can on a follower, and on a leader that has nothing to do for the cluster now. Any other
+     * observation, a vote and the cluster's turn in the queue of recoveries still cause a review at once.
+     */
+    private boolean isWaitingInLargeOutage() {
+        ReplicatedLog log = services.recovery().log();
+        Instant now = now();
+        return lastHealthySettings == null
+                && now.isBefore(lastReviewAt.plus(SLOW_TICK_INTERVAL))
+                && topology.roots().stream().noneMatch(Member::isLastCheckValid)
+                && !(log.leadership().isLeader() && (needsEvidence || scheduler.hasRecoveryToStart()))
+                && log.state().recoveries().isLargeOutage(now);
+    }
+
     /**
      * Whether this is a healthy replica of a healthy cluster, whose siblings' results are about to arrive. In a large
      * fleet, the replicas of a source are probed together, and one review then covers all of them.
@@ -154,8 +193,7 @@ final class Supervisor implements SupervisedCluster {
         Optional<InstanceKey> source = observation.upstream();
         return lastHealthySettings != null
                 && source.isPresent()
-                && batchedReplicas.size() + 1
-                        < topology.replicasOf(source.get()).size()
+                && batchedServers.size() + 1 < topology.replicasOf(source.get()).size()
                 && services.isFleetLarge()
                 && queuedReviews.isEmpty()
                 && scheduler.isIdle()
@@ -165,14 +203,14 @@ final class Supervisor implements SupervisedCluster {
     }
 
     private void addToBatch(InstanceKey replica) {
-        if (batchedReplicas.isEmpty()) {
+        if (batchedServers.isEmpty()) {
             mailbox.schedule(BATCH_TIMER, MAX_BATCH_DELAY, this::flushBatch);
         }
-        batchedReplicas.add(replica);
+        batchedServers.add(replica);
     }
 
     private void flushBatch() {
-        if (!batchedReplicas.isEmpty()) {
+        if (!batchedServers.isEmpty()) {
             rebuildTopology();
         }
     }
@@ -246,6 +284,12 @@ final class Supervisor implements SupervisedCluster {
         });
     }
 
+    private void tick() {
+        if (!isWaitingInLargeOutage()) {
+            reviewIfNeeded();
+        }
+    }
+
     /** Whether only a new observation, new metadata or new settings can change the cluster's diagnoses. */
     private boolean isSteady() {
         for (Member member : topology.members()) {
@@ -256,7 +300,7 @@ final class Supervisor implements SupervisedCluster {
         return lastHealthySettings != null && scheduler.isIdle() && emergencyProber.isIdle();
     }
 
-    private void tick() {
+    private void reviewIfNeeded() {
         if (observations.isEmpty()) {
             return;
         }
@@ -316,7 +360,14 @@ final class Supervisor implements SupervisedCluster {
     // ---- reviews
 
     private void rebuildTopology() {
-        batchedReplicas.clear();
+        updateTopology();
+        if (!observations.isEmpty()) {
+            requestReview();
+        }
+    }
+
+    private void updateTopology() {
+        batchedServers.clear();
         ReplicatedState state = services.recovery().log().state();
         topology = Topology.of(
                 name,
@@ -336,7 +387,6 @@ final class Supervisor implements SupervisedCluster {
                         topology,
                         state,
                         key -> services.readModel().lookupView().member(key)));
-        requestReview();
     }
 
     /**
@@ -381,7 +431,9 @@ final class Supervisor implements SupervisedCluster {
     }
 
     private void review() {
-        flushBatch();
+        if (!batchedServers.isEmpty()) {
+            updateTopology();
+        }
         Instant now = now();
         AnalysisSettings settings = services.policy(name).analysis();
         List<Diagnosis> diagnoses = Analyzer.analyze(topology, settings, memory, now);
@@ -390,7 +442,7 @@ final class Supervisor implements SupervisedCluster {
         if (isTickSlow && !isSteady()) {
             scheduleTick(/* isSlow= */ false);
         }
-        votes.update(topology, diagnoses);
+        votes.update(topology, scheduler.withoutQueued(diagnoses));
         changelog = changelog.updatedWith(topology, diagnoses, now);
         Map<InstanceKey, String> blockReasons = scheduler.blockReasons();
         services.views().publish(topology, diagnoses, changelog, blockReasons);
@@ -402,11 +454,14 @@ final class Supervisor implements SupervisedCluster {
         if (!scheduler.blockReasons().equals(blockReasons)) {
             services.views().publish(topology, diagnoses, changelog, scheduler.blockReasons());
         }
+        needsEvidence = false;
         if (!diagnoses.isEmpty()) {
-            diagnoses.stream()
+            Optional<Instant> nextReviewAt = diagnoses.stream()
                     .flatMap(d -> d.actionability().reviewAt().stream())
-                    .min(Comparator.naturalOrder())
-                    .ifPresent(at -> mailbox.schedule(REVIEW_TIMER, timeUntil(at, now), this::tick));
+                    .min(Comparator.naturalOrder());
+            nextReviewAt.ifPresent(at -> mailbox.schedule(REVIEW_TIMER, timeUntil(at, now), this::tick));
+            needsEvidence = nextReviewAt.isPresent()
+                    || diagnoses.stream().anyMatch(d -> !d.emergencyActions().isEmpty());
         }
     }
 

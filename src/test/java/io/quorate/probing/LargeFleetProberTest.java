@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests one prober in a large fleet. The prober's calls to the server are queued until the test runs them. */
@@ -31,6 +32,8 @@ class LargeFleetProberTest {
     private volatile ProbeSettings settings = ProbeSettings.DEFAULT;
     private final ProbeQueue queue = new ProbeQueue(() -> settings, pendingCalls::add, pendingCalls::add, () -> 0);
 
+    private final Sources sources = new Sources();
+
     @AfterEach
     void stop() {
         kit.shutdownTestKit();
@@ -41,7 +44,6 @@ class LargeFleetProberTest {
     }
 
     private ActorRef<Prober.Command> startProber(Duration startDelay, int sourceCount) {
-        Sources sources = new Sources();
         IntStream.range(0, sourceCount).forEach(port -> sources.setSource(new InstanceKey("other", port), true));
         ProbeServices services = new ProbeServices(
                 observations::add, () -> settings, queue, ProbeSharing.NONE, key -> Optional.empty(), () -> now);
@@ -132,6 +134,50 @@ class LargeFleetProberTest {
         runCalls();
         assertThat(server.closeCount).hasValue(1);
         assertThat(observations).allMatch(observation -> observation.failure().isEmpty());
+        assertThat(observations.getLast().isLastCheckValid()).isTrue();
+    }
+
+    private void beginOutage(int failedCount, boolean isShortOfCpu) {
+        IntStream.range(0, failedCount)
+                .forEach(port -> sources.recordObservation(Observation.unprobed(new InstanceKey("other", port))
+                        .failed(new ProbeFailure(ProbeFailure.Kind.REFUSED, "refused", false), now, now)));
+        IntStream.range(0, 3).forEach(i -> queue.tick(Duration.ofSeconds(isShortOfCpu ? 1 : 0)));
+    }
+
+    private void runSteps(int count, int millis) {
+        for (int i = 0; i < count; i++) {
+            advance(millis);
+            runCalls();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"17, true, 1", "16, true, 4", "17, false, 4"})
+    void regularProbesButNotPingsGiveWayToALargeOutageOnABusyNode(int failedCount, boolean isShortOfCpu, int probes) {
+        startProber(Duration.ZERO, 20).tell(new Prober.SetHasReplicas(true));
+        runCalls();
+        beginOutage(failedCount, isShortOfCpu);
+
+        runSteps(8, 2500);
+
+        assertThat(server.probeCount).hasValue(1 + probes);
+        assertThat(server.pingCount).hasValueGreaterThanOrEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLargeOutageSlowsThePingsOfAFailedSourceButNotThoseOfAFencedServer(boolean isFenced) {
+        ActorRef<Prober.Command> prober = startProber(Duration.ZERO, 20);
+        prober.tell(new Prober.SetHasReplicas(true));
+        prober.tell(new Prober.SetWatchForReturn(isFenced));
+        runCalls();
+        beginOutage(17, /* isShortOfCpu= */ true);
+        server.fail(ProbeFailure.Kind.REFUSED);
+        runSteps(6, 200);
+        assertThat(server.pingCount).hasValue(isFenced ? 6 : 3);
+
+        server.recover();
+        runSteps(1, isFenced ? 200 : 5000);
         assertThat(observations.getLast().isLastCheckValid()).isTrue();
     }
 

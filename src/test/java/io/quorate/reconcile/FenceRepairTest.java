@@ -95,7 +95,7 @@ class FenceRepairTest {
                 failure -> Optional.empty());
         return new Reconciler(
                 services,
-                new Reconciler.Settings(fenceEnforcementPeriod, /* isObserveOnly= */ false),
+                new Reconciler.Settings(fenceEnforcementPeriod, /* isObserveOnly= */ false, Integer.MAX_VALUE),
                 server -> Optional.empty(),
                 request -> CompletableFuture.completedFuture(Reconcilers.refusedReport(request)),
                 keys -> reportedFencedServers = keys,

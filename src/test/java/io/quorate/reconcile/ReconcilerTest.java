@@ -56,6 +56,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,7 +85,8 @@ class ReconcilerTest {
     private final List<OperationRequest> requests = new ArrayList<>();
     private Function<OperationRequest, CompletionStage<OperationReport>> operationRunner =
             request -> CompletableFuture.completedFuture(Reconcilers.refusedReport(request));
-    private Reconciler.Settings settings = new Reconciler.Settings(Reconcilers.ONE_DAY, /* isObserveOnly= */ false);
+    private Reconciler.Settings settings =
+            new Reconciler.Settings(Reconcilers.ONE_DAY, /* isObserveOnly= */ false, Integer.MAX_VALUE);
     private RecoveryPolicy policy = RecoveryPolicy.DEFAULT;
     private int clusterLookups;
     private String topologyText = HEALTHY;
@@ -106,7 +108,7 @@ class ReconcilerTest {
 
     @Test
     void observeOnlyModeChangesNeitherServersNorTheRaftLog() {
-        settings = new Reconciler.Settings(Reconcilers.ONE_DAY, /* isObserveOnly= */ true);
+        settings = new Reconciler.Settings(Reconcilers.ONE_DAY, /* isObserveOnly= */ true, Integer.MAX_VALUE);
         start(OLD_PRIMARY_WRITABLE);
         new PastRecoveries(log).addCompleted("db1", "db2");
         lowerNetTimeoutAndRecordOriginal(DB1);
@@ -154,7 +156,7 @@ class ReconcilerTest {
 
     @Test
     void aFailedFenceIsRetriedWithoutAProbeEvenIfTheFailedPrimaryWaitPeriodIsZero() {
-        settings = new Reconciler.Settings(Duration.ZERO, /* isObserveOnly= */ false);
+        settings = new Reconciler.Settings(Duration.ZERO, /* isObserveOnly= */ false, Integer.MAX_VALUE);
         startFenceOnUnreachablePrimary();
         tasks.advance(Duration.ofSeconds(59));
         servers.server("db1").makeReachable();
@@ -163,6 +165,26 @@ class ReconcilerTest {
 
         assertThat(calls("db1")).endsWith("setReadOnly true", "disconnect");
         assertThat(servers.server("db1").isWritable()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"refused, 10, false", "timeout, 10, true", "refused, 9, true"})
+    void inALargeOutageOnlyTheProberTriesAServerThatRefusesConnections(
+            String failure, int otherFailovers, boolean isRetried) {
+        startFenceOnUnreachablePrimary();
+        IntStream.range(0, otherFailovers).forEach(i -> new PastRecoveries(log).addCompleted("old" + i, "new" + i));
+        topologyText = "db2 primary\ndb1 " + failure;
+        observe("db1");
+        servers.server("db1").makeReachable();
+
+        tickFor(1);
+        assertThat(calls("db1").contains("disconnect")).isEqualTo(isRetried);
+
+        topologyText = OLD_PRIMARY_WRITABLE;
+        observe("db1");
+        assertThat(servers.server("db1").isWritable()).isFalse();
+        tickFor(1);
+        assertThat(calls("db1")).contains("disconnect");
     }
 
     @Test

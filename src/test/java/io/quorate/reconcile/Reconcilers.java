@@ -40,7 +40,7 @@ public final class Reconcilers {
             Function<OperationRequest, CompletionStage<OperationReport>> operationRunner) {
         return new Reconciler(
                 services,
-                new Reconciler.Settings(ONE_DAY, /* isObserveOnly= */ false),
+                new Reconciler.Settings(ONE_DAY, /* isObserveOnly= */ false, Integer.MAX_VALUE),
                 clusters,
                 operationRunner,
                 keys -> {},

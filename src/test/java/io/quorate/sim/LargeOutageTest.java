@@ -2,9 +2,11 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.RecoveryRecord;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +23,7 @@ class LargeOutageTest {
         Simulation.run(sim -> {
             RecommendedConfiguration.applyTo(sim);
             CLUSTERS.forEach(name -> sim.addSeparateCluster(name + 1, name + 2, name + 3));
+            sim.superviseAsLargeFleet();
             sim.start();
             sim.sleep(Duration.ofSeconds(15));
 
@@ -41,6 +44,16 @@ class LargeOutageTest {
                             .isPresent())
                     .hasSameSizeAs(CLUSTERS)
                     .allMatch(recovery -> !history.stepsOf(recovery.uid()).isEmpty());
+            // The work that gave way to the outage is done afterwards.
+            sim.await(
+                    "every successor's guarantee is recorded",
+                    () -> sim.state().recoveries().recoveries().stream()
+                            .flatMap(recovery -> recovery.successor().stream())
+                            .allMatch(successor -> Optional.ofNullable(
+                                            sim.state().metadata().tags().get(successor))
+                                    .flatMap(Acknowledgers::inTags)
+                                    .filter(Acknowledgers::isGuaranteed)
+                                    .isPresent()));
         });
     }
 }

@@ -145,7 +145,8 @@ public final class ControlPlane {
                 dependencies.services(),
                 new Reconciler.Settings(
                         configuration.duration(RecoveryKeys.AWAIT_FAILED_PRIMARY_HOURS),
-                        configuration.get(RecoveryKeys.OBSERVE_ONLY)),
+                        configuration.get(RecoveryKeys.OBSERVE_ONLY),
+                        dependencies.largeFleetSize()),
                 dependencies.readModel(),
                 operations::run,
                 dependencies.probers()::setAwaitedServers,

@@ -12,13 +12,13 @@ import io.quorate.log.LogProgress;
 import io.quorate.log.NodeCluster;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.log.peer.PeerChannel;
-import io.quorate.model.RecoveryRecord;
 import io.quorate.operations.query.ServerQueries;
 import io.quorate.service.backup.Backup;
 import io.quorate.service.backup.Restore;
 import io.quorate.service.port.LocalMember;
 import io.quorate.settings.PublishingKeys;
 import io.quorate.settings.RecoveryKeys;
+import io.quorate.statemachine.RecoveryHistory;
 import io.quorate.statemachine.ReplicatedState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -54,6 +54,8 @@ public final class DataFileLogProvider implements LogProvider {
 
     /** How many times in a row a backup may be postponed because a recovery is running. */
     private static final int MAX_DEFERRALS = 25;
+
+    private static final int MAX_DEFERRALS_IN_LARGE_OUTAGE = 300;
 
     private static final long SHUTDOWN_SECONDS = 2;
 
@@ -154,8 +156,10 @@ public final class DataFileLogProvider implements LogProvider {
     }
 
     private boolean tryDeferForRecovery() {
-        return log().state().recoveries().recoveries().stream().anyMatch(RecoveryRecord::isRunning)
-                && deferrals++ < MAX_DEFERRALS;
+        RecoveryHistory history = log().state().recoveries();
+        return history.isLargeOutage(clock.instant())
+                ? deferrals++ < MAX_DEFERRALS_IN_LARGE_OUTAGE
+                : !history.running().isEmpty() && deferrals++ < MAX_DEFERRALS;
     }
 
     private void writeBackup() throws SQLException, IOException {

@@ -51,6 +51,7 @@ public final class PrimaryPublisher implements AutoCloseable {
     private static final int STORE_ID_BYTES = 4;
 
     private final ReplicatedLog log;
+    private final InstantSource clock;
     private final StoredPrimaries primaries;
     private final Publisher publisher;
     private final StoredPrimaryUpdater storedPrimaryUpdater;
@@ -74,8 +75,10 @@ public final class PrimaryPublisher implements AutoCloseable {
             ReplicatedLog log,
             StoredPrimaries primaries,
             Publisher publisher,
-            StoredPrimaryUpdater storedPrimaryUpdater) {
+            StoredPrimaryUpdater storedPrimaryUpdater,
+            InstantSource clock) {
         this.log = log;
+        this.clock = clock;
         this.primaries = primaries;
         this.publisher = publisher;
         this.storedPrimaryUpdater = storedPrimaryUpdater;
@@ -102,7 +105,8 @@ public final class PrimaryPublisher implements AutoCloseable {
                 log,
                 new StoredPrimaries(prefix),
                 publisher,
-                new StoredPrimaryUpdater(log, readModel, hostNames, prefix));
+                new StoredPrimaryUpdater(log, readModel, hostNames, prefix),
+                clock);
         if (!isObserveOnly) {
             primaryPublisher.subscribeAndSchedule();
         }
@@ -127,7 +131,7 @@ public final class PrimaryPublisher implements AutoCloseable {
                 && log.leadership().isLeader()
                 && isCheckQueued.compareAndSet(false, true)) {
             // A check visits every cluster, so the failovers of a large outage share one.
-            boolean isLargeOutage = state.recoveries().isLargeOutage();
+            boolean isLargeOutage = state.recoveries().isLargeOutage(clock.instant());
             schedule(isLargeOutage ? CHANGE_CHECK_INTERVAL : Duration.ZERO, () -> {
                 isCheckQueued.set(false);
                 storedPrimaryUpdater.updateClusters();

@@ -6,14 +6,17 @@ import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.Observation;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.claims.Claim;
 import io.quorate.model.claims.ClaimPriority;
 import io.quorate.model.health.SemiSyncCluster;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.statemachine.Claims;
 import io.quorate.statemachine.ReplicatedState;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -28,7 +31,25 @@ import java.util.stream.Stream;
  */
 public final class DurabilityRules {
 
+    /** The longest time that a step which {@linkplain #canWait can wait} is put off. */
+    private static final Duration MAX_DELAY = Duration.ofSeconds(30);
+
     private DurabilityRules() {}
+
+    /** Whether the server is a replica that replicated at both probes, from the same source and with the same semi-sync. */
+    public static boolean isUnchangedReplica(ReplicatedState state, Observation previous, Observation latest) {
+        Instance before = previous.instance().orElse(null);
+        Instance after = latest.instance().orElse(null);
+        return before != null
+                && after != null
+                && previous.isLastCheckValid()
+                && latest.isLastCheckValid()
+                && before.isReplicating()
+                && after.isReplicating()
+                && before.semiSync().equals(after.semiSync())
+                && previous.upstream().equals(latest.upstream())
+                && ServerFacts.tag(state, latest.key(), Acknowledgers.TAG).isEmpty();
+    }
 
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
         // A server that is not registered as a member yet is handled at the next probe of another member.
@@ -61,11 +82,48 @@ public final class DurabilityRules {
         return SemiSyncCluster.of(withLatestObservation(facts, topology), durability)
                 .filter(cluster ->
                         !isPrimaryInDoubt(facts.state(), cluster.primary().key()))
-                .filter(cluster -> new DurabilityPlanner(
+                .flatMap(cluster -> new DurabilityPlanner(
                                 cluster, Optional.empty(), facts.state(), Set.of(), Map.of(), facts.now())
                         .nextStep()
-                        .isPresent())
-                .map(ServerRepair.MaintainDurability::new);
+                        .map(step -> repair(facts, cluster, step)));
+    }
+
+    private static ServerRepair repair(ServerFacts facts, SemiSyncCluster cluster, DurabilityStep step) {
+        boolean canWait = canWait(facts.state(), cluster, step);
+        ServerRepair repair = new ServerRepair.MaintainDurability(cluster, canWait);
+        return canWait
+                        && (isBeingDiscovered(facts, cluster)
+                                || facts.state().recoveries().isLargeOutage(facts.now()))
+                ? new ServerRepair.AfterGracePeriod(cluster.topology().name(), MAX_DELAY, repair)
+                : repair;
+    }
+
+    /**
+     * Whether the primary enforces the declared durability and commits, and the step corrects no stored record. A delay
+     * then risks neither a commit nor a wrong decision of a failover.
+     */
+    private static boolean canWait(ReplicatedState state, SemiSyncCluster cluster, DurabilityStep step) {
+        Instance primary = cluster.primary();
+        boolean correctsRecord = step instanceof DurabilityStep.StoreRecord
+                && ServerFacts.tag(state, primary.key(), Acknowledgers.TAG).isPresent();
+        return cluster.policy().isLossless()
+                && SemiSyncVerdict.of(primary).guaranteedCount()
+                        == cluster.policy().countFor(primary)
+                && !primary.semiSync().hasTooFewReplicas()
+                && primary.impairments().commitStall().isEmpty()
+                && cluster.unreachableReplicas().isEmpty()
+                && !correctsRecord;
+    }
+
+    /**
+     * Whether some acknowledging replicas may be among those that have not been probed yet. Choosing others in their
+     * place would make healthy replicas reconnect for nothing.
+     */
+    private static boolean isBeingDiscovered(ServerFacts facts, SemiSyncCluster cluster) {
+        return cluster.hasUnknownClients()
+                && cluster.primary().replicas().stream()
+                        .anyMatch(
+                                replica -> facts.clusters().topologyOf(replica).isEmpty());
     }
 
     /**

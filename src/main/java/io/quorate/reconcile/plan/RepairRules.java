@@ -23,6 +23,11 @@ public final class RepairRules {
     public enum Trigger {
         /** An observation of the server. The rule sees each observation at most once. */
         PROBE,
+        /**
+         * As {@link #PROBE}, for a rule that examines the whole cluster. In a large fleet, the observation of an
+         * unchanged replica does not count; its primary is probed just as often.
+         */
+        CLUSTER_PROBE,
         /** An observation of the cluster's current primary, as recorded in the server's status. */
         PRIMARY_PROBE,
         /** Once a second, for a server with one of the {@link #UNFINISHED_WORK_TAGS} or a pending repoint. */
@@ -49,7 +54,7 @@ public final class RepairRules {
         SEMI_SYNC_REPLICA(Queue.OTHER, Trigger.PROBE),
         DROP_PENDING_SEMI_SYNC(Queue.OTHER, Trigger.PROBE),
         ENABLE_PENDING_SEMI_SYNC(Queue.OTHER, Trigger.PROBE),
-        DURABILITY(Queue.OTHER, Trigger.PROBE);
+        DURABILITY(Queue.OTHER, Trigger.CLUSTER_PROBE);
 
         private final Queue queue;
         private final Trigger trigger;

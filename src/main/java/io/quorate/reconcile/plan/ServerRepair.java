@@ -66,8 +66,12 @@ public sealed interface ServerRepair {
     record RejoinServer(ServerStatus status, boolean replicatesFromFailedPrimary, Instant deadline)
             implements ServerRepair {}
 
-    /** Brings the semi-sync settings of the server's whole cluster to what its policy declares. */
-    record MaintainDurability(SemiSyncCluster cluster) implements ServerRepair {}
+    /**
+     * Brings the semi-sync settings of the server's whole cluster to what its policy declares.
+     *
+     * @param canWait whether the work may be left to a later probe while many other clusters are worked on
+     */
+    record MaintainDurability(SemiSyncCluster cluster, boolean canWait) implements ServerRepair {}
 
     /**
      * Makes one attempt to repair a replica, unless a backup holds a lock on it.

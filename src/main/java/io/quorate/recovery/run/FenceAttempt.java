@@ -40,6 +40,10 @@ public final class FenceAttempt {
         this.deadline = services.tasks().instant().plus(MAX_RETRY_DURATION);
     }
 
+    public InstanceKey server() {
+        return server;
+    }
+
     /** Runs the plan once, and returns false if it should be run again. Blocks. */
     public boolean run() {
         PlanReport report;

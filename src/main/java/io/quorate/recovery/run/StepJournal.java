@@ -96,7 +96,7 @@ public final class StepJournal {
             if (isWriting) {
                 return;
             }
-            if (mayDelay && !isFlushAwaited && log.state().recoveries().isLargeOutage()) {
+            if (mayDelay && !isFlushAwaited && log.state().recoveries().isLargeOutage(tasks.instant())) {
                 if (!isDelayed) {
                     isDelayed = true;
                     tasks.schedule(LARGE_OUTAGE_DELAY, this::writeDelayed);

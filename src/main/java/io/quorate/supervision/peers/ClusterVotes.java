@@ -21,7 +21,7 @@ public final class ClusterVotes {
 
     private final Agreement agreement;
     private final Runnable onChange;
-    private Map<InstanceKey, Tally> tallies = Map.of();
+    private Map<InstanceKey, Tally> tallies = new HashMap<>();
 
     /**
      * @param onChange called on any thread when a vote changes; must arrange for {@link #update} to be called on the
@@ -53,6 +53,13 @@ public final class ClusterVotes {
                 .filter(server -> !currentTallies.containsKey(server))
                 .forEach(agreement::closeVote);
         tallies = currentTallies;
+    }
+
+    /** Ends the vote on the server. The next {@link #update} that names its failure opens a new vote. */
+    public void close(InstanceKey server) {
+        if (tallies.remove(server) != null) {
+            agreement.closeVote(server);
+        }
     }
 
     /** Whether the automatic recovery of this diagnosis needs a confirmed vote. */

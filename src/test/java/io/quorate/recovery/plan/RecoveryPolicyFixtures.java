@@ -1,6 +1,7 @@
 package io.quorate.recovery.plan;
 
 import io.quorate.model.ClusterFilter;
+import io.quorate.model.DurabilityPolicy;
 import io.quorate.regex.UserPattern;
 import java.util.List;
 
@@ -41,6 +42,18 @@ public final class RecoveryPolicyFixtures {
                 base.compatibility(),
                 newOtherFailures,
                 base.failsOnHookFailure());
+    }
+
+    public static RecoveryPolicy withDurability(RecoveryPolicy base, DurabilityPolicy durability) {
+        return new RecoveryPolicy(
+                base.scope(),
+                base.constraints(),
+                base.promotion(),
+                base.lostServers(),
+                base.compatibility(),
+                base.otherFailures(),
+                base.failsOnHookFailure(),
+                durability);
     }
 
     public static RecoveryPolicy withFailOnHookFailure(RecoveryPolicy base, boolean isEnabled) {

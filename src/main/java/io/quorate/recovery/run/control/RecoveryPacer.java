@@ -3,11 +3,11 @@ package io.quorate.recovery.run.control;
 import io.quorate.concurrent.Tasks;
 import io.quorate.model.InstanceKey;
 import java.time.Duration;
-import java.util.HashSet;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.IntSupplier;
 
 /**
@@ -25,10 +25,17 @@ public final class RecoveryPacer {
 
     private static final Duration PAUSE = Duration.ofMillis(5);
 
+    /** An admitted recovery starts after a new vote. For this long, a few such recoveries hold up the queue. */
+    private static final Duration VOTE_TIME = Duration.ofSeconds(1);
+
+    private static final Duration ADMISSION_LIFETIME = Duration.ofMinutes(1);
+
     private final Tasks tasks;
     private final IntSupplier runningCount;
     private final Map<InstanceKey, Runnable> waiting = new LinkedHashMap<>();
-    private final Set<InstanceKey> admitted = new HashSet<>();
+
+    /** When it became the turn of each server whose recovery has not started yet. */
+    private final Map<InstanceKey, Instant> admitted = new HashMap<>();
 
     RecoveryPacer(Tasks tasks, IntSupplier runningCount) {
         this.tasks = tasks;
@@ -41,7 +48,8 @@ public final class RecoveryPacer {
      * @param retry called on another thread when it is this server's turn; must not block
      */
     public synchronized boolean tryStart(InstanceKey failedServer, Runnable retry) {
-        if (admitted.remove(failedServer) || (waiting.isEmpty() && runningCount.getAsInt() < UNPACED_RECOVERIES)) {
+        if (admitted.remove(failedServer) != null
+                || (waiting.isEmpty() && runningCount.getAsInt() < UNPACED_RECOVERIES)) {
             return true;
         }
         if (waiting.isEmpty()) {
@@ -63,8 +71,13 @@ public final class RecoveryPacer {
 
     /** Returns whether more are waiting. */
     private synchronized boolean admitNext() {
+        Instant now = tasks.instant();
+        admitted.values().removeIf(now.minus(ADMISSION_LIFETIME)::isAfter);
+        if (admitted.values().stream().filter(now.minus(VOTE_TIME)::isBefore).count() >= UNPACED_RECOVERIES) {
+            return true;
+        }
         InstanceKey next = waiting.keySet().iterator().next();
-        admitted.add(next);
+        admitted.put(next, now);
         Objects.requireNonNull(waiting.remove(next)).run();
         return !waiting.isEmpty();
     }
