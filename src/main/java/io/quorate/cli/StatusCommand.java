@@ -80,7 +80,14 @@ record StatusCommand(CommandArguments arguments, OutputMode mode, Style style) {
         FindingsReport report = FindingsReport.of(TerminalText.escapeJson(document, Set.of()));
         List<Finding> findings = report.all();
         List<String> lines = new ArrayList<>();
-        lines.add(label(report.severity()) + summary(report, findings));
+        // The summary of a large outage leads, unless something worse has happened.
+        lines.add(label(report.severity())
+                + findings.stream()
+                        .limit(1)
+                        .filter(finding -> finding.code().equals("large_outage"))
+                        .map(Finding::message)
+                        .findFirst()
+                        .orElseGet(() -> summary(report, findings)));
         if (!findings.isEmpty()) {
             lines.add("");
             lines.addAll(new FindingsText(style, report.now().orElseGet(Instant::now)).lines(findings));

@@ -51,7 +51,7 @@ public final class LiveFindings implements FindingQueries {
     private static final long MIN_REFRESH_MILLIS = 2_000;
     private static final long MAX_REFRESH_MILLIS = 10_000;
 
-    // A slow report shows that the node is short of CPU time, which probes and recoveries need more.
+    // In a large outage, a slow report shows that the node is short of CPU time, which the recoveries need more.
     private static final int PAUSE_PER_REPORT_TIME = 20;
     private static final long MAX_PAUSE_MILLIS = 60_000;
 
@@ -68,6 +68,7 @@ public final class LiveFindings implements FindingQueries {
     private final Map<String, Instant> sinceById = new ConcurrentHashMap<>();
     private volatile HistoryIndex historyIndex =
             new HistoryIndex(RecoveryHistory.EMPTY, ServerStatuses.EMPTY, List.of());
+    private volatile Optional<DraftFinding> lastOutageSummary = Optional.empty();
     private volatile boolean hadQuorum = true;
     private volatile boolean hasStarted;
     private volatile Instant lastReportAt = Instant.MIN;
@@ -90,15 +91,17 @@ public final class LiveFindings implements FindingQueries {
         long secondsSinceLastReport = now.getEpochSecond() - lastReportAt.getEpochSecond();
         lastReportAt = now;
         obstacles.expire(view, now, secondsSinceLastReport);
+        List<ClusterFindings> clusters = LeftBehindServers.clusters(view).stream()
+                .map(cluster -> new ClusterFindings(cluster.name(), cluster.alias(), evaluate(view, cluster, now)))
+                .sorted(ClusterFindings.WORST_FIRST)
+                .toList();
+        Optional<DraftFinding> outage = OutageSummary.of(view, clusters, now);
+        lastOutageSummary = outage;
         FindingsReport report = new FindingsReport(
                 now,
                 service.hasQuorum() && !service.isStarting() && service.node().isHealthy(),
-                complete(ServiceRules.evaluate(service), draft -> SERVICE_SCOPE, Optional.empty(), now),
-                LeftBehindServers.clusters(view).stream()
-                        .map(cluster ->
-                                new ClusterFindings(cluster.name(), cluster.alias(), evaluate(view, cluster, now)))
-                        .sorted(ClusterFindings.WORST_FIRST)
-                        .toList());
+                serviceFindings(service, outage, now),
+                clusters);
         sinceById.keySet().retainAll(report.all().stream().map(Finding::id).collect(Collectors.toSet()));
         return report;
     }
@@ -112,21 +115,26 @@ public final class LiveFindings implements FindingQueries {
         long intervalMillis =
                 Math.max(MIN_REFRESH_MILLIS, Math.min(servers * REFRESH_MILLIS_PER_SERVER, MAX_REFRESH_MILLIS));
         Instant start = clock.instant();
-        if (lastReportAt.isBefore(start.minusMillis(intervalMillis)) && !start.isBefore(earliestRefreshAt)) {
+        boolean isPaused = start.isBefore(earliestRefreshAt)
+                && readModel.state().recoveries().isLargeOutage(start);
+        if (lastReportAt.isBefore(start.minusMillis(intervalMillis)) && !isPaused) {
             report();
             long elapsedMillis = Duration.between(start, clock.instant()).toMillis();
             earliestRefreshAt = start.plusMillis(Math.min(PAUSE_PER_REPORT_TIME * elapsedMillis, MAX_PAUSE_MILLIS));
         }
     }
 
+    /** The summary of a large outage comes from the last report, because it needs the findings of every cluster. */
     @Override
     public List<Finding> ofService() {
         Instant now = clock.instant();
-        return complete(
-                ServiceRules.evaluate(serviceFacts(readModel.view(), now)),
-                draft -> SERVICE_SCOPE,
-                Optional.empty(),
-                now);
+        return serviceFindings(serviceFacts(readModel.view(), now), lastOutageSummary, now);
+    }
+
+    private List<Finding> serviceFindings(ServiceFacts facts, Optional<DraftFinding> outage, Instant now) {
+        List<DraftFinding> drafts = new ArrayList<>(ServiceRules.evaluate(facts));
+        outage.ifPresent(drafts::add);
+        return complete(drafts, draft -> SERVICE_SCOPE, Optional.empty(), now);
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.quorate.service.port.Telemetry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -80,6 +81,16 @@ class FleetStatesTest {
         RecordedTerminal terminal = RecordedTerminal.nonInteractive();
         run(terminal, commandLine);
         return terminal.stdout().replaceAll("\\s+", " ");
+    }
+
+    @Test
+    void aLargeOutageLeadsTheStatusOfTheFleetButNotThatOfAHealthyCluster() {
+        IntStream.range(0, 5).forEach(number -> fleet.losePrimary(number, "east"));
+        String summary = fleet.ports.findings().report().service().get(0).message();
+
+        assertThat(outputOf("status")).startsWith("CRITICAL: " + summary);
+        assertThat(run(RecordedTerminal.nonInteractive(), "status shop")).isZero();
+        assertThat(outputOf("why shop")).doesNotContain(summary);
     }
 
     @ParameterizedTest

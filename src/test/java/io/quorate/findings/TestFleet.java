@@ -28,6 +28,7 @@ import io.quorate.readmodel.NodeFacts;
 import io.quorate.readmodel.PastRecoveries;
 import io.quorate.readmodel.ProbeSamples;
 import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.plan.RecoveryPolicyFixtures;
 import io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures;
 import io.quorate.recovery.plan.readiness.ReadinessFixtures;
 import io.quorate.service.local.NoServers;
@@ -110,15 +111,7 @@ public final class TestFleet {
     }
 
     void setDurability(DurabilityPolicy durability) {
-        policy = new RecoveryPolicy(
-                policy.scope(),
-                policy.constraints(),
-                policy.promotion(),
-                policy.lostServers(),
-                policy.compatibility(),
-                policy.otherFailures(),
-                policy.failsOnHookFailure(),
-                durability);
+        policy = RecoveryPolicyFixtures.withDurability(policy, durability);
     }
 
     public Instant now() {
@@ -147,6 +140,12 @@ public final class TestFleet {
                 log.state().annotationsIn(probed.name()));
         readModel.publish(
                 topology, AnalyzerFixtures.analyze(topology, AnalysisSettings.DEFAULT, now), AnalysisChangelog.EMPTY);
+    }
+
+    /** Adds another cluster, whose primary {@code p<number>} is dead. */
+    public void losePrimary(int number, String dataCenter) {
+        observe("p%1$d primary refused failing=25s dc=%2$s\n+ r%1$d read-only io-error\n+ s%1$d read-only io-error"
+                .formatted(number, dataCenter));
     }
 
     public void beginDowntime(String host) {

@@ -4,6 +4,7 @@ import io.quorate.model.alerts.Notification;
 import io.quorate.model.alerts.Receiver;
 import io.quorate.model.alerts.ReceiverStatus;
 import io.quorate.model.alerts.ReceiverType;
+import io.quorate.model.findings.FindingCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -62,6 +63,7 @@ final class DeliverySchedule {
         List<Notification> batch = new ArrayList<>(pending);
         batch.sort(Comparator.comparing((Notification n) -> failedAttempts.getOrDefault(n.key(), 0))
                 .thenComparing(n -> n.alert().severity(), Comparator.reverseOrder())
+                .thenComparing(n -> !n.alert().is(FindingCode.LARGE_OUTAGE))
                 .thenComparing(n -> n.alert().since()));
         batch.subList(Math.min(batch.size(), maxBatchSize(receiver.type())), batch.size())
                 .clear();

@@ -6,6 +6,7 @@ import io.quorate.model.alerts.Notification;
 import io.quorate.model.alerts.Notification.Status;
 import io.quorate.model.alerts.Receiver;
 import io.quorate.model.alerts.ReceiverType;
+import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.statemachine.AlertState;
 import java.time.Duration;
@@ -21,6 +22,9 @@ import java.util.stream.Collectors;
 
 /** Opens an alert for a finding that has lasted long enough, and closes it once the finding has stayed away. */
 final class FindingAlerts {
+
+    /** In a large outage, a running failover gets an alert of its own only after this time. */
+    private static final Duration MAX_SUMMARIZED_FAILOVER = Duration.ofMinutes(5);
 
     /** For each finding, since when it has had at least each severity without interruption. */
     private Map<String, Map<FindingSeverity, Duration>> presentSince = Map.of();
@@ -48,11 +52,20 @@ final class FindingAlerts {
         for (Receiver receiver : settings.receivers()) {
             Routing routing = new Routing(receiver);
             routings.put(receiver.name(), routing);
+            boolean getsOutageSummary = lastingAlerts.stream()
+                    .anyMatch(alert -> alert.is(FindingCode.LARGE_OUTAGE) && routing.accepts(alert));
             for (Alert alert : lastingAlerts) {
-                next = routing.accepts(alert) ? open(next, receiver, alert) : next;
+                if (routing.accepts(alert) && !(getsOutageSummary && isRecentFailover(alert, now))) {
+                    next = open(next, receiver, alert);
+                }
             }
         }
         return closeEnded(next, findings, isComplete, routings, now.minus(settings.resolveDelay()), now);
+    }
+
+    private boolean isRecentFailover(Alert alert, Duration now) {
+        Duration since = presentSince.getOrDefault(alert.id(), Map.of()).getOrDefault(alert.severity(), now);
+        return alert.is(FindingCode.FAILOVER_RUNNING) && now.minus(since).compareTo(MAX_SUMMARIZED_FAILOVER) < 0;
     }
 
     /** Call while the findings are not observed, so that this time does not count as their absence. */

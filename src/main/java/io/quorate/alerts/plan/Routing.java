@@ -3,6 +3,7 @@ package io.quorate.alerts.plan;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.alerts.Alert;
 import io.quorate.model.alerts.Receiver;
+import io.quorate.model.findings.FindingCode;
 
 /** Decides whether a receiver gets an alert. */
 final class Routing {
@@ -16,6 +17,10 @@ final class Routing {
     }
 
     boolean accepts(Alert alert) {
+        // The summary names clusters of the whole fleet.
+        if (alert.is(FindingCode.LARGE_OUTAGE) && !route.clusters().contains("*")) {
+            return false;
+        }
         return isSevereEnough(alert)
                 && (alert.isAboutService()
                         ? route.includesService()

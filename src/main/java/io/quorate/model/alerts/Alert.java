@@ -1,5 +1,6 @@
 package io.quorate.model.alerts;
 
+import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -41,6 +42,10 @@ public record Alert(
     /** Whether the alert is about Quorate itself rather than a replication cluster. */
     public boolean isAboutService() {
         return clusterName.isEmpty();
+    }
+
+    public boolean is(FindingCode kind) {
+        return code.equals(kind.apiName());
     }
 
     public Alert withSeverity(FindingSeverity newSeverity) {

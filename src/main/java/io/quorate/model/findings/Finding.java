@@ -4,6 +4,8 @@ import io.quorate.model.InstanceKey;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +28,11 @@ public record Finding(
         boolean isSilenced,
         FindingAction action) {
 
+    private static final Set<String> CODES_THAT_STOP_WRITES = Stream.of(FindingCode.values())
+            .filter(FindingCode::stopsWrites)
+            .map(FindingCode::apiName)
+            .collect(Collectors.toUnmodifiableSet());
+
     /** Silenced findings come last. Among equally severe findings, an outage comes first, and then the oldest. */
     public static final Comparator<Finding> WORST_FIRST = Comparator.comparing(Finding::isSilenced)
             .thenComparing(Finding::severity, Comparator.reverseOrder())
@@ -40,7 +47,7 @@ public record Finding(
 
     /** See {@link FindingCode#stopsWrites}. */
     public boolean stopsWrites() {
-        return Stream.of(FindingCode.values()).anyMatch(kind -> kind.stopsWrites() && is(kind));
+        return CODES_THAT_STOP_WRITES.contains(code);
     }
 
     public boolean is(FindingCode kind) {

@@ -83,6 +83,10 @@ public enum FindingCode {
     STRUCTURE_WARNING(INFO, OUTSIDE, "The topology has a structure warning, such as mixed binary log formats."),
 
     NO_QUORUM(CRITICAL, OUTSIDE, "The node has no leader or no healthy majority, so no failover is possible."),
+    LARGE_OUTAGE(
+            CRITICAL,
+            OUTSIDE,
+            "Sums up five or more clusters that lost their primary together. A warning once all primaries are replaced, until the failovers are acknowledged."),
     PUBLISHING_FAILED(CRITICAL, OUTSIDE, "The primaries' addresses cannot be written to an external store."),
     NODE_UNHEALTHY(WARNING, OUTSIDE, "A node fails a health check. Critical if that prevents failovers."),
     NODE_UNREACHABLE(WARNING, OUTSIDE, "The leader has not heard from a node."),

@@ -143,6 +143,23 @@ class AlertEngineTest {
     }
 
     @Test
+    void theSummaryOfALargeOutageLeadsAndStandsForItsRunningFailovers() {
+        settings = settings(
+                receiver("all", PAGERDUTY),
+                receiver("team", SLACK, new Route(INFO, List.of("alias=shop"), true, true)));
+        Finding[] findings = {
+            finding("blocked", "failover_blocked", CRITICAL, Optional.of("billing"), false),
+            finding("running", "failover_running", CRITICAL, Optional.of("shop"), false),
+            finding("summary", "large_outage", CRITICAL, Optional.empty(), false)
+        };
+
+        assertThat(run(LONG_ENOUGH, findings))
+                .containsExactly(
+                        "all FIRING summary CRITICAL", "team FIRING running CRITICAL", "all FIRING blocked CRITICAL");
+        assertThat(run(300, findings)).containsExactly("all FIRING running CRITICAL");
+    }
+
+    @Test
     void routesByClusterAndService() {
         settings = settings(
                 receiver("shop", SLACK, new Route(INFO, List.of("alias=shop"), false, true)),

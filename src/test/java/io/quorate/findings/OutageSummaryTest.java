@@ -1,0 +1,93 @@
+package io.quorate.findings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.findings.Finding;
+import io.quorate.model.findings.FindingCode;
+import io.quorate.model.findings.FindingSeverity;
+import io.quorate.readmodel.PastRecoveries;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class OutageSummaryTest {
+
+    private final TestFleet fleet = new TestFleet();
+
+    private Optional<Finding> summary() {
+        return fleet.ports.findings().report().service().stream()
+                .filter(finding -> finding.is(FindingCode.LARGE_OUTAGE))
+                .findFirst();
+    }
+
+    /** All failures, those of each data center, and then the replaced, the running and those that need a person. */
+    private List<Integer> counts() {
+        return Pattern.compile("\\b\\d+(?= )")
+                .matcher(summary().orElseThrow().message())
+                .results()
+                .map(MatchResult::group)
+                .map(Integer::valueOf)
+                .toList();
+    }
+
+    private void replace(int number) {
+        new PastRecoveries(fleet.log).addCompleted("p" + number, "r" + number);
+        fleet.observe("p" + number + " refused failing=25s dc=east");
+        fleet.observe("r" + number + " primary writable\n+ s" + number + " read-only");
+    }
+
+    @Test
+    void countsByDataCenterAndProgressAndNamesTheClustersThatNeedAPerson() {
+        IntStream.range(0, 3).forEach(number -> fleet.losePrimary(number, "east"));
+        fleet.observe("lost primary timeout failing=25s dc=west\n+ alsolost timeout failing=25s");
+        assertThat(summary()).isEmpty();
+
+        fleet.losePrimary(3, "east");
+        assertThat(counts()).containsExactly(5, 4, 1, 0, 4, 1);
+        assertThat(summary().orElseThrow().message()).containsSubsequence("east", "west", "lost:3306");
+
+        replace(0);
+        assertThat(counts()).containsExactly(5, 4, 1, 1, 3, 1);
+        assertThat(summary().orElseThrow().severity()).isEqualTo(FindingSeverity.CRITICAL);
+        assertThat(fleet.ports.findings().ofService()).contains(summary().orElseThrow());
+    }
+
+    @Test
+    void isAWarningOnceAllAreReplacedAndEndsWithTheAcknowledgement() {
+        IntStream.range(0, 5).forEach(this::replace);
+        assertThat(summary().orElseThrow().severity()).isEqualTo(FindingSeverity.WARNING);
+
+        fleet.observe("r2 primary read-only\n+ s2 read-only");
+        assertThat(counts()).containsExactly(5, 5, 4, 0, 1);
+
+        fleet.observe("r2 primary writable\n+ s2 read-only");
+        fleet.acknowledgeAll();
+        assertThat(summary()).isEmpty();
+    }
+
+    @Test
+    void repeatedFailoversOfOneClusterAreNoOutage() {
+        for (int number = 0; number < 6; number++) {
+            new PastRecoveries(fleet.log).addCompleted("p" + number, "p" + (number + 1));
+            fleet.observe("p" + number + " refused failing=25s");
+        }
+        fleet.observe("p6 primary writable\n+ s6 read-only");
+        assertThat(summary()).isEmpty();
+    }
+
+    @Test
+    void failuresThatAreFarApartOrInADowntimeAreNoOutage() {
+        IntStream.range(0, 4).forEach(number -> fleet.losePrimary(number, "east"));
+        fleet.beginDowntime("p4");
+        fleet.losePrimary(4, "east");
+        assertThat(summary()).isEmpty();
+
+        fleet.advance(Duration.ofMinutes(2));
+        fleet.losePrimary(5, "east");
+        assertThat(summary()).isEmpty();
+    }
+}
