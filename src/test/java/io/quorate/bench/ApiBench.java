@@ -24,10 +24,13 @@ import java.util.concurrent.Future;
  * <p>Reads: a separate process serves a view of 1000 servers in 100 clusters. The view is static in one run. In the
  * other, 20 clusters are refreshed each second, as when every server is probed every five seconds.
  *
+ * <p>Timeline: one client reads a page of the timeline of 100 and of 1000 clusters, each with its own history. In the
+ * second run, each refresh adds an audit record.
+ *
  * <p>Changes: 16 clients set tags and downtimes through the leader of three nodes on loopback, with every write synced,
  * after a one-minute warm-up. One run writes an audit record for each change and the other does not.
  *
- * <p>Arguments: seconds per measurement (default 6); {@code reads}, {@code changes} or {@code all}.
+ * <p>Arguments: seconds per measurement (default 6); {@code reads}, {@code timeline}, {@code changes} or {@code all}.
  */
 public final class ApiBench {
 
@@ -90,11 +93,17 @@ public final class ApiBench {
         String mode = args.length > 1 ? args[1] : "all";
         Report.begin("The API: " + CLUSTERS * FleetServer.CLUSTER_SIZE + " servers in " + CLUSTERS
                 + " clusters; changes sent by " + CLIENTS + " clients to 3 nodes");
-        if (!mode.equals("changes")) {
+        if (mode.equals("timeline") || mode.equals("all")) {
+            for (boolean isChanging : List.of(false, true)) {
+                bench.measureTimeline(CLUSTERS, isChanging);
+                bench.measureTimeline(10 * CLUSTERS, isChanging);
+            }
+        }
+        if (mode.equals("reads") || mode.equals("all")) {
             bench.measureReads("static view", 0);
             bench.measureReads(REFRESHED_CLUSTERS + " clusters refreshed each second", REFRESHED_CLUSTERS);
         }
-        if (!mode.equals("reads")) {
+        if (mode.equals("changes") || mode.equals("all")) {
             bench.measureChanges("with audit records", /* isAudited= */ true);
             bench.measureChanges("without audit", /* isAudited= */ false);
         }
@@ -105,17 +114,7 @@ public final class ApiBench {
 
     private void measureReads(String label, int refreshedClusters)
             throws IOException, InterruptedException, ExecutionException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:+UseSerialGC",
-                        "-Xmx512m",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        FleetServer.class.getName(),
-                        Integer.toString(CLUSTERS),
-                        Integer.toString(refreshedClusters))
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        Process process = startServer(CLUSTERS, refreshedClusters, /* auditsRefreshes= */ false);
         try (BufferedReader out =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
             int port = readPort(out);
@@ -145,6 +144,46 @@ public final class ApiBench {
             process.getOutputStream().close();
             process.waitFor();
         }
+    }
+
+    private void measureTimeline(int clusters, boolean isChanging)
+            throws IOException, InterruptedException, ExecutionException {
+        Process process = startServer(clusters, REFRESHED_CLUSTERS, isChanging);
+        try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {
+            int port = readPort(out);
+            for (String path :
+                    List.of("/api/v2/timeline", "/api/v2/clusters/" + FleetServer.host(42, 0) + "/timeline")) {
+                runLoad(1, duration, client -> openReadConnection(port, path));
+                LoadResult result = runLoad(1, duration, client -> openReadConnection(port, path));
+                Report.line(
+                        "%4d clusters, %s history, %-40s p50 %.2f ms, p99 %.2f ms, worst %.1f ms",
+                        clusters,
+                        isChanging ? "changing" : "constant",
+                        path,
+                        result.percentileMillis(0.5),
+                        result.percentileMillis(0.99),
+                        result.percentileMillis(1));
+            }
+        } finally {
+            process.getOutputStream().close();
+            process.waitFor();
+        }
+    }
+
+    private static Process startServer(int clusters, int refreshedClusters, boolean auditsRefreshes)
+            throws IOException {
+        return new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:+UseSerialGC",
+                        "-Xmx512m",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        FleetServer.class.getName(),
+                        Integer.toString(clusters),
+                        Integer.toString(refreshedClusters),
+                        Boolean.toString(auditsRefreshes))
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
     }
 
     /** Skips the log lines that the server prints before its port. */

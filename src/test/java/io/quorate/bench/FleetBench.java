@@ -16,10 +16,14 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,13 +40,16 @@ import java.util.stream.Stream;
  *   <li>{@code nodes} (1): the number of nodes; several nodes share the probes and vote on failures
  *   <li>{@code warmup} (25) and {@code seconds} (15): the seconds of warm-up and of steady-state measurement
  *   <li>{@code jdk}: the nodes' JDK, by default the JDK that runs the benchmark
- *   <li>{@code flags}: JVM flags; if set, the nodes run from the benchmark's class path instead of {@code bin/quorate}
+ *   <li>{@code clients} (0): if above 0, so many clients add the servers through {@code /api/discover}, in place of seeds
+ *   <li>{@code flags}: further JVM options
  *   <li>{@code log}: a file for the leader's output
  *   <li>{@code against}: the folder of another build, which is measured after this one
  *   <li>{@code restart} (false): restart the nodes after the discovery, so that the launcher knows the size of the fleet
  * </ul>
  */
 public final class FleetBench {
+    private static final Duration LIMIT = Duration.ofMinutes(4);
+
     private final NamedArguments options;
 
     private FleetBench(String[] args) {
@@ -53,6 +60,7 @@ public final class FleetBench {
                 "warmup=25",
                 "seconds=15",
                 "jdk=" + System.getProperty("java.home"),
+                "clients=0",
                 "flags=",
                 "log=",
                 "against=",
@@ -89,6 +97,9 @@ public final class FleetBench {
             try {
                 int serverCount = fleet.servers(cluster -> true).size();
                 Report.line("leader elected after %.1f s", secondsSince(startNanos));
+                if (options.number("clients") > 0) {
+                    discoverThroughApi(leader, fleet.servers(cluster -> true));
+                }
                 await(nodeProcesses, "discovery", () -> fleet.probedServerCount() >= serverCount / 2);
                 Report.line("half of the servers probed after %.1f s", secondsSince(startNanos));
                 await(nodeProcesses, "discovery", () -> fleet.probedServerCount() == serverCount);
@@ -109,7 +120,10 @@ public final class FleetBench {
                             secondsSince(startNanos), leader.process().pid());
                 }
                 Waiting.pause(Duration.ofSeconds(options.number("warmup")));
+                PauseReport pauses = new PauseReport(nodeProcesses, options.number("nodes") > 1);
+                pauses.endPhase("start-up");
                 measure("steady state", fleet, nodeProcesses, options.number("seconds"));
+                pauses.endPhase("steady state");
                 if (installation.equals(Installations.own())) {
                     // Earlier releases have no findings.
                     measureFindings(leader);
@@ -134,10 +148,13 @@ public final class FleetBench {
     }
 
     private NodeOptions nodeOptions(Path installation, SimulatedFleet fleet, SandboxTopology realCluster) {
-        String seeds = Stream.concat(Stream.of(realCluster.primary().key()), fleet.primaries(cluster -> true).stream())
+        String seeds = Stream.concat(
+                        Stream.of(realCluster.primary().key()),
+                        fleet.primaries(cluster -> options.number("clients") == 0).stream())
                 .map(InstanceKey::toString)
                 .collect(Collectors.joining("\", \"", "[\"", "\"]"));
-        NodeOptions commonOptions = new NodeOptions(nodeCommand(installation), Map.of())
+        NodeOptions commonOptions = new NodeOptions(
+                        PauseReport.nodeCommand(installation, options.text("jdk"), options.text("flags")), Map.of())
                 .with("MySQLTopologyUser", "\"quorate\"")
                 .with("MySQLTopologyPassword", "\"quorate\"")
                 .with("MySQLHostnameResolveMethod", "\"none\"")
@@ -148,21 +165,32 @@ public final class FleetBench {
                 : commonOptions.with("ProbeAssignment", "\"shared\"").with("FailureAgreement", "\"quorum\"");
     }
 
-    private List<String> nodeCommand(Path home) {
-        if (options.text("flags").isBlank()) {
-            return List.of(
-                    "env",
-                    "QUORATE_JAVA_HOME=" + options.text("jdk"),
-                    home.resolve("bin/quorate").toString());
-        }
-        List<String> nodeCommand = new ArrayList<>(List.of(
-                options.text("jdk") + "/bin/java",
-                "-Dlogback.configurationFile=" + home.resolve("src/main/resources/logback.xml"),
-                "-cp",
-                System.getProperty("java.class.path")));
-        nodeCommand.addAll(List.of(options.text("flags").strip().split("\\s+")));
-        nodeCommand.add("io.quorate.app.Main");
-        return nodeCommand;
+    /** Sends {@code /api/discover} for every simulated server, each client one request at a time. */
+    private void discoverThroughApi(ClusterNode leader, List<InstanceKey> servers) {
+        Queue<InstanceKey> remaining = new ConcurrentLinkedQueue<>(servers);
+        AtomicInteger failures = new AtomicInteger();
+        Runnable client = () -> {
+            for (InstanceKey key = remaining.poll(); key != null; key = remaining.poll()) {
+                if (leader.get("/api/discover/" + key.host() + "/" + key.port())
+                        .filter(response -> response.isOk())
+                        .isEmpty()) {
+                    failures.incrementAndGet();
+                }
+            }
+        };
+        long startNanos = System.nanoTime();
+        CompletableFuture<?>[] clients = Stream.generate(
+                        () -> CompletableFuture.runAsync(client, task -> new Thread(task).start()))
+                .limit(options.number("clients"))
+                .toArray(CompletableFuture[]::new);
+        CompletableFuture.allOf(clients)
+                .completeOnTimeout(null, LIMIT.toSeconds(), TimeUnit.SECONDS)
+                .join();
+        int unsentCount = remaining.size();
+        remaining.clear();
+        Report.line(
+                "/api/discover: %d of %d requests sent in %.1f s; %d failed or timed out",
+                servers.size() - unsentCount, servers.size(), secondsSince(startNanos), failures.get());
     }
 
     static void measure(String phase, SimulatedFleet fleet, QuorateCluster nodeProcesses, int seconds) {
@@ -231,7 +259,7 @@ public final class FleetBench {
     }
 
     private static void await(QuorateCluster nodeProcesses, String description, BooleanSupplier condition) {
-        nodeProcesses.await(description, () -> {
+        nodeProcesses.await(description, LIMIT, () -> {
             Waiting.pause(Duration.ofMillis(100));
             return condition.getAsBoolean();
         });

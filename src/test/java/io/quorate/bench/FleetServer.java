@@ -9,6 +9,7 @@ import io.quorate.findings.FindingSettings;
 import io.quorate.findings.LiveFindings;
 import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.server.HttpServer;
+import io.quorate.model.AuditRecord;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.Topology;
@@ -17,12 +18,15 @@ import io.quorate.readmodel.ClusterNaming;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.LiveReadModel;
 import io.quorate.readmodel.NodeFacts;
+import io.quorate.readmodel.PastRecoveries;
 import io.quorate.readmodel.ProbeSamples;
 import io.quorate.readmodel.SampleServers;
 import io.quorate.service.port.DiscoveryCommands;
 import io.quorate.service.port.OperationCommands;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.Telemetry;
+import io.quorate.statemachine.AuditChange;
+import io.quorate.statemachine.RecoveryChange;
 import java.net.InetAddress;
 import java.time.Clock;
 import java.time.Duration;
@@ -30,6 +34,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +51,8 @@ import java.util.stream.IntStream;
  * A program that serves the HTTP API for synthetic clusters, each with a primary and nine replicas. Prints its port
  * once it listens, and exits when standard input closes.
  *
- * <p>Arguments: number of clusters; clusters refreshed per second (a refresh invalidates cached responses).
+ * <p>Arguments: number of clusters; clusters refreshed per second (a refresh invalidates cached responses); whether
+ * each refresh also adds an audit record.
  */
 public final class FleetServer {
 
@@ -61,17 +67,20 @@ public final class FleetServer {
         InstantSource clock = Clock.offset(Clock.systemUTC(), Duration.between(Instant.now(), SampleServers.NOW));
         List<Topology> fleet =
                 IntStream.range(0, clusters).mapToObj(FleetServer::cluster).toList();
+        boolean auditsRefreshes = Boolean.parseBoolean(args[2]);
+        FakeLog log = new FakeLog();
         LiveReadModel readModel = new LiveReadModel(
-                new FakeLog(),
+                log,
                 ClusterNaming.NONE,
                 () -> new NodeFacts("bench", "ab".repeat(32), "bench", "none", Instant.EPOCH, Optional.empty()),
                 new ProbeSamples(Duration.ofMinutes(2)),
                 clock);
         fleet.forEach(topology -> publish(readModel, topology));
+        IntStream.range(0, clusters).forEach(cluster -> addHistory(log, cluster));
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "bench", ConfigFactory.load());
         Ports ports = new Ports(
                 readModel,
-                new FakeLog(),
+                log,
                 new NoDiscovery(),
                 (failed, candidate, skipHooks) ->
                         CompletableFuture.failedFuture(new UnsupportedOperationException("bench")),
@@ -91,7 +100,13 @@ public final class FleetServer {
         if (refreshesPerSecond > 0) {
             int[] nextCluster = {0};
             var unused = refreshScheduler.scheduleAtFixedRate(
-                    () -> publish(readModel, cluster(nextCluster[0]++ % clusters)),
+                    () -> {
+                        int cluster = nextCluster[0]++ % clusters;
+                        publish(readModel, cluster(cluster));
+                        if (auditsRefreshes) {
+                            addAuditRecord(log, cluster);
+                        }
+                    },
                     0,
                     1_000_000 / refreshesPerSecond,
                     TimeUnit.MICROSECONDS);
@@ -100,6 +115,25 @@ public final class FleetServer {
         System.in.readAllBytes();
         refreshScheduler.shutdownNow();
         system.terminate();
+    }
+
+    /** Ten audit records, and a failover to the current primary with 40 steps. */
+    private static void addHistory(FakeLog log, int cluster) {
+        String uid = new PastRecoveries(log).addCompleted(host(cluster, 1), host(cluster, 0));
+        RecoveryChange.RecordSteps.Step step = new RecoveryChange.RecordSteps.Step(
+                SampleServers.NOW, host(cluster, 0) + ":3306: make it writable: 1 ms");
+        log.propose(new RecoveryChange.RecordSteps(uid, Collections.nCopies(40, step)));
+        IntStream.range(0, 10).forEach(i -> addAuditRecord(log, cluster));
+    }
+
+    private static void addAuditRecord(FakeLog log, int cluster) {
+        log.propose(new AuditChange.RecordAudits(List.of(new AuditChange.Entry(
+                SampleServers.NOW,
+                "begin-downtime",
+                InstanceKey.parse(host(cluster, 2)),
+                "alice@10.0.0.1",
+                "Downtime begun: disk swap",
+                Map.of(AuditRecord.OUTCOME, AuditRecord.DONE, "reason", "disk swap")))));
     }
 
     private static void publish(LiveReadModel readModel, Topology topology) {

@@ -18,8 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Measures the loss of a data center: many simulated primaries die at once, together with the Raft leader. The nodes
@@ -40,19 +38,17 @@ import java.util.regex.Pattern;
 public final class OutageBench {
 
     private static final Duration LIMIT = Duration.ofMinutes(5);
-    private static final Pattern PAUSE = Pattern.compile("Safepoint .* Total: (\\d+) ns");
 
     private final NamedArguments arguments;
     private final SimulatedFleet fleet;
     private final QuorateCluster nodes;
-
-    /** How much of each node's output has been reported. */
-    private final Map<ClusterNode, Integer> reportedOutput = new HashMap<>();
+    private final PauseReport pauses;
 
     private OutageBench(NamedArguments arguments, SimulatedFleet fleet, QuorateCluster nodes) {
         this.arguments = arguments;
         this.fleet = fleet;
         this.nodes = nodes;
+        this.pauses = new PauseReport(nodes, /* usesRaft= */ true);
     }
 
     public static void main(String[] args) throws IOException {
@@ -90,15 +86,7 @@ public final class OutageBench {
         for (Map.Entry<String, Object> entry : values.entrySet()) {
             settings.put(entry.getKey(), new ObjectMapper().writeValueAsString(entry.getValue()));
         }
-        // Linux divides the CPU evenly among sessions. In one session, a garbage collection or the simulator would
-        // compete with all threads of the other nodes, which separate hosts would not do.
-        return new NodeOptions(
-                List.of(
-                        "setsid",
-                        "env",
-                        "QUORATE_JAVA_OPTS=-Xlog:safepoint " + flags,
-                        installation.resolve("bin/quorate").toString()),
-                settings);
+        return new NodeOptions(PauseReport.nodeCommand(installation, System.getProperty("java.home"), flags), settings);
     }
 
     private void run() {
@@ -108,20 +96,20 @@ public final class OutageBench {
         int serverCount = fleet.servers(cluster -> true).size();
         await("discovery", () -> fleet.probedServerCount() == serverCount);
         Report.line("all servers probed %.1f s after the start", secondsSince(start));
-        // The leader logs in to each cluster again to record its acknowledging replicas.
+        // The leader logs in to each cluster again to record its acknowledging replicas, at most a poll interval late.
         await("the logins end", () -> {
             long logins = fleet.loginCount();
-            Waiting.pause(Duration.ofSeconds(3));
+            Waiting.pause(Duration.ofSeconds(6));
             return fleet.loginCount() == logins;
         });
         Report.line("settled after %.1f s and %d logins", secondsSince(start), fleet.loginCount());
         Waiting.pause(Duration.ofSeconds(arguments.number("warmup")));
-        reportPausesAndElections("start-up");
+        pauses.endPhase("start-up");
         FleetBench.measure("steady state", fleet, nodes, arguments.number("seconds"));
-        reportPausesAndElections("steady state");
+        pauses.endPhase("steady state");
         if (arguments.number("lost") > 0) {
             loseDataCenter(arguments.number("lost"));
-            reportPausesAndElections("outage");
+            pauses.endPhase("outage");
         }
     }
 
@@ -159,19 +147,6 @@ public final class OutageBench {
                 "largest RSS: %d MB before, %d MB at the peak (%.2f times; target: at most 1.5)",
                 steadyMegabytes, peakMegabytes[0], (double) peakMegabytes[0] / steadyMegabytes);
         Report.line("writable servers: %d; expected: %d", fleet.writableCount(), arguments.number("clusters"));
-    }
-
-    private void reportPausesAndElections(String phase) {
-        long longestNanos = 0;
-        for (ClusterNode node : nodes.nodes()) {
-            String all = node.logOutput();
-            String output = all.substring(reportedOutput.getOrDefault(node, 0));
-            reportedOutput.put(node, all.length());
-            for (Matcher pause = PAUSE.matcher(output); pause.find(); ) {
-                longestNanos = Math.max(longestNanos, Long.parseLong(pause.group(1)));
-            }
-        }
-        Report.line("%s: longest pause of a JVM %.0f ms; Raft term %d", phase, longestNanos / 1e6, nodes.term());
     }
 
     private static long residentMegabytes(List<ClusterNode> nodes) {
