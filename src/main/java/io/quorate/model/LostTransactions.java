@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 public final class LostTransactions {
 
     /**
-     * The tag set on a primary that has reused GTIDs; its value lists those GTIDs. The finding is stored because it
+     * The tag set on a primary that has reused GTIDs; its value lists those that were reused by then. The finding is stored because it
      * cannot be detected again after another restart of the primary.
      */
     public static final String REUSED_TAG = "reused-gtids";
@@ -149,7 +149,29 @@ public final class LostTransactions {
                         .executed()
                         .flatMap(successorExecuted -> missingAtStart(server, successorExecuted))
                         .flatMap(lost -> reusedGtids(server, lost)));
-        return observedGtids.or(() -> reusedGtidsFromTag(formerPrimary));
+        return reusedGtidsFromTag(formerPrimary)
+                .map(tagged -> withLaterReuse(tagged, formerPrimary, successor))
+                .map(known -> observedGtids
+                        .map(observed -> observed.getClass() == known.getClass() ? known.union(observed) : observed)
+                        .orElse(known))
+                .or(() -> observedGtids);
+    }
+
+    /**
+     * The tag lists only the GTIDs that had been reused when it was set. All that the server wrote after the first of
+     * them is new as well. A MariaDB position does not show where the reuse began.
+     */
+    private static GtidSet withLaterReuse(GtidSet tagged, Member formerPrimary, Instance successor) {
+        GtidSet executed = formerPrimary
+                .instance()
+                .flatMap(server -> server.gtid().executed())
+                .orElse(null);
+        if (tagged instanceof OracleGtidSet first
+                && executed instanceof OracleGtidSet own
+                && successor.gtid().executed().orElse(null) instanceof OracleGtidSet ofSuccessor) {
+            return first.union(own.startingAt(first).intersect(ofSuccessor));
+        }
+        return tagged;
     }
 
     public static boolean isTaggedWithReusedGtids(Member server) {

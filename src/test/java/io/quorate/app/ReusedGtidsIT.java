@@ -68,7 +68,11 @@ class ReusedGtidsIT {
         try (FailoverFixture fixture = start(distribution, gate, folder)) {
             SandboxServer oldPrimary = fixture.primary();
             loseFiveRows(fixture, gate, folder);
-            insert(oldPrimary, FIRST_NEW_ROW, 2);
+            // The tag lists only the first reused GTID, and the rebuild must save the second transaction too.
+            insert(oldPrimary, FIRST_NEW_ROW, 1);
+            FailoverFixture.awaitThat("the server is tagged")
+                    .until(() -> fixture.member(oldPrimary).annotations().tags().containsKey("reused-gtids"));
+            insert(oldPrimary, FIRST_NEW_ROW + 1, 1);
             gate.open();
 
             RecoveryRecord recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
@@ -78,9 +82,6 @@ class ReusedGtidsIT {
                     .isTrue();
             assertThat(fixture.writableServers()).containsExactly(promotedServer);
             assertRejoinIsRefused(fixture, oldPrimary);
-
-            FailoverFixture.awaitThat("the server is tagged")
-                    .until(() -> fixture.member(oldPrimary).annotations().tags().containsKey("reused-gtids"));
             oldPrimary.restart();
             assertRejoinIsRefused(fixture, oldPrimary);
 

@@ -118,6 +118,17 @@ public final class OracleGtidSet implements GtidSet {
         return of(gaps);
     }
 
+    /** Keeps the GTIDs for which the other set has the same or an earlier GTID with the same UUID and tag. */
+    public OracleGtidSet startingAt(OracleGtidSet other) {
+        TreeMap<GtidSource, Intervals> kept = new TreeMap<>();
+        other.intervals.forEach((source, otherIntervals) -> kept.put(
+                source,
+                intervals
+                        .getOrDefault(source, Intervals.NONE)
+                        .intersect(Intervals.of(otherIntervals.first(0), Long.MAX_VALUE - 1))));
+        return of(kept);
+    }
+
     /** Removes the GTIDs with any of these UUIDs, whatever their tag. */
     public OracleGtidSet without(Set<UUID> uuids) {
         return filter(uuid -> !uuids.contains(uuid));

@@ -1,0 +1,35 @@
+package io.quorate.model;
+
+import static io.quorate.model.Topologies.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.gtid.GtidSet;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class LostTransactionsTest {
+
+    private static final String UUID = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
+
+    /** The tag lists what one probe saw. The former primary wrote on, and has restarted again since. */
+    @ParameterizedTest
+    @CsvSource({
+        "101,     1-101, 1-105, 101",
+        "101,     1-102, 1-105, 101-102",
+        "101-102, 1-104, 1-105, 101-104",
+        "101,     1-109, 1-105, 101-105",
+        "101-102, 1-100, 1-105, 101-102"
+    })
+    void everyTransactionAfterTheFirstReusedGtidIsNew(String tag, String executed, String successor, String reused) {
+        Topology servers =
+                Topologies.parse("db1 uuid=%1$s gtid=%1$s:%2$s tag=reused-gtids=%1$s:%3$s\ndb2 gtid=%1$s:%4$s"
+                        .formatted(UUID, executed, tag, successor));
+
+        assertThat(LostTransactions.gtidsReusedByFormerPrimary(
+                        servers.member(key("db1")).orElseThrow(),
+                        servers.member(key("db2")).flatMap(Member::instance).orElseThrow(),
+                        Optional.empty()))
+                .contains(GtidSet.parse(UUID + ":" + reused));
+    }
+}
