@@ -1,5 +1,7 @@
 package io.quorate.cluster;
 
+import io.quorate.prepare.Preparation;
+import java.util.stream.Collectors;
 import static io.quorate.cluster.DocumentedCommandShell.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
  * address and placeholders. The test skips {@code quorate kv}, the Debian service, the import from a running
  * orchestrator and the rollback.
  */
-@Tag("long")
 class MigrationRecipeIT {
 
     private static final String CONFIGURATION_FILE = "orchestrator.conf.json";
@@ -138,8 +138,10 @@ class MigrationRecipeIT {
     private void runSwitchToQuorateSection(ManualPage section) throws IOException, InterruptedException, SQLException {
         assertThat(section.commands()).anyMatch(command -> command.startsWith("quorate import "));
         for (String command : section.commands()) {
-            if (command.equals("quorate-client readiness CLUSTER")) {
-                assertReadinessReportsObserveOnlyAndMissingPrivilege(command);
+            if (command.startsWith("quorate prepare ")) {
+                shell.export("export QUORATE_MYSQL_ADMIN_PASSWORD=");
+                assertThat(shell.run(command, Preparation.Outcome.INCOMPLETE.exitCode))
+                        .containsPattern("GRANT .*RELOAD");
                 topology.primary().execute("GRANT RELOAD ON *.* TO orchestrator@'%'");
             } else if (command.startsWith("quorate hooks ")) {
                 assertThat(shell.run(command)).contains(hookOutputFile().toString());
@@ -180,6 +182,7 @@ class MigrationRecipeIT {
                 .replace("/var/lib/orchestrator/" + BACKEND_FILE, BACKEND_FILE)
                 .replace("node1:3001", address)
                 .replace("FILE", CONFIGURATION_FILE)
+                .replace("SERVER...", topology.servers().stream().map(server -> server.key().toString()).collect(Collectors.joining(" ")))
                 .replace("CLUSTER", "shop");
     }
 
