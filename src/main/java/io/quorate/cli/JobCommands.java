@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import java.util.Optional;
 import io.quorate.cli.output.Style;
 import io.quorate.client.Job;
 import io.quorate.client.JobPlan;
@@ -19,6 +20,9 @@ final class JobCommands {
     /** The client could not follow the job to its end. */
     static final int EXIT_UNKNOWN = 4;
 
+    /** A plan can change between its preview and its start, for example because a replica begins to lag. */
+    private static final int MAX_START_ATTEMPTS = 3;
+
     private final Terminal terminal;
     private final CommandArguments arguments;
     private final OutputMode mode;
@@ -35,16 +39,43 @@ final class JobCommands {
 
     CommandResult start(Command command) {
         JobRequest request = new JobArguments(command, arguments).request();
-        JobPlan plan = QuorateClient.await(jobs.preview(request));
-        if (arguments.has(Option.DRY_RUN) || !plan.canStart()) {
-            return new CommandResult(planLines(plan), plan.canStart() ? 0 : 1);
+        Optional<String> shownPlanId = Optional.empty();
+        for (int attempt = 1; ; attempt++) {
+            JobPlan plan = QuorateClient.await(jobs.preview(request));
+            if (arguments.has(Option.DRY_RUN) || !plan.canStart()) {
+                return new CommandResult(planLines(plan), plan.canStart() ? 0 : 1);
+            }
+            if (!shownPlanId.equals(Optional.of(plan.planId()))) {
+                shownPlanId.ifPresent(id -> terminal.err().println("The clusters have changed. The new plan is:"));
+                showAndConfirm(plan);
+                shownPlanId = Optional.of(plan.planId());
+            }
+            Job job;
+            try {
+                // With the plan's ID, only the plan that was shown can run.
+                job = store(request.withPlanId(arguments.get(Option.PLAN).orElse(plan.planId())));
+            } catch (QuorateException.Refused e) {
+                if (attempt == MAX_START_ATTEMPTS || arguments.has(Option.PLAN) || !isRefusedByState(e)) {
+                    throw e;
+                }
+                continue;
+            }
+            return reportStart(job);
         }
+    }
+
+    private static boolean isRefusedByState(QuorateException.Refused refusal) {
+        return refusal.document().path("type").asText().equals("urn:quorate:problem:refused-by-state");
+    }
+
+    private void showAndConfirm(JobPlan plan) {
         text.plan(plan).forEach(terminal.err()::println);
         if (terminal.canAsk() && !arguments.isSet(Option.YES)) {
             terminal.requireConsent();
         }
-        // With the plan's ID, only the plan that was shown can run.
-        Job job = store(request.withPlanId(arguments.get(Option.PLAN).orElse(plan.planId())));
+    }
+
+    private CommandResult reportStart(Job job) {
         if (arguments.has(Option.DETACH) || (job.schedule().isPresent() && !arguments.has(Option.FOLLOW))) {
             return CommandResult.success(resultLines(job));
         }

@@ -124,10 +124,8 @@ final class TakeoverStep {
         while (!isNewTopologyVisible() && !deadline.isExpired()) {
             attempt.tasks.sleep(VIEW_POLL_INTERVAL);
         }
-        return StepResult.done(history()
-                .recovery(uid)
-                .map(recovery -> "recorded as recovery " + recovery.id())
-                .orElse(""));
+        return StepResult.done(target + " has replaced " + from + " as the primary"
+                + history().recovery(uid).map(recovery -> " (recovery " + recovery.id() + ")").orElse(""));
     }
 
     private boolean isNewTopologyVisible() {

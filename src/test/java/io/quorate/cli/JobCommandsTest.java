@@ -1,5 +1,7 @@
 package io.quorate.cli;
 
+import java.util.function.Function;
+import java.util.Iterator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -118,6 +120,39 @@ class JobCommandsTest {
 
         assertThat(client.run(commandLine).exitCode()).isEqualTo(2);
         assertThat(client.node.paths()).isEmpty();
+    }
+
+    /** A node whose previews have the given plan IDs, and which starts only the plan {@code p2}. */
+    private static Function<ScriptedNode.Request, Reply> changingPlans(String... planIds) {
+        Iterator<String> ids = List.of(planIds).iterator();
+        return request -> {
+            if (request.uri().equals(DRY_RUN)) {
+                return Reply.json(PLAN.replace("p1", ids.next()));
+            }
+            return request.body().contains("p2")
+                    ? job("running", "running", "")
+                    : Reply.json(409, "{\"type\":\"urn:quorate:problem:refused-by-state\",\"detail\":\"changed\"}");
+        };
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--yes, p1 p2, 0, 2, 2",
+        "--yes, p1 p1 p2, 0, 3, 2",
+        "--yes, p1 p3 p4, 1, 3, 3",
+        "--plan=p1, p1, 1, 1, 1"
+    })
+    void aChangedPlanIsShownAndStartedUnlessAPlanWasNamed(
+            String option, String planIds, int exitCode, int starts, int shownPlans) {
+        try (ScriptedNode node = new ScriptedNode().script(changingPlans(planIds.split(" ")))) {
+            client.variables.put("QUORATE_API", node.address());
+
+            ScriptedClient.Result result = client.run("drill shop --detach " + option);
+
+            assertThat(result.exitCode()).as(result.stderr()).isEqualTo(exitCode);
+            assertThat(node.paths()).filteredOn("v2/jobs"::equals).hasSize(starts);
+            assertThat(result.stderr().lines().filter(line -> line.contains("promote db2"))).hasSize(shownPlans);
+        }
     }
 
     @Test
