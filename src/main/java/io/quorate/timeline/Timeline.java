@@ -5,9 +5,7 @@ import io.quorate.model.TimelineEntry;
 import io.quorate.model.WriteOutage;
 import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,29 +18,30 @@ public final class Timeline {
     /** @param isFleetWide whether the event affects every cluster, as disabling all recoveries does */
     record Item(TimelineEntry entry, Optional<String> clusterName, boolean isFleetWide) {}
 
-    private static final Comparator<TimelineEntry> NEWEST_FIRST =
-            Comparator.comparing(TimelineEntry::position, TimelineEntry.Position.NEWEST_FIRST);
+    private static final Comparator<Item> NEWEST_FIRST =
+            Comparator.comparing(item -> item.entry().position(), TimelineEntry.Position.NEWEST_FIRST);
 
+    private final List<Item> items;
     private final List<TimelineEntry> entries;
-    private final List<TimelineEntry> fleetWideEntries = new ArrayList<>();
-    private final Map<String, List<TimelineEntry>> entriesByCluster = new HashMap<>();
     private final RecoveryHistory history;
     private final Map<String, List<RecoveryStep>> stepsByRecoveryUid;
 
     Timeline(List<Item> items, RecoveryHistory history) {
-        this.entries = items.stream().map(Item::entry).sorted(NEWEST_FIRST).toList();
+        this(items.stream(), history, history.steps().stream().collect(Collectors.groupingBy(RecoveryStep::recoveryUid)));
+    }
+
+    private Timeline(Stream<Item> items, RecoveryHistory history, Map<String, List<RecoveryStep>> stepsByRecoveryUid) {
+        this.items = items.sorted(NEWEST_FIRST).toList();
+        this.entries = this.items.stream().map(Item::entry).toList();
         this.history = history;
-        this.stepsByRecoveryUid = history.steps().stream().collect(Collectors.groupingBy(RecoveryStep::recoveryUid));
-        for (Item item : items) {
-            if (item.isFleetWide()) {
-                fleetWideEntries.add(item.entry());
-            } else {
-                item.clusterName()
-                        .ifPresent(name -> entriesByCluster
-                                .computeIfAbsent(name, key -> new ArrayList<>())
-                                .add(item.entry()));
-            }
-        }
+        this.stepsByRecoveryUid = stepsByRecoveryUid;
+    }
+
+    /** Adds the items of new audit records, and drops those of the records before {@code oldestId}. */
+    Timeline withAudits(List<Item> newItems, long oldestId) {
+        Stream<Item> keptItems = items.stream()
+                .filter(item -> item.entry().kind() != TimelineEntry.Kind.AUDIT || item.entry().id() >= oldestId);
+        return new Timeline(Stream.concat(newItems.stream(), keptItems), history, stepsByRecoveryUid);
     }
 
     public List<TimelineEntry> ofFleet() {
@@ -51,8 +50,10 @@ public final class Timeline {
 
     /** The entries of this cluster and those that affect every cluster. */
     public List<TimelineEntry> ofCluster(String name) {
-        return Stream.concat(fleetWideEntries.stream(), entriesByCluster.getOrDefault(name, List.of()).stream())
-                .sorted(NEWEST_FIRST)
+        Optional<String> clusterName = Optional.of(name);
+        return items.stream()
+                .filter(item -> item.isFleetWide() || item.clusterName().equals(clusterName))
+                .map(Item::entry)
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.timeline;
 
+import io.quorate.statemachine.AuditHistory;
 import io.quorate.model.AuditRecord;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.InstanceKey;
@@ -51,6 +52,32 @@ final class TimelineBuilder {
         history.detections().forEach(this::addDetection);
         history.recoveries().forEach(this::addRecovery);
         return new Timeline(items, history);
+    }
+
+    /**
+     * Updates a timeline of which only the audit records have changed. Call once, instead of {@link #build}.
+     *
+     * @return empty if a change affects the entry of a recovery, or the records did not just grow and lose their oldest
+     */
+    Optional<Timeline> update(Timeline timeline, AuditHistory oldAudits) {
+        List<AuditRecord> before = oldAudits.records();
+        List<AuditRecord> after = view.state().audits().records();
+        long addedCount = view.state().audits().nextId() - oldAudits.nextId();
+        if (addedCount < 0 || addedCount >= after.size() || after.size() - addedCount > before.size()) {
+            return Optional.empty();
+        }
+        int keptCount = after.size() - (int) addedCount;
+        int droppedCount = before.size() - keptCount;
+        if (!after.get(0).equals(before.get(droppedCount)) || !after.get(keptCount - 1).equals(before.get(before.size() - 1))) {
+            return Optional.empty();
+        }
+        // A dropped record may have named the user who started a recovery.
+        before.subList(0, droppedCount).forEach(this::addAudit);
+        items.clear();
+        after.subList(keptCount, after.size()).forEach(this::addAudit);
+        return sendersByRecoveryUid.isEmpty()
+                ? Optional.of(timeline.withAudits(items, after.get(0).id()))
+                : Optional.empty();
     }
 
     /** See {@link ClusterLocator#dependsOnProbes}. */

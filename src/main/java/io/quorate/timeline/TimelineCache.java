@@ -1,5 +1,7 @@
 package io.quorate.timeline;
 
+import java.util.Optional;
+import io.quorate.statemachine.AuditHistory;
 import io.quorate.readmodel.FleetView;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -7,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reuses the timeline until a history, or the name or membership of a cluster, changes. Every probe makes a new view,
- * but few change the timeline. Thread-safe.
+ * but few change the timeline. New audit records are added without a rebuild. Thread-safe.
  */
 public final class TimelineCache {
 
     /** Keeps the parts of the view that the timeline was built from, and not the view with its probe results. */
-    private record Cached(List<Object> inputs, Timeline timeline) {}
+    private record Cached(AuditHistory audits, List<Object> inputs, Timeline timeline) {}
 
     private final int defaultPort;
     private volatile @Nullable Cached cached;
@@ -23,8 +25,8 @@ public final class TimelineCache {
     }
 
     public Timeline of(FleetView view) {
+        AuditHistory audits = view.state().audits();
         List<Object> inputs = List.of(
-                view.state().audits(),
                 view.state().recoveries(),
                 view.state().clusters(),
                 view.state().metadata().aliasOverrides(),
@@ -32,12 +34,22 @@ public final class TimelineCache {
                 view.clusterNameByAlias());
         Cached last = cached;
         if (last != null && areSameObjects(last.inputs(), inputs)) {
-            return last.timeline();
+            if (areSameObjects(List.of(last.audits()), List.of(audits))) {
+                return last.timeline();
+            }
+            TimelineBuilder builder = new TimelineBuilder(view, defaultPort);
+            Optional<Timeline> updated = builder.update(last.timeline(), last.audits());
+            if (updated.isPresent()) {
+                return keep(builder, new Cached(audits, inputs, updated.get()));
+            }
         }
         TimelineBuilder builder = new TimelineBuilder(view, defaultPort);
-        Timeline timeline = builder.build();
-        cached = builder.dependsOnProbes() ? null : new Cached(inputs, timeline);
-        return timeline;
+        return keep(builder, new Cached(audits, inputs, builder.build()));
+    }
+
+    private Timeline keep(TimelineBuilder builder, Cached result) {
+        cached = builder.dependsOnProbes() ? null : result;
+        return result.timeline();
     }
 
     /** The inputs are immutable, and a change replaces the object. */

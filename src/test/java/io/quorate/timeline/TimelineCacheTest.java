@@ -1,5 +1,10 @@
 package io.quorate.timeline;
 
+import io.quorate.statemachine.HousekeepingChange;
+import io.quorate.statemachine.History;
+import io.quorate.model.TimelineEntry;
+import java.time.Instant;
+import java.time.Duration;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -34,6 +39,40 @@ class TimelineCacheTest {
         Timeline timeline = cache.of(view());
         fleet.observe(TestFleet.HEALTHY);
         assertThat(cache.of(view())).isSameAs(timeline);
+    }
+
+    @Test
+    void aNewAuditRecordKeepsTheOtherEntries() {
+        audit("db2");
+        TimelineEntry first = cache.of(view()).ofFleet().get(0);
+        audit("db3");
+
+        assertThat(cache.of(view()).ofFleet()).hasSize(2).last().isSameAs(first);
+    }
+
+    /** Some records name the user who started the recovery, and the nodes' clocks put some out of order. */
+    @Test
+    void addingAndDroppingAuditRecordsEqualsARebuild() {
+        Random random = new Random(TestSeed.get());
+        fleet.failOver();
+        for (int i = 0; i < 500; i++) {
+            fleet.advance(Duration.ofSeconds(1));
+            if (random.nextInt(4) == 0) {
+                Instant cutoff = fleet.now().minusSeconds(random.nextInt(12));
+                fleet.apply(new HousekeepingChange.TrimHistory(History.AUDITS, cutoff, fleet.now()));
+            } else {
+                fleet.apply(new AuditChange.RecordAudits(List.of(new AuditChange.Entry(
+                        fleet.now().minusSeconds(random.nextInt(4)),
+                        random.nextInt(8) == 0 ? "recover" : "refresh",
+                        Optional.of(key("db1")),
+                        "user" + i,
+                        ""))));
+            }
+            if (random.nextBoolean()) {
+                Timeline expected = new TimelineBuilder(view(), InstanceKey.DEFAULT_PORT).build();
+                assertThat(cache.of(view()).ofFleet()).isEqualTo(expected.ofFleet());
+            }
+        }
     }
 
     @Test
