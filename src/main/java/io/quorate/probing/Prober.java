@@ -41,23 +41,6 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
      */
     private static final Duration PING_DELAY_AFTER_DISCONNECT = Duration.ofMillis(10);
 
-    /**
-     * How many consecutive calls to a failing server get a high priority and the shortest ping interval. Three calls
-     * are enough to confirm a crash.
-     */
-    private static final int MAX_HIGH_PRIORITY_CALLS = 3;
-
-    private static final Duration AWAITED_PING_INTERVAL = Duration.ofMillis(200);
-
-    /** While commits wait, only further probes show whether any completes. */
-    private static final Duration STALL_PROBE_INTERVAL = Duration.ofSeconds(1);
-
-    /**
-     * A regular probe gives way to a large outage only while the last result is younger than this many poll intervals.
-     * The next result then arrives before the last one counts as stale.
-     */
-    private static final int MAX_POSTPONED_POLLS = 3;
-
     public sealed interface Command {}
 
     /**
@@ -123,6 +106,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     private final Sources sources;
     private final GatewayCalls calls;
     private final PeerResults peerResults;
+    private final CallSchedule schedule;
     private ProberState state;
     private Phase phase = Phase.IDLE;
 
@@ -131,12 +115,6 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
      * its result.
      */
     private int answerableRequestCount;
-
-    /**
-     * The number of consecutive calls that failed or were made on demand. After {@code MAX_HIGH_PRIORITY_CALLS},
-     * further calls get a lower priority.
-     */
-    private int consecutiveUrgentCalls;
 
     private boolean isDisconnected;
     private boolean isReportedOverdue;
@@ -160,6 +138,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
         this.sources = sources;
         this.calls = new GatewayCalls(gateway, services.queue(), services.clock());
         this.peerResults = new PeerResults(services.sharing(), services.settings());
+        this.schedule = new CallSchedule(services, sources, peerResults);
         this.state = ProberState.ofUnprobed(gateway.key());
     }
 
@@ -215,12 +194,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
         Phase previousPhase = phase;
         phase = Phase.IDLE;
         isDisconnected = false;
-        consecutiveUrgentCalls = callEnded.result().failure().isPresent()
-                        || (previousPhase == Phase.PROBING
-                                && peerResults.wasProbeRecentlyRequested(
-                                        callEnded.result().startedAt()))
-                ? consecutiveUrgentCalls + 1
-                : 0;
+        schedule.onCallEnded(callEnded.result(), /* wasProbe= */ previousPhase == Phase.PROBING);
         return previousPhase == Phase.PROBING ? onProbeEnded(callEnded.result()) : onPingEnded(callEnded.result());
     }
 
@@ -278,35 +252,11 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
         if (phase == Phase.PROBING) {
             return this;
         }
-        if (givesWayToOutage() && isRecentlyHealthy()) {
+        if (schedule.postponesProbe(state)) {
             timers.startSingleTimer(ProbeDue.INSTANCE, settings().pollPeriod());
             return this;
         }
         return requestProbe(Optional.empty());
-    }
-
-    /** Whether the recoveries of a large outage need the CPU time that regular calls would take. */
-    private boolean givesWayToOutage() {
-        return services.queue().isShortOfCpu()
-                && !state.isReturnAwaited()
-                && sources.isLargeOutage(services.clock().instant());
-    }
-
-    private boolean isRecentlyHealthy() {
-        Observation last = state.observation();
-        return last.isLastCheckValid()
-                && !hasCommitStall()
-                && last.isCheckedWithin(
-                        settings().pollPeriod().multipliedBy(MAX_POSTPONED_POLLS),
-                        services.clock().instant());
-    }
-
-    private boolean hasCommitStall() {
-        return !state.isFailing()
-                && state.observation()
-                        .instance()
-                        .flatMap(server -> server.impairments().commitStall())
-                        .isPresent();
     }
 
     private Behavior<Command> onProbeNow(ProbeNow request) {
@@ -414,7 +364,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
             if (state.isFailing() || state.isProbeRequested()) {
                 return startProbe();
             }
-        } else if (state.isProbeRequested() || shouldPingFrequently()) {
+        } else if (state.isProbeRequested() || schedule.shouldPingFrequently(state)) {
             report(result.applyTo(state.observation()));
             state.waitingRequesters().forEach(replyTo -> replyTo.tell(state.observation()));
             state = state.withoutRequests();
@@ -432,76 +382,23 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     }
 
     private Priority priority() {
-        if (state.isReturnAwaited() || !state.waitingRequesters().isEmpty()) {
-            return Priority.IMMEDIATE;
-        }
-        boolean isRequested = isDisconnected
-                || peerResults.wasProbeRecentlyRequested(services.clock().instant());
-        Priority requestPriority =
-                consecutiveUrgentCalls < MAX_HIGH_PRIORITY_CALLS ? Priority.REQUESTED : Priority.REPEATED;
-        boolean hasTimedOut = Sources.hasTimedOut(state.observation());
-        if (state.isSource()) {
-            if (hasTimedOut) {
-                return Priority.TIMED_OUT_SOURCE;
-            }
-            return isRequested || state.isFailing() ? requestPriority : Priority.SOURCE;
-        }
-        if (isRetryAfterPreemption || (isRequested && hasTimedOut)) {
-            return Priority.RETRY;
-        }
-        if (isRequested) {
-            return state.observation().upstream().filter(sources::isTimingOut).isPresent()
-                    ? Priority.REPLICA_OF_TIMED_OUT_SOURCE
-                    : requestPriority;
-        }
-        return state.isFailing() ? Priority.DEAD : Priority.ROUTINE;
+        return schedule.priority(state, isDisconnected, isRetryAfterPreemption);
     }
 
     private Behavior<Command> scheduleProbe() {
-        Duration delay = peerResults.delayUntilNextProbe(state);
-        delay = delay.equals(settings().pollPeriod()) ? untilSlot(delay) : delay;
-        timers.startSingleTimer(
-                ProbeDue.INSTANCE,
-                hasCommitStall() && delay.compareTo(STALL_PROBE_INTERVAL) > 0 ? STALL_PROBE_INTERVAL : delay);
+        timers.startSingleTimer(ProbeDue.INSTANCE, schedule.probeDelay(state));
         return schedulePing();
     }
 
-    private Duration untilSlot(Duration period) {
-        if (state.isFailing()) {
-            return period;
-        }
-        InstanceKey key = state.observation().key();
-        return CallSlots.delay(
-                key,
-                state.observation().upstream().orElse(key),
-                period,
-                sources.count(),
-                services.clock().instant());
-    }
-
-    private boolean shouldPingFrequently() {
-        return (state.isSource() && state.consecutiveFailures() <= settings().fastRetries())
-                || (state.isReturnAwaited() && !state.isFailing());
-    }
-
     private Behavior<Command> schedulePing() {
-        if (state.consecutiveFailures() >= MAX_HIGH_PRIORITY_CALLS && givesWayToOutage()) {
-            // The regular probe, the analysis and the nodes' votes still try the server.
+        Optional<Duration> delay = schedule.pingDelay(state, isDisconnected);
+        if (delay.isEmpty()) {
             timers.cancel(PingDue.INSTANCE);
-        } else if (shouldPingFrequently()) {
-            ProbeSettings settings = settings();
-            boolean isRateLimited = !state.isReturnAwaited()
-                    && !isDisconnected
-                    && (!state.isFailing() || state.consecutiveFailures() >= MAX_HIGH_PRIORITY_CALLS);
-            Duration period = isRateLimited
-                    ? settings.pingPeriod(state.isFailing() ? sources.failingCount() : sources.count())
-                    : settings.minPingPeriod();
-            timers.startSingleTimer(PingDue.INSTANCE, isRateLimited ? untilSlot(period) : period);
+            return this;
+        }
+        timers.startSingleTimer(PingDue.INSTANCE, delay.get());
+        if (schedule.shouldPingFrequently(state)) {
             calls.onDisconnect(() -> self.tell(Disconnected.INSTANCE));
-        } else if (state.isReturnAwaited() && state.isFailing()) {
-            timers.startSingleTimer(PingDue.INSTANCE, AWAITED_PING_INTERVAL);
-        } else {
-            timers.cancel(PingDue.INSTANCE);
         }
         return this;
     }

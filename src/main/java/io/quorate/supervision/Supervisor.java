@@ -54,12 +54,6 @@ final class Supervisor implements SupervisedCluster {
 
     private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
 
-    /**
-     * For a healthy cluster of a large fleet, whose ticks would otherwise outnumber its probes, and for a failed cluster
-     * that waits in a large outage.
-     */
-    private static final Duration SLOW_TICK_INTERVAL = Duration.ofSeconds(5);
-
     private static final Duration CHANGELOG_EXPIRY_INTERVAL = Duration.ofMinutes(1);
     private static final Duration COMMAND_RETRY_INTERVAL = Duration.ofMillis(100);
 
@@ -81,6 +75,7 @@ final class Supervisor implements SupervisedCluster {
     private final EmergencyProber emergencyProber;
     private final RecoveryScheduler scheduler;
     private final ClusterVotes votes;
+    private final ReviewTiming timing;
     private final Map<InstanceKey, Observation> observations = new TreeMap<>();
     private final Set<Urgency> queuedReviews = EnumSet.noneOf(Urgency.class);
 
@@ -91,14 +86,7 @@ final class Supervisor implements SupervisedCluster {
     private AnalysisChangelog changelog = AnalysisChangelog.EMPTY;
     private Topology topology;
 
-    /** The analysis settings used in the last review; null if that review found a problem. */
-    private @Nullable AnalysisSettings lastHealthySettings;
-
-    /** Whether a diagnosis of the last review waits for more time or more evidence. */
-    private boolean needsEvidence;
-
     private boolean isTickSlow;
-    private Instant lastReviewAt = Instant.MIN;
     private Instant commandsPendingUntil = Instant.MIN;
 
     private Supervisor(String name, SupervisionServices services, Mailbox mailbox, Runnable onRecoveryInterrupted) {
@@ -118,6 +106,7 @@ final class Supervisor implements SupervisedCluster {
         this.votes = new ClusterVotes(services.agreement(), reviewSoon);
         this.scheduler =
                 new RecoveryScheduler(services, votes, uid -> mailbox.execute(() -> onRecoveryEnded(uid)), reviewSoon);
+        this.timing = new ReviewTiming(services, scheduler, emergencyProber);
     }
 
     /**
@@ -138,7 +127,7 @@ final class Supervisor implements SupervisedCluster {
     @Override
     public void observe(Observation observation, Optional<Consumer<Observation>> onPublished) {
         mailbox.execute(() -> {
-            if (onPublished.isEmpty() && repeatsFailure(observation) && isWaitingInLargeOutage()) {
+            if (onPublished.isEmpty() && ReviewTiming.repeatsFailure(observation, observations.get(observation.key())) && timing.isWaitingInLargeOutage(topology, now())) {
                 observations.put(observation.key(), observation);
                 batchedServers.add(observation.key());
                 return;
@@ -159,47 +148,8 @@ final class Supervisor implements SupervisedCluster {
         });
     }
 
-    private boolean repeatsFailure(Observation observation) {
-        Observation previous = observations.get(observation.key());
-        return previous != null
-                && observation.failure().isPresent()
-                && observation.failingSince().equals(previous.failingSince())
-                && observation
-                        .failure()
-                        .map(ProbeFailure::kind)
-                        .equals(previous.failure().map(ProbeFailure::kind));
-    }
-
-    /**
-     * Whether the next review of a cluster with an unreachable primary can wait, so that the CPU time goes to the
-     * promotions. It can on a follower, and on a leader that has nothing to do for the cluster now. Any other
-     * observation, a vote and the cluster's turn in the queue of recoveries still cause a review at once.
-     */
-    private boolean isWaitingInLargeOutage() {
-        ReplicatedLog log = services.recovery().log();
-        Instant now = now();
-        return lastHealthySettings == null
-                && now.isBefore(lastReviewAt.plus(SLOW_TICK_INTERVAL))
-                && topology.roots().stream().noneMatch(Member::isLastCheckValid)
-                && !(log.leadership().isLeader() && (needsEvidence || scheduler.hasRecoveryToStart()))
-                && log.state().recoveries().isLargeOutage(now);
-    }
-
-    /**
-     * Whether this is a healthy replica of a healthy cluster, whose siblings' results are about to arrive. In a large
-     * fleet, the replicas of a source are probed together, and one review then covers all of them.
-     */
     private boolean canWaitForSiblings(Observation observation) {
-        Optional<InstanceKey> source = observation.upstream();
-        return lastHealthySettings != null
-                && source.isPresent()
-                && batchedServers.size() + 1 < topology.replicasOf(source.get()).size()
-                && services.isFleetLarge()
-                && queuedReviews.isEmpty()
-                && scheduler.isIdle()
-                && observation.isLastCheckValid()
-                && observation.instance().filter(Instance::isReplicating).isPresent()
-                && topology.sourceOf(observation.key()).map(Member::key).equals(source);
+        return queuedReviews.isEmpty() && timing.canWaitForSiblings(observation, topology, batchedServers.size());
     }
 
     private void addToBatch(InstanceKey replica) {
@@ -278,26 +228,16 @@ final class Supervisor implements SupervisedCluster {
 
     private void scheduleTick(boolean isSlow) {
         isTickSlow = isSlow;
-        mailbox.schedule(TICK_TIMER, isSlow ? SLOW_TICK_INTERVAL : TICK_INTERVAL, () -> {
-            scheduleTick(services.isFleetLarge() && isSteady());
+        mailbox.schedule(TICK_TIMER, isSlow ? ReviewTiming.SLOW_TICK_INTERVAL : TICK_INTERVAL, () -> {
+            scheduleTick(services.isFleetLarge() && timing.isSteady(topology));
             tick();
         });
     }
 
     private void tick() {
-        if (!isWaitingInLargeOutage()) {
+        if (!timing.isWaitingInLargeOutage(topology, now())) {
             reviewIfNeeded();
         }
-    }
-
-    /** Whether only a new observation, new metadata or new settings can change the cluster's diagnoses. */
-    private boolean isSteady() {
-        for (Member member : topology.members()) {
-            if (member.observation().isProbeRunning() || !isHealthyWithoutDowntimeOrMaintenance(member)) {
-                return false;
-            }
-        }
-        return lastHealthySettings != null && scheduler.isIdle() && emergencyProber.isIdle();
     }
 
     private void reviewIfNeeded() {
@@ -305,52 +245,15 @@ final class Supervisor implements SupervisedCluster {
             return;
         }
         Instant now = now();
-        if (canSkipReview(now)) {
+        AnalysisSettings settings = services.policy(name).analysis();
+        if (timing.canSkipReview(topology, settings, now)) {
             // Tests and simulations run with assertions.
             assert !queuedReviews.isEmpty()
-                            || hasNoProblem(Analyzer.analyze(
-                                    topology, Objects.requireNonNull(lastHealthySettings), memory, now))
+                            || ReviewTiming.hasNoProblem(Analyzer.analyze(topology, settings, memory, now))
                     : "a skipped review would have found a problem in " + name;
         } else {
             requestReview();
         }
-    }
-
-    private static boolean hasNoProblem(List<Diagnosis> diagnoses) {
-        return diagnoses.isEmpty() || diagnoses.stream().allMatch(d -> d.code() == DiagnosisCode.NO_PROBLEM);
-    }
-
-    /**
-     * Whether the periodic review can be skipped: the last review found no problem, the settings are the same, and
-     * nothing in the cluster, such as a downtime, changes with time alone.
-     */
-    private boolean canSkipReview(Instant now) {
-        AnalysisSettings settings = services.policy(name).analysis();
-        if (!scheduler.isIdle() || !emergencyProber.isIdle() || !settings.equals(lastHealthySettings)) {
-            return false;
-        }
-        Duration pollPeriod = settings.pollPeriod();
-        boolean isReviewRecent = now.isBefore(lastReviewAt.plus(pollPeriod));
-        for (Member member : topology.members()) {
-            // A probe that is merely late changes no diagnosis. Reviewing every such cluster each second would keep an
-            // overloaded node from catching up.
-            Observation observation = member.observation();
-            boolean isCurrent =
-                    (isReviewRecent && !observation.isProbeRunning()) || observation.isCheckedWithin(pollPeriod, now);
-            if (!isCurrent || !isHealthyWithoutDowntimeOrMaintenance(member)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static boolean isHealthyWithoutDowntimeOrMaintenance(Member member) {
-        Annotations annotations = member.annotations();
-        return member.isLastCheckValid()
-                && (member.observation().upstream().isEmpty() || member.isReplicating())
-                && annotations.downtime().isEmpty()
-                && annotations.clusterDowntime().isEmpty()
-                && annotations.maintenance().isEmpty();
     }
 
     private void expireChangelog() {
@@ -394,7 +297,7 @@ final class Supervisor implements SupervisedCluster {
      * of such clusters request several reviews a second, and must not delay a cluster that can be recovered.
      */
     private void requestReview() {
-        Urgency urgency = hasNoReplySinceSourceTimedOut() ? Urgency.DEFERRED : Urgency.NORMAL;
+        Urgency urgency = ReviewTiming.hasNoReplySinceSourceTimedOut(observations.values(), topology) ? Urgency.DEFERRED : Urgency.NORMAL;
         if (!queuedReviews.add(urgency)) {
             return;
         }
@@ -411,25 +314,6 @@ final class Supervisor implements SupervisedCluster {
         }
     }
 
-    /** Whether a source has timed out, and no server of the cluster has answered since. */
-    private boolean hasNoReplySinceSourceTimedOut() {
-        Instant lastReply = Instant.MIN;
-        Instant timedOutSince = Instant.MIN;
-        for (Observation observation : observations.values()) {
-            boolean hasTimedOut = observation
-                    .failure()
-                    .filter(failure -> failure.kind() == ProbeFailure.Kind.TIMEOUT)
-                    .isPresent();
-            if (!hasTimedOut) {
-                lastReply =
-                        observation.lastChecked().filter(lastReply::isBefore).orElse(lastReply);
-            } else if (!topology.replicasOf(observation.key()).isEmpty()) {
-                timedOutSince = observation.failingSince().orElse(timedOutSince);
-            }
-        }
-        return timedOutSince.isAfter(lastReply);
-    }
-
     private void review() {
         if (!batchedServers.isEmpty()) {
             updateTopology();
@@ -437,9 +321,8 @@ final class Supervisor implements SupervisedCluster {
         Instant now = now();
         AnalysisSettings settings = services.policy(name).analysis();
         List<Diagnosis> diagnoses = Analyzer.analyze(topology, settings, memory, now);
-        lastReviewAt = now;
-        lastHealthySettings = hasNoProblem(diagnoses) ? settings : null;
-        if (isTickSlow && !isSteady()) {
+        timing.recordReview(diagnoses, settings, now);
+        if (isTickSlow && !timing.isSteady(topology)) {
             scheduleTick(/* isSlow= */ false);
         }
         votes.update(topology, scheduler.withoutQueued(diagnoses));
@@ -454,15 +337,7 @@ final class Supervisor implements SupervisedCluster {
         if (!scheduler.blockReasons().equals(blockReasons)) {
             services.views().publish(topology, diagnoses, changelog, scheduler.blockReasons());
         }
-        needsEvidence = false;
-        if (!diagnoses.isEmpty()) {
-            Optional<Instant> nextReviewAt = diagnoses.stream()
-                    .flatMap(d -> d.actionability().reviewAt().stream())
-                    .min(Comparator.naturalOrder());
-            nextReviewAt.ifPresent(at -> mailbox.schedule(REVIEW_TIMER, timeUntil(at, now), this::tick));
-            needsEvidence = nextReviewAt.isPresent()
-                    || diagnoses.stream().anyMatch(d -> !d.emergencyActions().isEmpty());
-        }
+        timing.nextReviewAt().ifPresent(at -> mailbox.schedule(REVIEW_TIMER, timeUntil(at, now), this::tick));
     }
 
     private static Duration timeUntil(Instant at, Instant now) {
