@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * Stores a recovery's intent in the Raft log: which replicas the recovery is about to stop, and which server it is
@@ -24,12 +25,19 @@ public final class IntentWriter {
 
     /** Proposes the intent to stop these replicas. Returns the same stage as {@link #committed}. */
     public CompletionStage<Optional<String>> proposeStop(List<InstanceKey> replicas) {
-        return propose(new RecoveryIntent(replicas, Optional.empty()));
+        return propose(new RecoveryIntent(withInherited(replicas), Optional.empty()));
     }
 
     /** Proposes the intent to promote the successor, which begins with resetting its replication. */
     public void proposePromotion(List<InstanceKey> stoppedReplicas, InstanceKey successor) {
-        propose(new RecoveryIntent(stoppedReplicas, Optional.of(successor)));
+        propose(new RecoveryIntent(withInherited(stoppedReplicas), Optional.of(successor)));
+    }
+
+    /** The next leader must also know the replicas that an interrupted recovery stopped, and may have moved. */
+    private List<InstanceKey> withInherited(List<InstanceKey> replicas) {
+        Stream<InstanceKey> inherited =
+                context.request().inheritedIntent().stream().flatMap(intent -> intent.stoppedReplicas().stream());
+        return Stream.concat(replicas.stream(), inherited).distinct().toList();
     }
 
     /**

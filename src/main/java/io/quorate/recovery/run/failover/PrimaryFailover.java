@@ -121,6 +121,7 @@ public final class PrimaryFailover implements Procedure {
             }
             resumption.abandonPromotion(alreadyPromoted.get().key());
         }
+        resumption.settleCatchUp();
         inspect();
         awaitIntent();
         stopWritesOnLivePrimary();

@@ -82,7 +82,6 @@ final class Resumption {
             return Optional.empty();
         }
         if (!CompletionPlanner.isPromoted(server.get(), state.failure)) {
-            server.get().channel().ifPresent(channel -> undoCatchUp(chosenSuccessor.get(), channel));
             return Optional.empty();
         }
         List<Instance> otherServers =
@@ -121,27 +120,83 @@ final class Resumption {
 
     /**
      * A candidate that was copying transactions from another replica is no longer a replica of the failed primary, and
-     * so cannot be chosen. If no other replica may be promoted, this points the candidate back.
+     * so cannot be chosen. If no other replica may be promoted, this points the candidate back. Otherwise it
+     * starts the candidate, which may have been stopped for its move. The inherited intent need not name the candidate,
+     * because a catch-up begins before that intent is committed.
      */
-    private void undoCatchUp(InstanceKey candidate, ReplicationChannel channel) {
-        if (!channel.usesGtid()
-                || !state.failure.stoppedByRecovery().contains(channel.source())
-                || !(planner.prepare(state.failure) instanceof Refusal)) {
+    void settleCatchUp() {
+        if (state.hasAbandonedPromotion || request.inheritedIntent().isEmpty()) {
             return;
         }
+        List<Instance> replicas = probeStoppedReplicas(request.inheritedIntent().get());
+        refresh(replicas.stream().filter(this::hasMovedSinceDiagnosis).toList());
+        List<Instance> copying = replicas.stream()
+                .filter(replica -> isCopying(replica, replicas))
+                .toList();
+        if (copying.isEmpty()) {
+            return;
+        }
+        Stage stage = planner.prepare(state.failure) instanceof Refusal
+                ? new Stage(
+                        "Return the candidates to their former source",
+                        copying.stream().map(this::returnSteps).toList())
+                : new Stage(
+                        "Let the former candidates replicate",
+                        copying.stream().map(Resumption::startSteps).toList());
+        context.run(Plan.of(stage));
+        refresh(copying);
+    }
+
+    private boolean hasMovedSinceDiagnosis(Instance replica) {
+        return replica.isReplica()
+                && state.failure
+                        .topology()
+                        .member(replica.key())
+                        .filter(member -> !member.observation().upstream().equals(replica.upstream()))
+                        .isPresent();
+    }
+
+    /** Whether the replica's source is another stopped replica, which has not been promoted. */
+    private boolean isCopying(Instance replica, List<Instance> stoppedReplicas) {
+        return replica.channel()
+                .filter(ReplicationChannel::usesGtid)
+                .map(ReplicationChannel::source)
+                .filter(state.failure.stoppedByRecovery()::contains)
+                .filter(source -> stoppedReplicas.stream()
+                        .noneMatch(other ->
+                                other.key().equals(source) && CompletionPlanner.isPromoted(other, state.failure)))
+                .isPresent();
+    }
+
+    private ServerSteps returnSteps(Instance candidate) {
+        InstanceKey key = candidate.key();
+        ReplicationChannel channel = candidate.channel().orElseThrow();
         String name = channel.name();
-        context.run(Plan.of(Stage.of(
-                "Return " + candidate + " to its former source",
-                ServerSteps.of(
-                        candidate,
-                        ServerSteps.FailurePolicy.REPORT_ONLY,
-                        new Step.StopReplication(candidate, name, Step.Threads.IO),
-                        new Step.AwaitRelayLogsApplied(candidate, name, RELAY_LOG_TIMEOUT),
-                        new Step.StopReplication(candidate, name, Step.Threads.BOTH),
-                        Step.ChangeSource.byGtid(candidate, name, state.failure.failed(), channel.gtidMode()),
-                        new Step.StartReplication(candidate, name, Step.Threads.SQL)))));
-        state.failure = state.failure.withTopology(
-                context.refresh(state.failure.topology(), List.of(candidate), CANDIDATE_PROBE_TIMEOUT));
+        return ServerSteps.of(
+                key,
+                ServerSteps.FailurePolicy.REPORT_ONLY,
+                new Step.StopReplication(key, name, Step.Threads.IO),
+                new Step.AwaitRelayLogsApplied(key, name, RELAY_LOG_TIMEOUT),
+                new Step.StopReplication(key, name, Step.Threads.BOTH),
+                Step.ChangeSource.byGtid(key, name, state.failure.failed(), channel.gtidMode()),
+                new Step.StartReplication(key, name, Step.Threads.SQL));
+    }
+
+    private static ServerSteps startSteps(Instance candidate) {
+        InstanceKey key = candidate.key();
+        return ServerSteps.of(
+                key,
+                ServerSteps.FailurePolicy.REPORT_ONLY,
+                new Step.StartReplication(key, candidate.channel().orElseThrow().name(), Step.Threads.BOTH));
+    }
+
+    private void refresh(List<Instance> servers) {
+        if (!servers.isEmpty()) {
+            state.failure = state.failure.withTopology(context.refresh(
+                    state.failure.topology(),
+                    servers.stream().map(Instance::key).toList(),
+                    CANDIDATE_PROBE_TIMEOUT));
+        }
     }
 
     private boolean isReadOnlyAfterRestart(Instance candidate) {
