@@ -94,8 +94,6 @@ final class RecoveryCheck {
                 || faults.mayReuseGtids(checked)
                 || !allowsFailover()
                 || hasPreviewRuledOutFailover()
-                || hasFailedDuringItsLosslessTakeover()
-                || wasLosslessCatchUpInterrupted()
                 || !isNoReplicaInDoubt
                 || steadyReplicas.size() < checked.setting(RecoveryKeys.FAILURE_CONFIRMATION_REPLICAS)
                 || !wouldHaveEnoughAcknowledgers(steadyReplicas)) {
@@ -123,29 +121,6 @@ final class RecoveryCheck {
                 .flatMap(job -> job.clusters().stream())
                 .flatMap(work -> work.steps().stream())
                 .anyMatch(step -> checked.contains(step.server()) && Risk.NO_FAILOVER.isAcceptedBy(step));
-    }
-
-    /** The acknowledging replicas are already in the target's record, but may still replicate from the old primary. */
-    private boolean hasFailedDuringItsLosslessTakeover() {
-        return checked.isLossless()
-                && checked.recoveries().stream()
-                        .filter(recovery ->
-                                recovery.isPlanned() && recovery.successor().equals(Optional.of(failure.server.key())))
-                        .anyMatch(takeover -> Invariants.toSimulatedNanos(takeover.startedAt()) <= failure.startNanos
-                                && failure.startNanos
-                                        <= Invariants.toSimulatedNanos(
-                                                takeover.ended().orElseThrow()));
-    }
-
-    /** The next leader cannot tell what the candidate's relay logs held before the candidate moved below a donor. */
-    private boolean wasLosslessCatchUpInterrupted() {
-        return checked.isLossless()
-                && faults.nodeFaultCount(failure.startNanos) > 0
-                && failure.replicas.stream()
-                        .anyMatch(replica -> replica.source()
-                                .flatMap(sim.network()::find)
-                                .filter(source -> failure.replicas.contains(source) && source.isReadOnly())
-                                .isPresent());
     }
 
     /** Planned work starts no block period. */

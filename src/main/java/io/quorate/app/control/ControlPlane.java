@@ -18,6 +18,7 @@ import io.quorate.log.ReplicatedLog;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
+import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.users.RightsCheck;
 import io.quorate.operations.run.OperationServices;
@@ -113,7 +114,11 @@ public final class ControlPlane {
                 dependencies.readModel(),
                 liveConfiguration.derive(config -> ProxySettingsMapper.settings(config, dependencies.proxyKinds())),
                 dependencies.proxyKinds());
-        this.runner = new RecoveryRunner(services, ResumedTakeover.factory(takeoverPolicy));
+        this.runner = new RecoveryRunner(
+                services,
+                ResumedTakeover.factory(
+                        takeoverPolicy,
+                        key -> dependencies.readModel().lookupView().member(key).map(Member::observation)));
         RightsCheck rights = new CurrentRights(
                 liveConfiguration.derive(HttpSettingsMapper::authentication),
                 UnixGroups.SYSTEM,

@@ -1,6 +1,5 @@
 package io.quorate.recovery.plan.takeover;
 
-import io.quorate.model.Acknowledgers;
 import io.quorate.model.Annotations;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -8,12 +7,10 @@ import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.Restarts;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
-import io.quorate.operations.plan.BinlogStep;
 import io.quorate.operations.plan.EventHandover;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.PlanContext;
@@ -30,6 +27,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Plans how to complete or roll back an interrupted takeover, based on the servers' current state. The target is the
@@ -38,7 +37,7 @@ import java.util.TreeSet;
  */
 public final class InterruptedTakeover {
 
-    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(5);
+    static final Duration STEP_TIMEOUT = Duration.ofSeconds(5);
 
     private final InstanceKey primary;
     private final InstanceKey target;
@@ -94,8 +93,12 @@ public final class InterruptedTakeover {
      * cluster of its own, with the replicas that were moved below it.
      *
      * @param knownTopology the old primary's cluster
+     * @param lastObservation finds a server of another cluster
      */
-    public static Topology serversToProbe(RecoveryRecord interruptedRecord, Topology knownTopology) {
+    public static Topology serversToProbe(
+            RecoveryRecord interruptedRecord,
+            Topology knownTopology,
+            Function<InstanceKey, Optional<Observation>> lastObservation) {
         Set<InstanceKey> keys = new TreeSet<>(interruptedRecord.failure().replicas());
         keys.add(interruptedRecord.failure().key());
         interruptedRecord.intent().ifPresent(recoveryIntent -> {
@@ -106,7 +109,7 @@ public final class InterruptedTakeover {
                 knownTopology.members().stream().map(Member::observation).toList());
         keys.stream()
                 .filter(key -> knownTopology.member(key).isEmpty())
-                .map(Observation::unprobed)
+                .map(key -> lastObservation.apply(key).orElseGet(() -> Observation.unprobed(key)))
                 .forEach(observations::add);
         return Topology.of(
                 knownTopology.name(),
@@ -129,9 +132,9 @@ public final class InterruptedTakeover {
     }
 
     /**
-     * Whether the target was made writable and is read-only now only because it has restarted. A rollback would then
-     * lose the writes that it took. The takeover publishes the target as the primary, and resets its replication, only
-     * after making it writable, so either of these proves that it was writable.
+     * Whether the target was made writable and is read-only or unreachable now only because it has failed. A rollback would then
+     * lose the writes that it took. Only after making the target writable does the takeover publish it, reset its
+     * replication and point the old primary at it, so each of these proves that it was writable.
      */
     public boolean hasTargetBeenWritable(boolean isPublished) {
         boolean isPrimaryWritable = reachableInstance(primary)
@@ -142,7 +145,12 @@ public final class InterruptedTakeover {
                         || reachableInstance(target)
                                 .filter(newPrimary -> !newPrimary.isReplica())
                                 .isPresent()
+                        || isOldPrimaryPointedAtTarget()
                         || isTargetAhead());
+    }
+
+    private boolean isOldPrimaryPointedAtTarget() {
+        return reachableInstance(primary).flatMap(Instance::upstream).equals(Optional.of(target));
     }
 
     /**
@@ -164,175 +172,32 @@ public final class InterruptedTakeover {
                         .isPresent();
     }
 
-    public String recoveryMethodName() {
-        return positioning().isPresent() ? "MasterRecoveryGTID" : "NotMasterRecovery";
+    List<InstanceKey> siblings() {
+        return siblings;
     }
 
-    private Optional<Instance> reachableInstance(InstanceKey key) {
+    List<InstanceKey> pausedReplicas() {
+        return pausedReplicas;
+    }
+
+    Optional<Instance> reachableInstance(InstanceKey key) {
         return freshTopology.member(key).filter(Member::isLastCheckValid).flatMap(Member::instance);
     }
 
-    /** The kind of GTID with which the two servers can replicate from each other; empty if there is none. */
-    private Optional<Positioning> positioning() {
-        Optional<Instance> oldPrimary = reachableInstance(primary);
-        Optional<Instance> newPrimary = reachableInstance(target);
-        if (oldPrimary.isEmpty() || newPrimary.isEmpty()) {
-            return Optional.empty();
-        }
-        if (oldPrimary.get().version().isMariaDb()) {
-            return newPrimary.get().version().isMariaDb() && allReplicasUseGtid()
-                    ? Optional.of(Positioning.MARIADB_GTID)
-                    : Optional.empty();
-        }
-        return oldPrimary.get().gtid().supportsOracleGtid()
-                        && newPrimary.get().gtid().supportsOracleGtid()
-                ? Optional.of(Positioning.ORACLE_GTID)
-                : Optional.empty();
-    }
-
-    /**
-     * Whether all replicas of the cluster replicate by GTID. MariaDB always has GTIDs, but its replicas may still use
-     * binlog coordinates.
-     */
-    private boolean allReplicasUseGtid() {
-        return freshTopology.members().stream()
-                .flatMap(m -> m.instance().stream())
-                .flatMap(i -> i.channel().stream())
-                .allMatch(ReplicationChannel::usesGtid);
-    }
-
-    /**
-     * Completes the takeover. The target stays the primary, the old primary is set read-only, and the old primary and
-     * its replicas move below the target.
-     */
-    public Plan rollForward() {
-        Plan plan = singleStepPlan(
-                "Set " + primary + " read-only",
-                new Step.SetReadOnly(primary, /* readOnly= */ true, /* superReadOnly= */ true, STEP_TIMEOUT));
-        Optional<ReplicationChannel> targetChannel = reachableInstance(target)
-                .flatMap(Instance::channel)
-                .filter(c -> c.source().equals(primary));
-        if (targetChannel.isPresent()) {
-            plan = plan.then(catchUp(targetChannel.get()))
-                    .then(singleStepPlan(
-                            "Disconnect " + target + " from " + primary,
-                            new Step.StopReplication(target, targetChannel.get().name(), Step.Threads.BOTH)))
-                    .then(attachOldPrimary(Optional.of(targetChannel.get())))
-                    .then(singleStepPlan(
-                            "Reset replication on " + target,
-                            new Step.ResetReplication(
-                                    target, targetChannel.get().name())));
-        } else {
-            plan = plan.then(attachOldPrimary(Optional.empty()));
-        }
-        return plan.then(move(
-                        target,
-                        freshTopology.replicasOf(primary).stream()
-                                .map(Member::key)
-                                .filter(key -> !key.equals(target))
-                                .toList()))
-                .then(enableEvents(target));
+    /** The plan that completes the takeover. */
+    public RollForward rollForward() {
+        return new RollForward(this, freshTopology, policy);
     }
 
     /**
      * Enables, on the given server, the scheduled events that the interrupted takeover had disabled on the old primary.
      */
-    private Plan enableEvents(InstanceKey server) {
+    Plan enableEvents(InstanceKey server) {
         return reachableInstance(primary)
                 .filter(oldPrimary -> policy.recovery().promotion().movesScheduledEvents())
                 .map(oldPrimary -> EventHandover.setEnabledPlan(
                         server, oldPrimary.events().namesWithStatus(ScheduledEvents.Status.HANDED_OVER), true))
                 .orElse(Plan.EMPTY);
-    }
-
-    /**
-     * Whether {@link #rollForward} leaves the old primary without a source. That happens without GTIDs, because the
-     * binlog coordinates at which the target began to take writes are no longer known.
-     */
-    public boolean leavesPrimaryDetached() {
-        boolean usesBinlogCoordinates = positioning().isEmpty()
-                || reachableInstance(target)
-                        .flatMap(Instance::channel)
-                        .filter(targetChannel -> targetChannel.source().equals(primary) && !targetChannel.usesGtid())
-                        .isPresent();
-        return usesBinlogCoordinates
-                && reachableInstance(primary)
-                        .filter(oldPrimary -> !oldPrimary.upstream().equals(Optional.of(target)))
-                        .isPresent();
-    }
-
-    /**
-     * Lets the target apply the old primary's remaining transactions. A writable target does not prove that the
-     * catch-up has finished, because the target may have been writable before the takeover.
-     */
-    private Plan catchUp(ReplicationChannel targetChannel) {
-        return reachableInstance(primary).isPresent() && targetChannel.usesGtid()
-                ? Plan.of(Stage.of(
-                        "Apply the remaining transactions on " + target,
-                        ServerSteps.of(
-                                primary,
-                                FailurePolicy.REPORT_ONLY,
-                                new Step.ReadPositions(primary),
-                                new Step.AwaitSourceCatchUp(primary, target, STEP_TIMEOUT))))
-                : Plan.EMPTY;
-    }
-
-    /**
-     * Makes the old primary a replica of the target.
-     *
-     * @param targetChannel the target's channel, from which the replication account is copied; empty if the takeover
-     *     has already copied the account and reset that channel
-     */
-    private Plan attachOldPrimary(Optional<ReplicationChannel> targetChannel) {
-        Optional<Positioning> positioning = positioning();
-        if (positioning.isEmpty()
-                || targetChannel
-                        .filter(sourceChannel -> !sourceChannel.usesGtid())
-                        .isPresent()) {
-            return Plan.EMPTY;
-        }
-        String channel = targetChannel
-                .or(() -> reachableInstance(primary)
-                        .flatMap(oldPrimary -> oldPrimary.channels().stream().findFirst()))
-                .map(ReplicationChannel::name)
-                .orElse("");
-        List<Step> steps = new ArrayList<>();
-        steps.add(new Step.StopReplication(primary, channel, Step.Threads.BOTH));
-        targetChannel.ifPresent(
-                sourceChannel -> steps.add(new Step.CopyAccount(primary, channel, target, sourceChannel.name())));
-        if (positioning.get() == Positioning.MARIADB_GTID) {
-            steps.add(new BinlogStep.SetSlavePosFromBinlog(primary));
-        }
-        steps.add(Step.ChangeSource.byGtid(primary, channel, target, positioning.get()));
-        steps.addAll(semiSyncDemotionSteps());
-        // Start replication only if the two servers are compatible. A takeover between incompatible servers was allowed
-        // on condition that the old primary stays stopped.
-        if (policy.recovery()
-                .compatibility()
-                .canReplicateFrom(
-                        reachableInstance(primary).orElseThrow(),
-                        reachableInstance(target).orElseThrow())) {
-            steps.add(new Step.StartReplication(primary, channel, Step.Threads.BOTH));
-            steps.add(new Step.AwaitReplicating(
-                    primary, channel, policy.operations().replicaTimeout()));
-        }
-        return Plan.of(Stage.of(
-                "Place " + primary + " below " + target, new ServerSteps(primary, FailurePolicy.REPORT_ONLY, steps)));
-    }
-
-    /** With a managed durability, the old primary may acknowledge only if the target's record lists it. */
-    private List<Step> semiSyncDemotionSteps() {
-        Instance oldPrimary = reachableInstance(primary).orElseThrow();
-        if (!policy.recovery().durability().isManaged()) {
-            return TakeoverSteps.semiSyncDemotionSteps(
-                    oldPrimary, reachableInstance(target).orElseThrow());
-        }
-        boolean isRecorded = freshTopology
-                .member(target)
-                .flatMap(Acknowledgers::of)
-                .filter(record -> record.servers().contains(primary))
-                .isPresent();
-        return TakeoverSteps.managedDemotionSteps(oldPrimary, isRecorded);
     }
 
     /** Whether the old primary was already read-only when the takeover began; false if that was not recorded. */
@@ -364,7 +229,7 @@ public final class InterruptedTakeover {
                 .map(Member::key)
                 .filter(siblings::contains)
                 .toList();
-        return plan.then(move(primary, movedReplicas)).then(enableEvents(primary));
+        return plan.then(move(primary, movedReplicas, UnaryOperator.identity())).then(enableEvents(primary));
     }
 
     /** Must run after {@link #rollForward} or {@link #rollBack}, because they do not start a stopped replica. */
@@ -422,13 +287,13 @@ public final class InterruptedTakeover {
                         channel.ioThread() == ThreadState.STOPPED || channel.sqlThread() == ThreadState.STOPPED);
     }
 
-    private Plan move(InstanceKey newSource, List<InstanceKey> replicas) {
+    Plan move(InstanceKey newSource, List<InstanceKey> replicas, UnaryOperator<ServerSteps> adjustment) {
         PlanContext planContext = new PlanContext(freshTopology, policy.operations(), Instant.EPOCH);
         return replicas.stream()
                 .map(key -> new Relocate(key, newSource)
                         .plan(planContext)
                         .fold(ready -> ready.plan(), refusal -> Plan.EMPTY))
-                .map(InterruptedTakeover::withoutAborting)
+                .map(plan -> withoutAborting(plan, adjustment))
                 .reduce(Plan.EMPTY, Plan::then);
     }
 
@@ -436,12 +301,13 @@ public final class InterruptedTakeover {
      * A copy of the plan in which failures are only reported, so that a replica that cannot be moved does not stop the
      * other moves.
      */
-    private static Plan withoutAborting(Plan plan) {
+    private static Plan withoutAborting(Plan plan, UnaryOperator<ServerSteps> adjustment) {
         return new Plan(
                 plan.stages().stream()
                         .map(stage -> new Stage(
                                 stage.purpose(),
                                 stage.stepsPerServer().stream()
+                                        .map(adjustment)
                                         .map(s -> new ServerSteps(
                                                 s.key(), FailurePolicy.REPORT_ONLY, s.steps(), s.rollback()))
                                         .toList(),
@@ -450,7 +316,7 @@ public final class InterruptedTakeover {
                 plan.finallySteps());
     }
 
-    private static Plan singleStepPlan(String purpose, Step step) {
+    static Plan singleStepPlan(String purpose, Step step) {
         return Plan.of(Stage.of(purpose, ServerSteps.of(step.key(), FailurePolicy.REPORT_ONLY, step)));
     }
 }

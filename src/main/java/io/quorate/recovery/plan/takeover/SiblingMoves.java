@@ -118,7 +118,7 @@ final class SiblingMoves {
      * <p>The target's commits wait for this replica, so the move must not depend on reaching the target, which has all
      * transactions by then.
      */
-    private static ServerSteps afterSwitch(ServerSteps move) {
+    static ServerSteps afterSwitch(ServerSteps move) {
         List<Step> steps = new ArrayList<>(move.steps());
         steps.removeIf(Step.AwaitSourceCatchUp.class::isInstance);
         List<Step> restart = move.rollback().stream()

@@ -129,7 +129,9 @@ final class PlannedTakeover implements Procedure {
             releaseProxies();
         }
         return ResumedTakeover.resumeIfStillLeader(
-                context, outcome, ownRecord -> new ResumedTakeover(context, ownRecord, policy, preflight));
+                context,
+                outcome,
+                ownRecord -> new ResumedTakeover(context, ownRecord, policy, preflight, key -> Optional.empty()));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.quorate.concurrent.Deadline;
 import io.quorate.hooks.HookPoint;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.Topology;
@@ -11,6 +12,7 @@ import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.plan.Plan;
 import io.quorate.recovery.plan.takeover.InterruptedTakeover;
+import io.quorate.recovery.plan.takeover.RollForward;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.recovery.run.AcknowledgerStore;
 import io.quorate.recovery.run.HookContexts;
@@ -28,7 +30,7 @@ import java.util.function.Supplier;
 
 /**
  * Ends an interrupted takeover: completes it if the target is or has been writable, and otherwise rolls it back. If
- * the target stays unreachable, both servers are left unchanged and the takeover fails.
+ * the target stays unreachable and was not published as the primary, both servers are left unchanged.
  */
 public final class ResumedTakeover implements Procedure {
 
@@ -45,13 +47,16 @@ public final class ResumedTakeover implements Procedure {
     private final RecoveryRecord interruptedRecord;
     private final TakeoverPolicy policy;
     private final TakeoverPreflight preflight;
+    private final Function<InstanceKey, Optional<Observation>> lastObservation;
     private final Progress progress = new Progress();
 
     ResumedTakeover(
             RecoveryContext context,
             RecoveryRecord interruptedRecord,
             TakeoverPolicy policy,
-            TakeoverPreflight preflight) {
+            TakeoverPreflight preflight,
+            Function<InstanceKey, Optional<Observation>> lastObservation) {
+        this.lastObservation = lastObservation;
         this.context = context;
         this.interruptedRecord = interruptedRecord;
         this.policy = policy;
@@ -62,15 +67,18 @@ public final class ResumedTakeover implements Procedure {
      * Creates the procedure for a recovery request that resumes an interrupted takeover.
      *
      * @param policy the current settings for all clusters; the recovery rules are taken from the cluster's own policy
+     * @param lastObservation finds a server in any cluster
      */
-    public static Function<RecoveryContext, Procedure> factory(Supplier<TakeoverPolicy> policy) {
+    public static Function<RecoveryContext, Procedure> factory(
+            Supplier<TakeoverPolicy> policy, Function<InstanceKey, Optional<Observation>> lastObservation) {
         return context -> {
             TakeoverPolicy clusterPolicy = policy.get().withRecoveryPolicy(context.policy());
             return new ResumedTakeover(
                     context,
                     context.request().predecessor().orElseThrow(),
                     clusterPolicy,
-                    new TakeoverPreflight(context.services(), clusterPolicy, context.connections()));
+                    new TakeoverPreflight(context.services(), clusterPolicy, context.connections()),
+                    lastObservation);
         };
     }
 
@@ -83,7 +91,9 @@ public final class ResumedTakeover implements Procedure {
     @Override
     public ProcedureResult run() {
         return resumeIfStillLeader(
-                context, attempt(), ownRecord -> new ResumedTakeover(context, interruptedRecord, policy, preflight));
+                context,
+                attempt(),
+                ownRecord -> new ResumedTakeover(context, interruptedRecord, policy, preflight, lastObservation));
     }
 
     @Override
@@ -174,7 +184,11 @@ public final class ResumedTakeover implements Procedure {
                 takeover.hasTargetBeenWritable(isRecordedAsPrimary(takeover.target()))
                         ? rollForward(takeover)
                         : rollBack(takeover);
-            case TARGET_UNREACHABLE -> leaveUnchanged(takeover);
+            case TARGET_UNREACHABLE ->
+                takeover.hasTargetBeenWritable(isRecordedAsPrimary(takeover.target()))
+                                && takeover.rollForward().isPossibleWithoutTarget()
+                        ? rollForward(takeover)
+                        : leaveUnchanged(takeover);
         };
     }
 
@@ -191,7 +205,7 @@ public final class ResumedTakeover implements Procedure {
     private InterruptedTakeover probeUntilTargetAnswers() {
         Deadline deadline = context.tasks().deadline(PROBE_RETRY_TIMEOUT);
         Topology servers = InterruptedTakeover.serversToProbe(
-                interruptedRecord, context.request().topology());
+                interruptedRecord, context.request().topology(), lastObservation);
         InstanceKey target =
                 interruptedRecord.intent().flatMap(RecoveryIntent::successor).orElseThrow();
         while (true) {
@@ -209,8 +223,10 @@ public final class ResumedTakeover implements Procedure {
         if (takeover.state() == InterruptedTakeover.State.TARGET_WRITABLE) {
             context.record(target + " is already writable; resuming the remaining steps");
         } else {
-            String message =
-                    target + " was promoted and stays the primary, but is read-only now: run set-writeable on it";
+            String message = target + " was promoted and stays the primary, but is "
+                    + (takeover.state() == InterruptedTakeover.State.TARGET_READ_ONLY
+                            ? "read-only now: run set-writeable on it"
+                            : "unreachable now");
             progress.addError(message);
             context.record(message);
         }
@@ -218,17 +234,18 @@ public final class ResumedTakeover implements Procedure {
                 context.services().activity().proxiesOf(takeover.primary()).switchTo(target, context);
         context.propose(
                 new PromotionChanges(context.request(), context.policy()).forTakeover(target, context.services()));
-        if (takeover.leavesPrimaryDetached()) {
+        RollForward rollForward = takeover.rollForward();
+        if (rollForward.leavesPrimaryDetached()) {
             progress.addError(
                     takeover.primary() + " does not replicate: without GTIDs its position in the binary log of "
                             + target + " is unknown; attach it manually");
         }
-        PlanReport report = runAndReport(takeover.rollForward()).then(restartPausedReplicas(takeover));
+        PlanReport report = runAndReport(rollForward.plan()).then(restartPausedReplicas(takeover));
         progress.addIfNotAttached(takeover.primary(), report);
         context.tasks().await(proxyFailures).forEach(progress::addError);
         String alias = HookContexts.aliasOf(context.request().topology().member(target));
         return new ProcedureResult(
-                progress.takeoverResult(target, alias, takeover.recoveryMethodName(), BinlogCoordinates.NONE),
+                progress.takeoverResult(target, alias, rollForward.recoveryMethodName(), BinlogCoordinates.NONE),
                 report.guardRejection());
     }
 

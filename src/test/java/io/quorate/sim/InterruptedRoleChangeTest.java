@@ -1,0 +1,113 @@
+package io.quorate.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.PromotionRule;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.sim.Faults.Outage;
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.Write;
+import io.quorate.statemachine.ClusterChange;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The leader dies in the middle of a failover or takeover of a lossless cluster, and a second fault follows. */
+class InterruptedRoleChangeTest {
+
+    private static final Duration SEVERAL_PROBES = Duration.ofSeconds(12);
+    private static final Duration LEADER_DOWNTIME = Duration.ofSeconds(1);
+
+    private static LosslessChecks start(Simulation sim, Flavor flavor, String... replicas) {
+        sim.setFlavor(flavor);
+        sim.addCluster("db1", replicas);
+        sim.addLoad(Duration.ofMillis(200));
+        sim.start();
+        sim.sleep(SEVERAL_PROBES);
+        String id = sim.cluster("db1").id().orElseThrow();
+        sim.commit(new ClusterChange.SetPolicy(id, false, new TreeMap<>(Map.of("durability", "lossless"))));
+        sim.await(
+                "the guarantee",
+                () -> LosslessChecks.recordOf(sim, sim.key("db1")).isGuaranteed());
+        sim.sleep(SEVERAL_PROBES);
+        return new LosslessChecks(sim);
+    }
+
+    private static void assertCommitsResume(Simulation sim, LosslessChecks checks) {
+        sim.await(
+                "a new primary",
+                () -> sim.servers().stream().anyMatch(SimServer::isWritable)
+                        && sim.recoveries().stream().noneMatch(RecoveryRecord::isRunning));
+        List<SimServer> writable =
+                sim.servers().stream().filter(SimServer::isWritable).toList();
+        assertThat(writable).hasSize(1);
+        Write write = sim.network().addClient("tester").write(writable.get(0));
+        sim.await("a commit", write::isAcknowledged);
+        checks.check();
+    }
+
+    /** The preferred db2 copies transactions from db3 when the first leader dies. */
+    @ParameterizedTest
+    @CsvSource({"MYSQL, NEUTRAL", "MYSQL, MUST_NOT", "MARIADB, NEUTRAL"})
+    void theNextLeaderDiesAtEveryStepOfAResumedCatchUp(Flavor flavor, PromotionRule ruleOfDonor) {
+        for (int i = 1; i <= 15; i += 2) {
+            int step = i;
+            Simulation.run(step, sim -> {
+                LosslessChecks checks = start(sim, flavor, "db2", "db3");
+                sim.setPromotionRule("db2", PromotionRule.PREFER);
+                sim.setPromotionRule("db3", ruleOfDonor);
+                Faults faults = sim.faults();
+                faults.delayReceiver("db2", Duration.ofSeconds(10));
+                sim.sleep(Duration.ofMillis(700));
+                Runnable crash = () -> faults.crashLeader(LEADER_DOWNTIME);
+                faults.beforeStatement(
+                        statement -> statement.kind() == Statement.Kind.CHANGE_SOURCE,
+                        () -> faults.atStep(1, () -> {
+                            crash.run();
+                            faults.runAfter(Duration.ofMillis(10), () -> faults.atStep(step, crash));
+                        }));
+
+                faults.kill("db1");
+
+                assertCommitsResume(sim, checks);
+            });
+        }
+    }
+
+    /** db2 and db3 acknowledge the commits of db1, and so move only after the switch. */
+    @ParameterizedTest
+    @CsvSource({"MYSQL, db2, KILL", "MARIADB, db4, KILL", "MARIADB, db2, KILL", "MYSQL, db4, CUT_FROM_NODES"})
+    void thePublishedTargetIsLostTogetherWithTheLeader(Flavor flavor, String target, Outage outage) {
+        for (int i = 1; i <= 13; i += 2) {
+            int step = i;
+            Simulation.run(step, sim -> {
+                LosslessChecks checks = start(sim, flavor, "db2", "db3", "db4");
+                AtomicBoolean isLost = new AtomicBoolean();
+                sim.faults()
+                        .atStep(
+                                step,
+                                () -> sim.state()
+                                        .clusters()
+                                        .findByName(target + ":3306")
+                                        .isPresent(),
+                                () -> {
+                                    sim.faults().beginOutage(target, outage);
+                                    sim.faults().crashLeader(LEADER_DOWNTIME);
+                                    isLost.set(true);
+                                });
+
+                var unused = sim.takeOver("db1", Optional.of(target));
+
+                sim.await("the fault", isLost::get);
+                assertCommitsResume(sim, checks);
+            });
+        }
+    }
+}
