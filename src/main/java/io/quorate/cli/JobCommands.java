@@ -1,6 +1,5 @@
 package io.quorate.cli;
 
-import java.util.Optional;
 import io.quorate.cli.output.Style;
 import io.quorate.client.Job;
 import io.quorate.client.JobPlan;
@@ -9,6 +8,7 @@ import io.quorate.client.Jobs;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The commands that start, show and control jobs. Plans and progress go to the error stream, and results to the output. */

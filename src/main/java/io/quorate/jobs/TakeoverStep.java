@@ -125,7 +125,10 @@ final class TakeoverStep {
             attempt.tasks.sleep(VIEW_POLL_INTERVAL);
         }
         return StepResult.done(target + " has replaced " + from + " as the primary"
-                + history().recovery(uid).map(recovery -> " (recovery " + recovery.id() + ")").orElse(""));
+                + history()
+                        .recovery(uid)
+                        .map(recovery -> " (recovery " + recovery.id() + ")")
+                        .orElse(""));
     }
 
     private boolean isNewTopologyVisible() {

@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 public final class LostTransactions {
 
     /**
-     * The tag set on a primary that has reused GTIDs; its value lists those that were reused by then. The finding is stored because it
-     * cannot be detected again after another restart of the primary.
+     * The tag set on a primary that has reused GTIDs; its value lists those that were reused by then. The finding is
+     * stored because it cannot be detected again after another restart of the primary.
      */
     public static final String REUSED_TAG = "reused-gtids";
 

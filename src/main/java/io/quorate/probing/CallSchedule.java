@@ -1,22 +1,10 @@
 package io.quorate.probing;
 
-import java.time.Instant;
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.Behavior;
-import akka.actor.typed.PostStop;
-import akka.actor.typed.PreRestart;
-import akka.actor.typed.javadsl.AbstractBehavior;
-import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.Receive;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
-import io.quorate.mysql.ServerGateway;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Decides when a {@link Prober} next calls its server, and at which priority. Not thread-safe. */
 final class CallSchedule {

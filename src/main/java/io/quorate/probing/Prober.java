@@ -9,7 +9,6 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
-import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.mysql.ServerGateway;
 import java.time.Duration;

@@ -1,14 +1,8 @@
 package io.quorate.supervision;
 
-import io.quorate.analysis.AnalysisChangelog;
-import io.quorate.analysis.AnalysisMemory;
 import io.quorate.analysis.AnalysisSettings;
-import io.quorate.analysis.Analyzer;
 import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.DiagnosisCode;
-import io.quorate.analysis.ForcedReconnect;
-import io.quorate.analysis.WaitingReplicas;
-import io.quorate.concurrent.Mailbox;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.Annotations;
 import io.quorate.model.Instance;
@@ -16,26 +10,14 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
-import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
-import io.quorate.model.WriteCheckResult;
-import io.quorate.statemachine.ReplicatedState;
-import io.quorate.supervision.peers.ClusterVotes;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
-import java.util.EnumSet;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Decides whether a {@link Supervisor} can delay or skip the next review of its cluster. Not thread-safe. */
 final class ReviewTiming {

@@ -5,17 +5,13 @@ import io.quorate.analysis.AnalysisMemory;
 import io.quorate.analysis.AnalysisSettings;
 import io.quorate.analysis.Analyzer;
 import io.quorate.analysis.Diagnosis;
-import io.quorate.analysis.DiagnosisCode;
 import io.quorate.analysis.ForcedReconnect;
 import io.quorate.analysis.WaitingReplicas;
 import io.quorate.concurrent.Mailbox;
-import io.quorate.log.ReplicatedLog;
 import io.quorate.model.Annotations;
-import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
-import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
 import io.quorate.model.WriteCheckResult;
@@ -23,18 +19,15 @@ import io.quorate.statemachine.ReplicatedState;
 import io.quorate.supervision.peers.ClusterVotes;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the topology of one replication cluster. Each observation leads to a review, which analyses and publishes the
@@ -127,7 +120,9 @@ final class Supervisor implements SupervisedCluster {
     @Override
     public void observe(Observation observation, Optional<Consumer<Observation>> onPublished) {
         mailbox.execute(() -> {
-            if (onPublished.isEmpty() && ReviewTiming.repeatsFailure(observation, observations.get(observation.key())) && timing.isWaitingInLargeOutage(topology, now())) {
+            if (onPublished.isEmpty()
+                    && ReviewTiming.repeatsFailure(observation, observations.get(observation.key()))
+                    && timing.isWaitingInLargeOutage(topology, now())) {
                 observations.put(observation.key(), observation);
                 batchedServers.add(observation.key());
                 return;
@@ -297,7 +292,9 @@ final class Supervisor implements SupervisedCluster {
      * of such clusters request several reviews a second, and must not delay a cluster that can be recovered.
      */
     private void requestReview() {
-        Urgency urgency = ReviewTiming.hasNoReplySinceSourceTimedOut(observations.values(), topology) ? Urgency.DEFERRED : Urgency.NORMAL;
+        Urgency urgency = ReviewTiming.hasNoReplySinceSourceTimedOut(observations.values(), topology)
+                ? Urgency.DEFERRED
+                : Urgency.NORMAL;
         if (!queuedReviews.add(urgency)) {
             return;
         }

@@ -27,7 +27,10 @@ public final class Timeline {
     private final Map<String, List<RecoveryStep>> stepsByRecoveryUid;
 
     Timeline(List<Item> items, RecoveryHistory history) {
-        this(items.stream(), history, history.steps().stream().collect(Collectors.groupingBy(RecoveryStep::recoveryUid)));
+        this(
+                items.stream(),
+                history,
+                history.steps().stream().collect(Collectors.groupingBy(RecoveryStep::recoveryUid)));
     }
 
     private Timeline(Stream<Item> items, RecoveryHistory history, Map<String, List<RecoveryStep>> stepsByRecoveryUid) {
@@ -40,7 +43,8 @@ public final class Timeline {
     /** Adds the items of new audit records, and drops those of the records before {@code oldestId}. */
     Timeline withAudits(List<Item> newItems, long oldestId) {
         Stream<Item> keptItems = items.stream()
-                .filter(item -> item.entry().kind() != TimelineEntry.Kind.AUDIT || item.entry().id() >= oldestId);
+                .filter(item -> item.entry().kind() != TimelineEntry.Kind.AUDIT
+                        || item.entry().id() >= oldestId);
         return new Timeline(Stream.concat(newItems.stream(), keptItems), history, stepsByRecoveryUid);
     }
 

@@ -1,6 +1,5 @@
 package io.quorate.timeline;
 
-import io.quorate.statemachine.AuditHistory;
 import io.quorate.model.AuditRecord;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.InstanceKey;
@@ -9,6 +8,7 @@ import io.quorate.model.TimelineEntry;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
 import io.quorate.readmodel.NameLookup;
+import io.quorate.statemachine.AuditHistory;
 import io.quorate.statemachine.RecoveryHistory;
 import io.quorate.timeline.Timeline.Item;
 import java.time.Duration;
@@ -68,7 +68,8 @@ final class TimelineBuilder {
         }
         int keptCount = after.size() - (int) addedCount;
         int droppedCount = before.size() - keptCount;
-        if (!after.get(0).equals(before.get(droppedCount)) || !after.get(keptCount - 1).equals(before.get(before.size() - 1))) {
+        if (!after.get(0).equals(before.get(droppedCount))
+                || !after.get(keptCount - 1).equals(before.get(before.size() - 1))) {
             return Optional.empty();
         }
         // A dropped record may have named the user who started a recovery.

@@ -1,9 +1,9 @@
 package io.quorate.timeline;
 
-import java.util.Optional;
-import io.quorate.statemachine.AuditHistory;
 import io.quorate.readmodel.FleetView;
+import io.quorate.statemachine.AuditHistory;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,5 @@
 package io.quorate.cli;
 
-import java.util.function.Function;
-import java.util.Iterator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,7 +9,9 @@ import io.quorate.client.ScriptedNode.Reply;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -151,7 +151,8 @@ class JobCommandsTest {
 
             assertThat(result.exitCode()).as(result.stderr()).isEqualTo(exitCode);
             assertThat(node.paths()).filteredOn("v2/jobs"::equals).hasSize(starts);
-            assertThat(result.stderr().lines().filter(line -> line.contains("promote db2"))).hasSize(shownPlans);
+            assertThat(result.stderr().lines().filter(line -> line.contains("promote db2")))
+                    .hasSize(shownPlans);
         }
     }
 

@@ -1,13 +1,12 @@
 package io.quorate.cluster;
 
-import io.quorate.prepare.Preparation;
-import java.util.stream.Collectors;
 import static io.quorate.cluster.DocumentedCommandShell.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.app.migration.SampleBackend;
+import io.quorate.prepare.Preparation;
 import io.quorate.sandbox.FreePort;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
@@ -22,6 +21,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -182,7 +182,11 @@ class MigrationRecipeIT {
                 .replace("/var/lib/orchestrator/" + BACKEND_FILE, BACKEND_FILE)
                 .replace("node1:3001", address)
                 .replace("FILE", CONFIGURATION_FILE)
-                .replace("SERVER...", topology.servers().stream().map(server -> server.key().toString()).collect(Collectors.joining(" ")))
+                .replace(
+                        "SERVER...",
+                        topology.servers().stream()
+                                .map(server -> server.key().toString())
+                                .collect(Collectors.joining(" ")))
                 .replace("CLUSTER", "shop");
     }
 

@@ -1,19 +1,19 @@
 package io.quorate.timeline;
 
-import io.quorate.statemachine.HousekeepingChange;
-import io.quorate.statemachine.History;
-import io.quorate.model.TimelineEntry;
-import java.time.Instant;
-import java.time.Duration;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.TestSeed;
 import io.quorate.findings.TestFleet;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.TimelineEntry;
 import io.quorate.readmodel.FleetView;
 import io.quorate.statemachine.AuditChange;
+import io.quorate.statemachine.History;
+import io.quorate.statemachine.HousekeepingChange;
 import io.quorate.statemachine.MetadataChange;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
