@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
@@ -107,14 +108,17 @@ class LinkHealingIT {
         raftCluster.await(partitionedNode + " is healthy", RECONNECT_TIMEOUT, partitionedNode::isHealthy);
         assertThat(keyClient.read(partitionedNode, "partition")).isEqualTo("1");
         raftCluster.assertAtMostOneElectionSince(term);
-        raftCluster.await(
-                "only two connections from each peer are left", () -> inboundConnections(partitionedNode) == 4);
+        Awaitility.await("only two connections from each peer are left")
+                .atMost(Duration.ofMinutes(2))
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(
+                        () -> assertThat(inboundConnections(partitionedNode)).hasSize(4));
     }
 
-    private long inboundConnections(ClusterNode node) {
+    private List<String> inboundConnections(ClusterNode node) {
         List<String> command =
                 new ArrayList<>(network.nodeHosts().get(node.number()).commandPrefix());
-        command.addAll(List.of("ss", "-Htn", "state", "established", "sport = :" + network.raftPort()));
-        return Commands.run(command.toArray(String[]::new)).lines().count();
+        command.addAll(List.of("ss", "-Htno", "state", "established", "sport = :" + network.raftPort()));
+        return Commands.run(command.toArray(String[]::new)).lines().toList();
     }
 }
