@@ -26,6 +26,9 @@ final class CallSchedule {
      */
     private static final int MAX_POSTPONED_POLLS = 3;
 
+    /** In a large fleet, a keep-alive ping follows the last call only after this many ping intervals of a source. */
+    private static final int PING_INTERVALS_PER_KEEP_ALIVE = 8;
+
     private final ProbeServices services;
     private final Sources sources;
     private final PeerResults peerResults;
@@ -35,6 +38,8 @@ final class CallSchedule {
      * further calls get a lower priority.
      */
     private int consecutiveUrgentCalls;
+
+    private Instant lastCallAt = Instant.MIN;
 
     CallSchedule(ProbeServices services, Sources sources, PeerResults peerResults) {
         this.services = services;
@@ -46,6 +51,18 @@ final class CallSchedule {
         boolean wasUrgent =
                 result.failure().isPresent() || (wasProbe && peerResults.wasProbeRecentlyRequested(result.startedAt()));
         consecutiveUrgentCalls = wasUrgent ? consecutiveUrgentCalls + 1 : 0;
+        lastCallAt = result.startedAt();
+    }
+
+    /** Whether to ping a server for which another node's result has just replaced a probe. */
+    boolean isKeepAliveDue(ProberState state) {
+        if (consecutiveUrgentCalls > 0) {
+            return true;
+        }
+        Duration pingPeriod = settings().pingPeriod(sources.count());
+        return pingPeriod.equals(settings().minPingPeriod())
+                || (!shouldPingFrequently(state)
+                        && !now().isBefore(lastCallAt.plus(pingPeriod.multipliedBy(PING_INTERVALS_PER_KEEP_ALIVE))));
     }
 
     /**

@@ -3,6 +3,7 @@ package io.quorate.probing;
 import io.quorate.model.Instance;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.SharedParts;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
@@ -25,7 +26,8 @@ final class GatewayCalls {
     record Result(Instant startedAt, Instant endedAt, Optional<Instance> instance, Optional<ProbeFailure> failure) {
         Observation applyTo(Observation previous) {
             return failure.map(cause -> previous.failed(cause, startedAt, endedAt))
-                    .orElseGet(() -> previous.succeeded(instance.orElseThrow(), startedAt, endedAt));
+                    .orElseGet(() ->
+                            SharedParts.of(previous.succeeded(instance.orElseThrow(), startedAt, endedAt), previous));
         }
     }
 

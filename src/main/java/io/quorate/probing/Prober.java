@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.quorate.model.Observation;
+import io.quorate.model.SharedParts;
 import io.quorate.mysql.ServerGateway;
 import java.time.Duration;
 import java.util.Optional;
@@ -238,11 +239,11 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
      * emergency probe does not find it closed or dropped by a firewall.
      */
     private Behavior<Command> adoptPeerResult(Observation result) {
-        report(result);
+        report(SharedParts.of(result, state.observation()));
         if (peerResults.onResultAdopted(state)) {
             scheduleProbe();
         }
-        return startPing();
+        return schedule.isKeepAliveDue(state) ? startPing() : this;
     }
 
     // ---- probes

@@ -15,9 +15,11 @@ import java.time.Instant;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a prober that receives other nodes' results. Its calls to the server are queued until the test runs them. */
@@ -39,6 +41,10 @@ class SharedProberTest {
     }
 
     private void startProber(ProbeSharing.Role role) {
+        startProber(role, new Sources());
+    }
+
+    private void startProber(ProbeSharing.Role role, Sources sources) {
         ProbeServices services = ProberFixtures.fixedServices(
                 observations::add,
                 ProbeSettings.DEFAULT,
@@ -47,7 +53,7 @@ class SharedProberTest {
                 (observation, isSource) -> role,
                 () -> now);
         prober = kit.spawn(
-                ProberFixtures.create(server, services),
+                Prober.create(server, services, sources, Duration.ZERO),
                 DispatcherSelector.fromConfig("akka.test.calling-thread-dispatcher"));
         runCalls();
     }
@@ -88,6 +94,22 @@ class SharedProberTest {
         advance(POLL_PERIOD.plusSeconds(1));
         assertThat(server.probeCount).hasValue(2);
         assertThat(observations.getLast().observer()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 8", "150, 8", "600, 2"})
+    void aStandbyKeepsItsConnectionOpenWithFewerPingsInALargeFleet(int sourceCount, int pings) {
+        Sources sources = new Sources();
+        IntStream.range(0, sourceCount).forEach(n -> sources.setSource(new InstanceKey("source" + n, 3306), true));
+        startProber(ProbeSharing.Role.STANDBY, sources);
+
+        for (int i = 0; i < 8; i++) {
+            advance(POLL_PERIOD);
+            offerResultFromAnotherNode(now);
+        }
+
+        assertThat(server.pingCount).hasValue(pings);
+        assertThat(server.probeCount).hasValue(1);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.quorate.model.nodes.ProbePlan;
 import io.quorate.probing.ProbeSharing;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -22,10 +23,20 @@ final class LocalProbes implements ProbeSharing {
      */
     private static final Duration MIN_FAILURE_DURATION = Duration.ofSeconds(15);
 
+    /** Whether this node probes a server, and the inputs of that decision. */
+    private record Assignment(ProbePlan plan, String dataCenter, boolean isSource, boolean isOwner) {
+        boolean isFor(ProbePlan currentPlan, String currentDataCenter, boolean isSourceNow) {
+            return isSource == isSourceNow && dataCenter.equals(currentDataCenter) && plan.equals(currentPlan);
+        }
+    }
+
     private final String self;
     private final boolean isShared;
     private final ResultFeed feed = new ResultFeed();
-    private final Set<InstanceKey> knownServers = ConcurrentHashMap.newKeySet();
+
+    /** Every known server. Ranking the nodes for a server costs several hashes, so the answer is kept. */
+    private final Map<InstanceKey, Assignment> assignments = new ConcurrentHashMap<>();
+
     private final Set<InstanceKey> assignedServers = ConcurrentHashMap.newKeySet();
     private final Set<InstanceKey> failingServers = ConcurrentHashMap.newKeySet();
     private volatile ProbePlan plan = ProbePlan.ALL_NODES_PROBE_ALL;
@@ -39,11 +50,17 @@ final class LocalProbes implements ProbeSharing {
 
     @Override
     public ProbeSharing.Role assignRole(Observation server, boolean isSource) {
-        knownServers.add(server.key());
         String dataCenter = server.instance()
                 .map(instance -> instance.location().dataCenter())
                 .orElse("");
-        if (isShared && !plan.isOwner(self, server.key(), dataCenter, isSource)) {
+        ProbePlan currentPlan = plan;
+        Assignment assignment = assignments.get(server.key());
+        if (assignment == null || !assignment.isFor(currentPlan, dataCenter, isSource)) {
+            boolean isOwner = !isShared || currentPlan.isOwner(self, server.key(), dataCenter, isSource);
+            assignment = new Assignment(currentPlan, dataCenter, isSource, isOwner);
+            assignments.put(server.key(), assignment);
+        }
+        if (!assignment.isOwner()) {
             assignedServers.remove(server.key());
             return ProbeSharing.Role.STANDBY;
         }
@@ -73,25 +90,27 @@ final class LocalProbes implements ProbeSharing {
 
     @Override
     public void forget(InstanceKey server) {
-        knownServers.remove(server);
+        assignments.remove(server);
         assignedServers.remove(server);
         failingServers.remove(server);
         feed.remove(server);
     }
 
     void tick(Instant now) {
-        if (2 * failingServers.size() <= knownServers.size()) {
+        if (2 * failingServers.size() <= assignments.size()) {
             mostServersReachableAt = now;
         }
     }
 
     boolean cannotReachMostServers(Instant now) {
-        return 2 * failingServers.size() > knownServers.size()
+        return 2 * failingServers.size() > assignments.size()
                 && now.isAfter(mostServersReachableAt.plus(MIN_FAILURE_DURATION));
     }
 
     void setPlan(ProbePlan newPlan) {
-        plan = newPlan;
+        if (!newPlan.equals(plan)) {
+            plan = newPlan;
+        }
     }
 
     ProbePlan plan() {
@@ -115,7 +134,7 @@ final class LocalProbes implements ProbeSharing {
     }
 
     int knownServerCount() {
-        return knownServers.size();
+        return assignments.size();
     }
 
     int assignedServerCount() {
