@@ -35,7 +35,7 @@ final class FailoverObstacles {
     private static final int MAX_COUNTED_SERVERS = 1_000;
 
     // Limit the time that one report spends on expired answers.
-    private static final int RENEWALS_PER_SECOND = 10;
+    private static final int RENEWALS_PER_SECOND = 5;
     private static final int MIN_RENEWALS = 20;
     private static final int MAX_RENEWALS = 100;
 
@@ -93,10 +93,24 @@ final class FailoverObstacles {
                     member.annotations(),
                     member.isLastCheckValid(),
                     member.isReplicating(),
-                    member.instance().map(Instance::isReadOnly),
-                    member.instance().map(instance -> instance.gtid().hasErrant())));
+                    member.instance().map(FailoverObstacles::structureOf)));
         }
         return structure;
+    }
+
+    private static List<Object> structureOf(Instance server) {
+        return List.of(
+                server.isReadOnly(),
+                server.gtid().hasErrant(),
+                server.gtid().mode(),
+                server.binaryLog().isEnabled(),
+                server.binaryLog().logsReplicaUpdates(),
+                server.binaryLog().format(),
+                server.version(),
+                server.settings(),
+                server.location(),
+                server.promotionRule(),
+                server.impairments().missingPrivileges());
     }
 
     private static Optional<String> obstacle(ReadinessEvaluator evaluator) {

@@ -75,6 +75,15 @@ class ClusterFindingsTest {
     }
 
     @Test
+    void aChangedServerSettingIsJudgedAtOnce() {
+        fleet.observe("db1\n+ db2");
+        assertThat(codes()).doesNotContain("failover_not_ready");
+
+        fleet.observe("db1\n+ db2 no-binlog");
+        assertThat(codes()).contains("failover_not_ready");
+    }
+
+    @Test
     void aReadOnlySuccessorWithoutReplicasIsAnOutage() {
         fleet.failOver();
         fleet.observe("db2 read-only gtid=1-905");
