@@ -23,6 +23,8 @@ final class JvmSizing {
     /** Covers the detection of a hung primary at the default settings, also on an overloaded node. */
     private static final Duration DETECTION_PERIOD = Duration.ofSeconds(30);
 
+    private static final HeapLimiter HEAP_LIMITER = new HeapLimiter();
+
     private static @Nullable Future<?> task;
 
     private JvmSizing() {}
@@ -39,7 +41,7 @@ final class JvmSizing {
 
     private static void adjust(ReadModel readModel, Optional<LargeFleetMarker> marker) {
         ReplicatedState state = readModel.state();
-        HeapLimiter.collectIfDue(() -> state.recoveries().running().isEmpty()
+        HEAP_LIMITER.collectIfDue(() -> state.recoveries().running().isEmpty()
                 && readModel.view().clusters().stream().noneMatch(cluster -> mayFailOverSoon(cluster.topology())));
         marker.ifPresent(file -> file.update(state.fleet().known().size()));
     }

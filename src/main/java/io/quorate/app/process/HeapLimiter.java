@@ -2,6 +2,8 @@ package io.quorate.app.process;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -13,7 +15,15 @@ public final class HeapLimiter {
 
     private static final long MIN_GROWTH_BYTES = 32L << 20;
 
-    private HeapLimiter() {}
+    /** From this much live data on, a full collection takes several tenths of a second. */
+    private static final long LARGE_HEAP_BYTES = 80L << 20;
+
+    private static final int MEASURED_SECONDS = 10;
+
+    /** Faster growth means that the fleet grows, or that the young generation is too small for it. */
+    private static final long SLOW_GROWTH_BYTES_PER_SECOND = 1L << 20;
+
+    private final Deque<Long> recentUsedBytes = new ArrayDeque<>();
 
     /** The old generation of the serial collector; empty with any other collector. */
     public static Optional<MemoryPoolMXBean> oldGeneration() {
@@ -22,8 +32,12 @@ public final class HeapLimiter {
                 .findFirst();
     }
 
-    /** @param mayPause whether the node can afford the pause of a collection now; asked only if one is due */
-    public static void collectIfDue(BooleanSupplier mayPause) {
+    /**
+     * Must be called once a second, by one thread at a time.
+     *
+     * @param mayPause whether the node can afford the pause of a collection now; asked only if one is due
+     */
+    public void collectIfDue(BooleanSupplier mayPause) {
         oldGeneration()
                 .filter(pool -> isDue(
                         pool.getUsage().getUsed(), pool.getCollectionUsage().getUsed()))
@@ -31,8 +45,18 @@ public final class HeapLimiter {
                 .ifPresent(pool -> System.gc());
     }
 
-    /** @param liveBytes what the last full collection left */
-    static boolean isDue(long usedBytes, long liveBytes) {
-        return usedBytes - liveBytes > Math.max(MIN_GROWTH_BYTES, liveBytes / 2);
+    /**
+     * A large heap that grows slowly may grow further, because each collection risks the node's leadership and only
+     * saves memory.
+     *
+     * @param liveBytes what the last full collection left
+     */
+    boolean isDue(long usedBytes, long liveBytes) {
+        recentUsedBytes.addLast(usedBytes);
+        long earlierBytes =
+                recentUsedBytes.size() > MEASURED_SECONDS ? recentUsedBytes.removeFirst() : recentUsedBytes.getFirst();
+        boolean growsSlowly = usedBytes - earlierBytes < SLOW_GROWTH_BYTES_PER_SECOND * MEASURED_SECONDS;
+        long allowedGrowth = growsSlowly && liveBytes >= LARGE_HEAP_BYTES ? liveBytes * 3 / 2 : liveBytes / 2;
+        return usedBytes - liveBytes > Math.max(MIN_GROWTH_BYTES, allowedGrowth);
     }
 }

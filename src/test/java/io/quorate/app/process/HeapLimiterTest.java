@@ -1,6 +1,7 @@
 package io.quorate.app.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -8,8 +9,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HeapLimiterTest {
 
     @ParameterizedTest
-    @CsvSource({"30, 0, false", "33, 0, true", "50, 20, false", "290, 200, false", "301, 200, true"})
-    void collectsOnlyAfterGrowthInProportionToTheLiveData(long usedMegabytes, long liveMegabytes, boolean isDue) {
-        assertThat(HeapLimiter.isDue(usedMegabytes << 20, liveMegabytes << 20)).isEqualTo(isDue);
+    @CsvSource({"0, 100, 33", "20, 100, 53", "70, 100, 106", "200, 100, 501", "200, 900, 501", "200, 2000, 301"})
+    void collectsALargeHeapLaterWhileItGrowsSlowly(long liveMegabytes, long kilobytesPerSecond, long dueAtMegabytes) {
+        HeapLimiter limiter = new HeapLimiter();
+        long used = liveMegabytes << 20;
+
+        while (!limiter.isDue(used, liveMegabytes << 20)) {
+            used += kilobytesPerSecond << 10;
+        }
+
+        assertThat(used >> 20).isCloseTo(dueAtMegabytes, within(1L));
     }
 }
