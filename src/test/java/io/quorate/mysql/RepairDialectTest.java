@@ -142,7 +142,7 @@ class RepairDialectTest {
         return new JdbcTransactionHistory(
                 new DirectCalls(session),
                 new ReplicationCommands(script, ""),
-                ignored -> new ReplicationStatus(List.of(), Optional.empty(), false, false));
+                ignored -> new ReplicationStatus(List.of(), Optional.empty(), false, false, false));
     }
 
     /** Runs calls directly, without locking, timeouts or reconnects. */

@@ -73,7 +73,9 @@ class SemiSyncIT {
     private static void assertSwitchesSemiSyncOnAndOff(ServerGateway primary, SandboxServer replicaServer)
             throws ServerException {
         try (ServerGateway replica = MySqlFixture.operationsGateway(replicaServer.key())) {
+            assertThat(primary.readStatus().isSemiSyncSource()).isFalse();
             primary.setSemiSyncSource(true);
+            assertThat(primary.readStatus().isSemiSyncSource()).isTrue();
             replica.setSemiSyncReplica(true);
             replica.stopReplication("", ReplicationThreads.IO);
             replica.startReplication("", ReplicationThreads.IO);

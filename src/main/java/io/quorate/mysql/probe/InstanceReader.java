@@ -177,7 +177,8 @@ public final class InstanceReader {
                 channels(results.getOrDefault(ProbeQuery.CHANNELS, List.of()), List.of()),
                 gtidState(variables).executed(),
                 variables.isReadOnly(),
-                isSuperReadOnly(variables));
+                isSuperReadOnly(variables),
+                SemiSyncReader.isSourceEnabled(variables));
     }
 
     private List<ReplicationChannel> channels(List<Row> rows, List<Row> failedWorkers) {

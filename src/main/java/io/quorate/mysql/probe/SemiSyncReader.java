@@ -27,7 +27,7 @@ final class SemiSyncReader {
                 .isPresent();
         return new SemiSync(
                 hasSourcePlugin && hasReplicaPlugin,
-                variables.isYes("rpl_semi_sync_source_enabled", "rpl_semi_sync_master_enabled"),
+                isSourceEnabled(variables),
                 statusValues.isYes("rpl_semi_sync_source_status", "rpl_semi_sync_master_status"),
                 Duration.ofMillis(
                         variables.numberOrZero("rpl_semi_sync_source_timeout", "rpl_semi_sync_master_timeout")),
@@ -42,6 +42,10 @@ final class SemiSyncReader {
                 variables
                         .textOrEmpty("rpl_semi_sync_source_wait_point", "rpl_semi_sync_master_wait_point")
                         .equals("AFTER_SYNC"));
+    }
+
+    static boolean isSourceEnabled(Row variables) {
+        return variables.isYes("rpl_semi_sync_source_enabled", "rpl_semi_sync_master_enabled");
     }
 
     /** MariaDB always waits for one replica and has no variable for the count. */

@@ -65,10 +65,10 @@ public final class IsolationGuard {
     private final Set<InstanceKey> fencesBeingCommitted = ConcurrentHashMap.newKeySet();
 
     /**
-     * The servers that this node has tried to set read-only, but has not yet seen read-only. The value is the server's
-     * state before the first attempt.
+     * The servers that this node has tried to set read-only, but has not yet seen read-only. The value says whether
+     * semi-sync was enabled just before the first attempt. The last probe may be too old to tell.
      */
-    private final Map<InstanceKey, Instance> unconfirmedFences = new ConcurrentHashMap<>();
+    private final Map<InstanceKey, Boolean> unconfirmedFences = new ConcurrentHashMap<>();
 
     private volatile Optional<Instant> lastQuorumAt = Optional.empty();
 
@@ -196,7 +196,7 @@ public final class IsolationGuard {
                         || timeSinceLeaderContact.get().isPresent()) {
                     return;
                 }
-                unconfirmedFences.putIfAbsent(key, lastKnownInstance);
+                unconfirmedFences.putIfAbsent(key, status.isSemiSyncSource());
                 ForcedReadOnly.set(
                         server,
                         services.gateways().forOperations(key),
@@ -208,15 +208,15 @@ public final class IsolationGuard {
                         key,
                         dataCenter);
             }
-            Instance instanceBeforeFence = unconfirmedFences.get(key);
-            if (instanceBeforeFence != null) {
+            Boolean hadSemiSync = unconfirmedFences.get(key);
+            if (hadSemiSync != null) {
                 uncommittedFences.put(
                         key,
                         new IsolationFence(
                                 server.readBinlogEnd()
                                         .orElse(BinlogCoordinates.NONE)
                                         .toString(),
-                                instanceBeforeFence.semiSync().sourceEnabled()));
+                                hadSemiSync));
                 unconfirmedFences.remove(key);
             }
         } catch (ServerException e) {

@@ -150,7 +150,7 @@ class HistoryResetTest {
         }
 
         ReplicationStatus status() {
-            return new ReplicationStatus(List.of(), Optional.of(executed), true, true);
+            return new ReplicationStatus(List.of(), Optional.of(executed), true, true, false);
         }
 
         @Override

@@ -115,7 +115,8 @@ final class FakeLogs implements LogServer, EmptyBinaryLogs {
                 executedCoordinates.isEmpty() && !isReplicating ? List.of() : List.of(channel(threadState)),
                 Optional.empty(),
                 true,
-                true);
+                true,
+                false);
     }
 
     private ReplicationChannel channel(ThreadState threadState) {

@@ -438,7 +438,8 @@ public final class FakeServer {
                         sourceKey -> channelTemplate.map(baseChannel -> channel(baseChannel, sourceKey)))
                 .map(List::of)
                 .orElse(List.of());
-        return new ReplicationStatus(channels, executed, readOnly, false);
+        return new ReplicationStatus(
+                channels, executed, readOnly, false, instance.semiSync().sourceEnabled());
     }
 
     private ThreadState ioThread() {

@@ -119,7 +119,8 @@ final class ServerView {
                 channels(),
                 Optional.of(server.storage.executed()),
                 server.commits.isReadOnly,
-                server.commits.isSuperReadOnly);
+                server.commits.isSuperReadOnly,
+                semiSync().sourceEnabled());
     }
 
     private GtidState gtidState(Optional<BinlogStart> binlogStart) {

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests, on in-memory servers, how a node in data center {@code east} fences an isolated primary, and how the leader
@@ -140,6 +141,23 @@ class IsolationFencingTest {
         assertThat(primary().calls())
                 .containsSubsequence("setReadOnly true", "setSemiSyncSource true", "setReadOnly false");
         assertThat(log.state().metadata().tags()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void restoresSemiSyncAsItWasAtTheFenceAndNotAtTheLastProbe(boolean isEnabled) {
+        Topology withoutSemiSync = Topologies.parse(CLUSTER.replace(" semi-sync-active", ""));
+        if (isEnabled) {
+            topology = withoutSemiSync;
+        } else {
+            servers = FakeServers.of(withoutSemiSync);
+        }
+
+        isolatePrimary();
+        endPartitionAndRestartNode();
+
+        assertThat(primary().calls().contains("setSemiSyncSource true")).isEqualTo(isEnabled);
+        assertThat(primary().isWritable()).isTrue();
     }
 
     @ParameterizedTest
