@@ -19,6 +19,9 @@ public final class ReservedTags {
     /** Marks a replica whose I/O thread Quorate stops and starts. */
     public static final String FORCED_RECONNECT = "forced-reconnect";
 
+    /** Marks the target of a takeover that may still replicate from the old primary, which the value names. */
+    public static final String REPLACED_SOURCE_TAG = "replaced-source";
+
     /** What a restore does with the backup's tag if the server lacks that tag. */
     public enum OnRestore {
         /** The tag is a doubt about the server's data or a record, and orders no work. */
@@ -49,6 +52,7 @@ public final class ReservedTags {
             new Row(Acknowledgers.TAG, OnRestore.ADD, OnRequest.NOTHING),
             new Row(PrimaryRole.TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(SemiSyncSettings.PENDING_TAG, OnRestore.DROP, OnRequest.REMOVE),
+            new Row(REPLACED_SOURCE_TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(PendingRestart.TAG, OnRestore.DROP, OnRequest.REMOVE_AFTER_JOB),
             new Row(RepairProgress.TAG, OnRestore.DROP, OnRequest.NOTHING),
             new Row(OriginalNetTimeout.TAG, OnRestore.DROP, OnRequest.NOTHING),

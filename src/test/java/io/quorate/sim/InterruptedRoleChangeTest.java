@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ReservedTags;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
@@ -76,6 +77,45 @@ class InterruptedRoleChangeTest {
 
                 faults.kill("db1");
 
+                assertCommitsResume(sim, checks);
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, false", "MARIADB, false", "MYSQL, true"})
+    void aTargetThatWasCutOffLosesItsSourceWhenItAnswersAgain(Flavor flavor, boolean leaderDies) {
+        for (int step = 1; step <= 3; step++) {
+            int faultStep = step;
+            Simulation.run(step, sim -> {
+                LosslessChecks checks = start(sim, flavor, "db2", "db3");
+                SimServer target = sim.server("db2");
+                AtomicBoolean isCutOff = new AtomicBoolean();
+                sim.faults()
+                        .atStep(
+                                faultStep,
+                                () -> sim.state()
+                                                .clusters()
+                                                .findByName("db2:3306")
+                                                .isPresent()
+                                        || (!leaderDies && target.isWritable()),
+                                () -> {
+                                    sim.faults().beginOutage("db2", Outage.CUT_FROM_NODES);
+                                    if (leaderDies) {
+                                        sim.faults().crashLeader(LEADER_DOWNTIME);
+                                    }
+                                    isCutOff.set(true);
+                                });
+                var unused = sim.takeOver("db1", Optional.of("db2"));
+                sim.await("the fault", isCutOff::get);
+                assertCommitsResume(sim, checks);
+
+                sim.faults().endOutage("db2");
+                sim.sleep(SEVERAL_PROBES);
+
+                assertThat(target.source()).isEmpty();
+                assertThat(sim.server("db1").isReplicating()).isTrue();
+                assertThat(sim.tags("db2")).doesNotContainKey(ReservedTags.REPLACED_SOURCE_TAG);
                 assertCommitsResume(sim, checks);
             });
         }

@@ -63,6 +63,7 @@ public enum Condition {
             OriginalNetTimeout.TAG,
             ReservedTags.FORCED_RECONNECT,
             ReservedTags.ISOLATION_FENCE,
+            ReservedTags.REPLACED_SOURCE_TAG,
             "gtid-kept");
 
     /** The columns are the constants of {@link Use}. A dash means that the condition does not matter for that use. */

@@ -1,6 +1,7 @@
 package io.quorate.reconcile.plan;
 
 import io.quorate.model.OriginalNetTimeout;
+import io.quorate.model.ReservedTags;
 import io.quorate.model.SemiSyncSettings;
 import java.util.List;
 import java.util.Optional;
@@ -16,8 +17,12 @@ import java.util.Optional;
 public final class RepairRules {
 
     /** The server tags that mark a change that Quorate has yet to finish or undo. */
-    public static final List<String> UNFINISHED_WORK_TAGS =
-            List.of(ReconnectIntent.TAG, OriginalNetTimeout.TAG, IsolationFence.TAG, SemiSyncSettings.PENDING_TAG);
+    public static final List<String> UNFINISHED_WORK_TAGS = List.of(
+            ReconnectIntent.TAG,
+            OriginalNetTimeout.TAG,
+            IsolationFence.TAG,
+            SemiSyncSettings.PENDING_TAG,
+            ReservedTags.REPLACED_SOURCE_TAG);
 
     /** The event that causes a rule to be evaluated. */
     public enum Trigger {
@@ -49,6 +54,7 @@ public final class RepairRules {
         END_ISOLATION_FENCE(Queue.OTHER, Trigger.TIMER),
         REPOINT(Queue.OTHER, Trigger.TIMER),
         REJOIN(Queue.OTHER, Trigger.PROBE),
+        REPLACED_SOURCE(Queue.OTHER, Trigger.PROBE),
         WRITABLE_REPLICA(Queue.OTHER, Trigger.PROBE),
         REPAIR_REPLICATION(Queue.OTHER, Trigger.PROBE),
         SEMI_SYNC_REPLICA(Queue.OTHER, Trigger.PROBE),
@@ -85,6 +91,7 @@ public final class RepairRules {
             case END_ISOLATION_FENCE -> IsolationRules.nextRepair(facts);
             case REPOINT -> RepointRules.nextRepair(facts);
             case REJOIN -> RejoinRules.nextRepair(facts);
+            case REPLACED_SOURCE -> ReplacedSourceRule.nextRepair(facts);
             case WRITABLE_REPLICA -> WritableReplicaRule.nextRepair(facts);
             case REPAIR_REPLICATION -> ReplicationRepairRule.nextRepair(facts);
             case SEMI_SYNC_REPLICA -> SemiSyncReplicaRule.nextRepair(facts);

@@ -5,6 +5,7 @@ import io.quorate.model.FailureSummary;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.ReservedTags;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.statemachine.Change;
@@ -77,6 +78,14 @@ public final class PromotionChanges {
                     services.tasks().instant()));
         }
         return changes;
+    }
+
+    /** Leaves it to a background repair to disconnect the target of a takeover from the old primary. */
+    public List<Change> forAttachedTarget(InstanceKey target) {
+        return List.of(new MetadataChange.PutTag(
+                target,
+                ReservedTags.REPLACED_SOURCE_TAG,
+                request.failure().key().toString()));
     }
 
     /** Downtimes for the failed primary or for lost replicas, so that these servers cause no further recoveries. */

@@ -365,8 +365,11 @@ final class PlannedTakeover implements Procedure {
             report = context.run(plan.detachTarget());
         }
         addToProgress(report);
-        if (hasFailedOn(plan.primary(), report) && hasFailedOn(plan.target(), report)) {
-            runAndReport(plan.copyAccountFromSibling(context.request().topology()));
+        if (hasFailedOn(plan.target(), report)) {
+            context.propose(new PromotionChanges(context.request(), context.policy()).forAttachedTarget(plan.target()));
+            if (hasFailedOn(plan.primary(), report)) {
+                runAndReport(plan.copyAccountFromSibling(context.request().topology()));
+            }
         }
     }
 

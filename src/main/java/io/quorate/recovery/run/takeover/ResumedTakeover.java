@@ -232,8 +232,8 @@ public final class ResumedTakeover implements Procedure {
         }
         CompletionStage<List<String>> proxyFailures =
                 context.services().activity().proxiesOf(takeover.primary()).switchTo(target, context);
-        context.propose(
-                new PromotionChanges(context.request(), context.policy()).forTakeover(target, context.services()));
+        PromotionChanges changes = new PromotionChanges(context.request(), context.policy());
+        context.propose(changes.forTakeover(target, context.services()));
         RollForward rollForward = takeover.rollForward();
         if (rollForward.leavesPrimaryDetached()) {
             progress.addError(
@@ -242,6 +242,10 @@ public final class ResumedTakeover implements Procedure {
         }
         PlanReport report = runAndReport(rollForward.plan()).then(restartPausedReplicas(takeover));
         progress.addIfNotAttached(takeover.primary(), report);
+        if (takeover.state() == InterruptedTakeover.State.TARGET_UNREACHABLE
+                || report.failures().stream().anyMatch(steps -> steps.key().equals(target))) {
+            context.propose(changes.forAttachedTarget(target));
+        }
         context.tasks().await(proxyFailures).forEach(progress::addError);
         String alias = HookContexts.aliasOf(context.request().topology().member(target));
         return new ProcedureResult(
