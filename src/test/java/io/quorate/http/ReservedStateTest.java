@@ -21,8 +21,13 @@ import org.junit.jupiter.api.Test;
 /** Not even an administrator's request creates or alters the state that Quorate keeps for itself. */
 class ReservedStateTest {
 
-    private static final Set<String> REMOVABLE =
-            Set.of("incomplete-data", "reused-gtids", "copy-pending", "role-before-restart", "semi-sync-pending");
+    private static final Set<String> REMOVABLE = Set.of(
+            "incomplete-data",
+            "reused-gtids",
+            "copy-pending",
+            "role-before-restart",
+            "semi-sync-pending",
+            "replaced-source");
 
     private final TestNode node = new TestNode();
 
