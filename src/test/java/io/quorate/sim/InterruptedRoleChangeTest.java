@@ -11,6 +11,7 @@ import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Write;
 import io.quorate.statemachine.ClusterChange;
+import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The leader dies in the middle of a failover or takeover of a lossless cluster, and a second fault follows. */
 class InterruptedRoleChangeTest {
@@ -119,6 +121,30 @@ class InterruptedRoleChangeTest {
                 assertCommitsResume(sim, checks);
             });
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReplacedSourceTagFromBeforeTheLastChangeOfRolesResetsNothing(Flavor flavor) {
+        Simulation.run(1, sim -> {
+            LosslessChecks checks = start(sim, flavor, "db2", "db3");
+            for (String[] roles : new String[][] {{"db1", "db2"}, {"db2", "db1"}}) {
+                var unused = sim.takeOver(roles[0], Optional.of(roles[1]));
+                sim.await("the takeover", () -> sim.server(roles[1]).isWritable());
+                sim.sleep(SEVERAL_PROBES);
+            }
+
+            // db2 replicates from db1 again, and db1 has no source.
+            sim.commit(new MetadataChange.PutTag(sim.key("db2"), ReservedTags.REPLACED_SOURCE_TAG, "db1:3306"));
+            sim.commit(new MetadataChange.PutTag(sim.key("db1"), ReservedTags.REPLACED_SOURCE_TAG, "db2:3306"));
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(sim.tags("db1")).doesNotContainKey(ReservedTags.REPLACED_SOURCE_TAG);
+            assertThat(sim.tags("db2")).doesNotContainKey(ReservedTags.REPLACED_SOURCE_TAG);
+            assertThat(sim.server("db2").source()).contains(sim.key("db1"));
+            assertThat(sim.server("db2").isReplicating()).isTrue();
+            assertCommitsResume(sim, checks);
+        });
     }
 
     /** db2 and db3 acknowledge the commits of db1, and so move only after the switch. */
