@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 
 /**
  * Measures the loss of a data center: many simulated primaries die at once, together with the Raft leader. The nodes
@@ -37,6 +36,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class OutageBench {
 
+    /** A phase that takes longer is reported as far as it got, so that a slow build still gives a bound. */
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
     private final NamedArguments arguments;
@@ -94,15 +94,19 @@ public final class OutageBench {
         long start = System.nanoTime();
         nodes.nodes().forEach(ClusterNode::start);
         int serverCount = fleet.servers(cluster -> true).size();
-        await("discovery", () -> fleet.probedServerCount() == serverCount);
-        Report.line("all servers probed %.1f s after the start", secondsSince(start));
+        Waiting.isMetWithin(LIMIT, () -> fleet.probedServerCount() == serverCount);
+        Report.line(
+                "%d of %d servers probed %.1f s after the start",
+                fleet.probedServerCount(), serverCount, secondsSince(start));
         // The leader logs in to each cluster again to record its acknowledging replicas, at most a poll interval late.
-        await("the logins end", () -> {
+        boolean hasSettled = Waiting.isMetWithin(LIMIT, () -> {
             long logins = fleet.loginCount();
             Waiting.pause(Duration.ofSeconds(6));
             return fleet.loginCount() == logins;
         });
-        Report.line("settled after %.1f s and %d logins", secondsSince(start), fleet.loginCount());
+        Report.line(
+                "%s after %.1f s and %d logins",
+                hasSettled ? "settled" : "NOT settled", secondsSince(start), fleet.loginCount());
         Waiting.pause(Duration.ofSeconds(arguments.number("warmup")));
         pauses.endPhase("start-up");
         FleetBench.measure("steady state", fleet, nodes, arguments.number("seconds"));
@@ -125,24 +129,30 @@ public final class OutageBench {
         if (!survivors.contains(leader)) {
             leader.kill();
         }
+        Runnable sampleMemory = () -> peakMegabytes[0] = Math.max(peakMegabytes[0], residentMegabytes(survivors));
         for (int count : List.of(1, lost / 2, lost)) {
-            await(count + " promotions", () -> {
-                peakMegabytes[0] = Math.max(peakMegabytes[0], residentMegabytes(survivors));
+            boolean isReached = Waiting.isMetWithin(LIMIT.minusNanos(System.nanoTime() - start), () -> {
+                sampleMemory.run();
                 return fleet.promotedCount() >= count;
             });
-            Report.line("%d of %d clusters writable after %.1f s", count, lost, secondsSince(start));
+            Report.line(
+                    "%d of %d clusters writable after %.1f s",
+                    isReached ? count : fleet.promotedCount(), lost, secondsSince(start));
+            if (!isReached) {
+                break;
+            }
         }
         double cpu = cpuSeconds(survivors) - cpuBefore;
-        await("repointing", () -> {
-            peakMegabytes[0] = Math.max(peakMegabytes[0], residentMegabytes(survivors));
+        Report.line(
+                "CPU time of the nodes until then: %.1f s, or %.0f ms per recovery; load average %s",
+                cpu, 1e3 * cpu / fleet.promotedCount(), Machine.loadAverage());
+        Waiting.isMetWithin(LIMIT.minusNanos(System.nanoTime() - start), () -> {
+            sampleMemory.run();
             return fleet.repointedCount() == 2L * lost;
         });
         Report.line(
-                "all replicas repointed after %.1f s and %d logins",
-                secondsSince(start), fleet.loginCount() - loginsBefore);
-        Report.line(
-                "CPU time of the nodes until all were writable: %.1f s, or %.0f ms per recovery; load average %s",
-                cpu, 1e3 * cpu / lost, Machine.loadAverage());
+                "%d of %d replicas repointed after %.1f s and %d logins",
+                fleet.repointedCount(), 2 * lost, secondsSince(start), fleet.loginCount() - loginsBefore);
         Report.line(
                 "largest RSS: %d MB before, %d MB at the peak (%.2f times; target: at most 1.5)",
                 steadyMegabytes, peakMegabytes[0], (double) peakMegabytes[0] / steadyMegabytes);
@@ -160,13 +170,6 @@ public final class OutageBench {
 
     private static double cpuSeconds(List<ClusterNode> nodes) {
         return nodes.stream().mapToDouble(FleetBench::cpuSeconds).sum();
-    }
-
-    private void await(String description, BooleanSupplier condition) {
-        nodes.await(description, LIMIT, () -> {
-            Waiting.pause(Duration.ofMillis(100));
-            return condition.getAsBoolean();
-        });
     }
 
     private void saveLogs() throws IOException {

@@ -27,6 +27,18 @@ final class Waiting {
         }
     }
 
+    /** Polls ten times a second, and returns whether the condition held within the limit. */
+    static boolean isMetWithin(Duration limit, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + limit.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() > deadline) {
+                return false;
+            }
+            pause(Duration.ofMillis(100));
+        }
+        return true;
+    }
+
     /**
      * Waits until the node sees a cluster in which all servers are reachable and the given number of replicas
      * replicate.
