@@ -37,10 +37,13 @@ public final class BlockingExecutor extends ExecutorServiceConfigurator {
 
     @Override
     public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threadFactory) {
-        return () -> VIRTUAL_THREAD_EXECUTOR_FACTORY
-                .filter(handle -> allowsVirtualThreads)
-                .map(BlockingExecutor::invoke)
+        return () -> (allowsVirtualThreads ? virtualThreads() : Optional.<ExecutorService>empty())
                 .orElseGet(() -> new ElasticPool(maxThreads, threadFactory));
+    }
+
+    /** Returns an executor that starts a virtual thread for each task; empty before JDK 24. */
+    public static Optional<ExecutorService> virtualThreads() {
+        return VIRTUAL_THREAD_EXECUTOR_FACTORY.map(BlockingExecutor::invoke);
     }
 
     private static ExecutorService invoke(MethodHandle handle) {

@@ -69,6 +69,11 @@ final class PeerWiring implements Peers.Host {
         this.peers = new Peers(channel, this, liveConfiguration.derive(PeerSettingsMapper::settings), audit, clock);
     }
 
+    @Override
+    public Executor resultExecutor() {
+        return executor("quorate.peer-results");
+    }
+
     PeerChannel channel() {
         return channel;
     }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,17 +32,28 @@ public final class WarmUpSchedule implements Runnable {
     private static final Duration TIME_BUDGET = Duration.ofSeconds(3);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
-    private final Supplier<ReplicatedState> state;
+    /**
+     * From this many servers on, the first probes keep the cores busy while Raft's code is still interpreted. A warm-up
+     * at the same time can delay heartbeats until the leader is replaced.
+     */
+    private static final int LARGE_DISCOVERY = 200;
 
-    WarmUpSchedule(Supplier<ReplicatedState> state) {
+    private static final int PROBES_PER_SERVER_BEFORE_WARM_UP = 2;
+
+    private final Supplier<ReplicatedState> state;
+    private final LongSupplier probeCount;
+
+    WarmUpSchedule(Supplier<ReplicatedState> state, LongSupplier probeCount) {
         this.state = state;
+        this.probeCount = probeCount;
     }
 
     /** Returns immediately. Use only for a node that is alone in its process. */
     public static void start(Node node) {
         if (!"false".equals(System.getProperty(ENABLED_PROPERTY))) {
             node.whenStarted(readModel -> {
-                Thread thread = new Thread(new WarmUpSchedule(readModel::state), "failover-warm-up");
+                Thread thread = new Thread(
+                        new WarmUpSchedule(readModel::state, readModel.probes()::attempts), "failover-warm-up");
                 thread.setDaemon(true);
                 thread.start();
             });
@@ -56,11 +68,14 @@ public final class WarmUpSchedule implements Runnable {
     }
 
     /**
-     * Runs the warm-up. Returns false if it must be tried again later, because no server is known yet or a real
-     * recovery is running.
+     * Runs the warm-up. Returns false if it must be tried again later, because no server is known yet, a large fleet
+     * is being discovered, or a real recovery is running.
      */
     boolean tryWarmUp() {
-        if (state.get().fleet().known().isEmpty() || isRecovering()) {
+        long servers = state.get().fleet().known().size();
+        boolean isDiscovering =
+                servers >= LARGE_DISCOVERY && probeCount.getAsLong() < PROBES_PER_SERVER_BEFORE_WARM_UP * servers;
+        if (servers == 0 || isDiscovering || isRecovering()) {
             return false;
         }
         long startNanos = System.nanoTime();

@@ -1,5 +1,6 @@
 package io.quorate.mysql.connection;
 
+import io.quorate.concurrent.BlockingExecutor;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
 import io.quorate.mysql.Accounts;
@@ -52,12 +53,17 @@ final class Logins {
      */
     private static final Duration MAX_LOCAL_DELAY = Duration.ofMinutes(2);
 
-    private final Executor executor =
-            new ThreadPoolExecutor(0, Integer.MAX_VALUE, 5, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
-                Thread thread = new Thread(task, "mysql-login");
-                thread.setDaemon(true);
-                return thread;
-            });
+    /**
+     * Virtual threads where possible. A large fleet's first logins come in hundreds, and on a platform thread each they
+     * would leave Raft's threads too little CPU time for heartbeats.
+     */
+    private final Executor executor = BlockingExecutor.virtualThreads()
+            .orElseGet(() -> new ThreadPoolExecutor(
+                    0, Integer.MAX_VALUE, 5, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
+                        Thread thread = new Thread(task, "mysql-login");
+                        thread.setDaemon(true);
+                        return thread;
+                    }));
 
     /** The logins that no caller is waiting for. Each list is ordered oldest first. */
     private final Map<Target, List<Login>> unclaimedLogins = new HashMap<>();

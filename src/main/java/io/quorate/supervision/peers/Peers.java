@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +65,11 @@ public final class Peers {
         /** Starts a leadership transfer. Returns false if the transfer cannot start yet. */
         boolean yieldLeadership();
 
+        /** Encodes and decodes batches of probe results, so that votes and statuses do not wait for them. */
+        default Executor resultExecutor() {
+            return Runnable::run;
+        }
+
         /** Whether this node is behind with its probes. */
         default boolean isOverloaded() {
             return false;
@@ -98,7 +104,7 @@ public final class Peers {
         this.settings = settings;
         this.clock = clock;
         this.probes = new LocalProbes(channel.self(), settings.get().sharesProbes(), clock.instant());
-        this.results = new ResultReader(channel, host::acceptPeerResult, clock);
+        this.results = new ResultReader(channel, host::acceptPeerResult, host.resultExecutor(), clock);
         this.leaderReachability = new LeaderReachability(channel, probes);
         this.clocks = new PeerClocks(clock);
         this.statuses = new NodeStatuses(channel, clocks, clock);
@@ -115,11 +121,14 @@ public final class Peers {
                 Voting.TOPIC,
                 request -> host.probeServer(PeerCodec.decode(request, InstanceKey.class))
                         .thenApply(attempt -> PeerCodec.encode(Ballot.Answer.of(attempt))));
-        channel.registerHandler(ResultReader.TOPIC, request -> {
-            ResultFeed.Batch batch =
-                    probes.feed().read(PeerCodec.decode(request, ResultFeed.Cursor.class), clock.instant());
-            return CompletableFuture.completedFuture(PeerCodec.compress(PeerCodec.encode(batch)));
-        });
+        channel.registerHandler(
+                ResultReader.TOPIC,
+                request -> CompletableFuture.supplyAsync(() -> encodeResults(request), host.resultExecutor()));
+    }
+
+    private byte[] encodeResults(byte[] cursor) {
+        ResultFeed.Batch batch = probes.feed().read(PeerCodec.decode(cursor, ResultFeed.Cursor.class), clock.instant());
+        return PeerCodec.compress(PeerCodec.encode(batch));
     }
 
     public Agreement agreement() {

@@ -9,6 +9,7 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,14 +24,16 @@ final class ResultReader {
 
     private final PeerChannel channel;
     private final Consumer<Observation> sink;
+    private final Executor executor;
     private final InstantSource clock;
     private final Map<String, ResultFeed.Cursor> cursors = new ConcurrentHashMap<>();
     private final Set<String> nodesAwaitingReply = ConcurrentHashMap.newKeySet();
     private final Set<String> nodesWithUnreadableResults = ConcurrentHashMap.newKeySet();
 
-    ResultReader(PeerChannel channel, Consumer<Observation> sink, InstantSource clock) {
+    ResultReader(PeerChannel channel, Consumer<Observation> sink, Executor executor, InstantSource clock) {
         this.channel = channel;
         this.sink = sink;
+        this.executor = executor;
         this.clock = clock;
     }
 
@@ -40,7 +43,7 @@ final class ResultReader {
         }
         Instant requestedAt = clock.instant();
         channel.ask(node, TOPIC, PeerCodec.encode(cursors.getOrDefault(node, ResultFeed.Cursor.START)), TIMEOUT)
-                .thenApply(reply -> deliver(node, reply, requestedAt))
+                .thenApplyAsync(reply -> deliver(node, reply, requestedAt), executor)
                 .whenComplete((hasMore, failure) -> {
                     nodesAwaitingReply.remove(node);
                     if (failure == null && hasMore) {

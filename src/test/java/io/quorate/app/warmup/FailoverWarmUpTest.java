@@ -145,16 +145,30 @@ class FailoverWarmUpTest {
 
     @Test
     void doesNotRunIfNoServerIsKnownOrARecoveryIsRunning() {
-        assertThat(new WarmUpSchedule(() -> ReplicatedState.EMPTY).tryWarmUp()).isFalse();
-        assertThat(new WarmUpSchedule(() -> stateWithRunningRecovery()).tryWarmUp())
+        assertThat(new WarmUpSchedule(() -> ReplicatedState.EMPTY, () -> 0).tryWarmUp())
                 .isFalse();
+        assertThat(new WarmUpSchedule(() -> stateWithRunningRecovery(), () -> 0).tryWarmUp())
+                .isFalse();
+    }
+
+    @Test
+    void waitsUntilALargeFleetHasBeenDiscovered() {
+        TreeSet<InstanceKey> servers = new TreeSet<>();
+        for (int i = 0; i < 1_000; i++) {
+            servers.add(new InstanceKey("db" + i, 3306));
+        }
+        ReplicatedState state =
+                new FleetChange.Discover(servers).applyTo(ReplicatedState.EMPTY).state();
+
+        assertThat(new WarmUpSchedule(() -> state, () -> 1_500).tryWarmUp()).isFalse();
+        assertThat(new WarmUpSchedule(() -> state, () -> 2_000).tryWarmUp()).isTrue();
     }
 
     @Test
     void abortsWhenARealRecoveryBeginsAndRunsAgainAfterwards() {
         AtomicInteger stateReads = new AtomicInteger();
         WarmUpSchedule schedule = new WarmUpSchedule(
-                () -> stateReads.incrementAndGet() == 8 ? stateWithRunningRecovery() : STATE_WITH_ONE_SERVER);
+                () -> stateReads.incrementAndGet() == 8 ? stateWithRunningRecovery() : STATE_WITH_ONE_SERVER, () -> 0);
 
         assertThat(schedule.tryWarmUp()).isFalse();
         assertThat(stateReads).hasValue(8);
