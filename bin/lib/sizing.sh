@@ -32,7 +32,7 @@ lower_limit() {
 }
 
 # Adds to options. docs/sizing.md explains the choices.
-#   add_sizing_options COMMAND MARKER   MARKER is a file that the node keeps while its fleet is large
+#   add_sizing_options COMMAND
 add_sizing_options() {
   # The young generation starts at 24 MB and grows with the old one. Its survivor spaces are large, because they must
   # hold the last probe result of every server.
@@ -50,14 +50,6 @@ add_sizing_options() {
   fi
   case $cores:$1:${QUORATE_JAVA_OPTS:-} in
     *:kv:* | *:hraftd:* | *TieredStopAtLevel=4*) ;;
-    [12]:*)
-      options+=("-Dquorate.largeFleetMarker=$2")
-      if [ -e "$2" ]; then
-        # With less inlining, the optimising compiler needs a fraction of its usual time and memory.
-        options+=(-XX:FreqInlineSize=40 -XX:MaxInlineLevel=4 -XX:InlineSmallCode=600 -XX:LoopUnrollLimit=0)
-      else
-        options+=(-XX:TieredStopAtLevel=1)
-      fi
-      ;;
+    [12]:*) options+=(-XX:TieredStopAtLevel=1) ;;
   esac
 }

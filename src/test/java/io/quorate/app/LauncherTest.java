@@ -10,7 +10,6 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,14 +83,6 @@ class LauncherTest {
                 .isEqualTo(expectedOptions == null ? List.of() : List.of(expectedOptions.split(" ")));
     }
 
-    @Test
-    void turnsTheOptimisingCompilerOnOnceTheNodeHasNotedALargeFleet() throws IOException {
-        install(/* isPackagedInstall= */ true, "echo 2");
-        Files.createFile(launchAndGetFile("-Dquorate.largeFleetMarker="));
-
-        assertThat(launch("server", "")).endsWith("server").noneMatch(option -> option.startsWith(TIER_OPTION));
-    }
-
     /** The JVM would load a stale CDS archive, silently reject it, and never release the memory that it used. */
     @ParameterizedTest
     @CsvSource({"true, lib", "false, target"})
@@ -113,13 +104,9 @@ class LauncherTest {
     }
 
     private Path launchAndGetArchive() throws IOException {
-        return launchAndGetFile(ARCHIVE_OPTION);
-    }
-
-    private Path launchAndGetFile(String option) throws IOException {
         return launch("server", "").stream()
-                .filter(argument -> argument.startsWith(option))
-                .map(argument -> Path.of(argument.substring(option.length())))
+                .filter(argument -> argument.startsWith(ARCHIVE_OPTION))
+                .map(argument -> Path.of(argument.substring(ARCHIVE_OPTION.length())))
                 .findFirst()
                 .orElseThrow();
     }

@@ -44,7 +44,7 @@ import java.util.stream.Stream;
  *   <li>{@code flags}: further JVM options
  *   <li>{@code log}: a file for the leader's output
  *   <li>{@code against}: the folder of another build, which is measured after this one
- *   <li>{@code restart} (false): restart the nodes after the discovery, so that the launcher knows the size of the fleet
+ *   <li>{@code restart} (false): restart the nodes after the discovery
  * </ul>
  */
 public final class FleetBench {

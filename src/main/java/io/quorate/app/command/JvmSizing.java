@@ -1,21 +1,17 @@
 package io.quorate.app.command;
 
 import io.quorate.app.process.HeapLimiter;
-import io.quorate.app.process.LargeFleetMarker;
 import io.quorate.concurrent.PeriodicTask;
 import io.quorate.model.Observation;
 import io.quorate.model.Topology;
 import io.quorate.readmodel.ReadModel;
-import io.quorate.statemachine.ReplicatedState;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Lets the heap and the JIT compiler of a node's process follow the node's fleet. */
+/** Runs the {@link HeapLimiter} of a node's process, at times when no failover needs the node. */
 final class JvmSizing {
 
     private static final ScheduledExecutorService TIMER = PeriodicTask.newDaemonScheduler("jvm-sizing");
@@ -34,16 +30,12 @@ final class JvmSizing {
         if (task != null) {
             task.cancel(false);
         }
-        Optional<LargeFleetMarker> marker = Optional.ofNullable(System.getProperty("quorate.largeFleetMarker"))
-                .map(file -> new LargeFleetMarker(Path.of(file)));
-        task = TIMER.scheduleWithFixedDelay(() -> adjust(readModel, marker), 1, 1, TimeUnit.SECONDS);
+        task = TIMER.scheduleWithFixedDelay(() -> collectIfDue(readModel), 1, 1, TimeUnit.SECONDS);
     }
 
-    private static void adjust(ReadModel readModel, Optional<LargeFleetMarker> marker) {
-        ReplicatedState state = readModel.state();
-        HEAP_LIMITER.collectIfDue(() -> state.recoveries().running().isEmpty()
+    private static void collectIfDue(ReadModel readModel) {
+        HEAP_LIMITER.collectIfDue(() -> readModel.state().recoveries().running().isEmpty()
                 && readModel.view().clusters().stream().noneMatch(cluster -> mayFailOverSoon(cluster.topology())));
-        marker.ifPresent(file -> file.update(state.fleet().known().size()));
     }
 
     /** Whether a source has just begun to fail. A source that stays down must not postpone collections for ever. */
