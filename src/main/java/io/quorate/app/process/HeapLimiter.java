@@ -18,11 +18,12 @@ public final class HeapLimiter {
     /** From this much live data on, a full collection takes several tenths of a second. */
     private static final long LARGE_HEAP_BYTES = 80L << 20;
 
-    private static final int MEASURED_SECONDS = 10;
+    private static final int MEASURED_SECONDS = 60;
 
     /** Faster growth means that the fleet grows, or that the young generation is too small for it. */
     private static final long SLOW_GROWTH_BYTES_PER_SECOND = 1L << 20;
 
+    /** One value for each second since the last full collection, up to {@link #MEASURED_SECONDS}. */
     private final Deque<Long> recentUsedBytes = new ArrayDeque<>();
 
     /** The old generation of the serial collector; empty with any other collector. */
@@ -47,15 +48,18 @@ public final class HeapLimiter {
 
     /**
      * A large heap that grows slowly may grow further, because each collection risks the node's leadership and only
-     * saves memory.
+     * saves memory. A burst, as from a backup or a large outage, does not count as fast growth.
      *
      * @param liveBytes what the last full collection left
      */
     boolean isDue(long usedBytes, long liveBytes) {
+        if (!recentUsedBytes.isEmpty() && usedBytes < recentUsedBytes.getLast()) {
+            recentUsedBytes.clear();
+        }
         recentUsedBytes.addLast(usedBytes);
         long earlierBytes =
                 recentUsedBytes.size() > MEASURED_SECONDS ? recentUsedBytes.removeFirst() : recentUsedBytes.getFirst();
-        boolean growsSlowly = usedBytes - earlierBytes < SLOW_GROWTH_BYTES_PER_SECOND * MEASURED_SECONDS;
+        boolean growsSlowly = usedBytes - earlierBytes < SLOW_GROWTH_BYTES_PER_SECOND * recentUsedBytes.size();
         long allowedGrowth = growsSlowly && liveBytes >= LARGE_HEAP_BYTES ? liveBytes * 3 / 2 : liveBytes / 2;
         return usedBytes - liveBytes > Math.max(MIN_GROWTH_BYTES, allowedGrowth);
     }

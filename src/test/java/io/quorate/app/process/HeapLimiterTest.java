@@ -3,6 +3,7 @@ package io.quorate.app.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,5 +20,15 @@ class HeapLimiterTest {
         }
 
         assertThat(used >> 20).isCloseTo(dueAtMegabytes, within(1L));
+    }
+
+    @Test
+    void aBurstInASteadyHeapCausesNoCollection() {
+        HeapLimiter limiter = new HeapLimiter();
+        long live = 120L << 20;
+        for (int second = 0; second < 100; second++) {
+            assertThat(limiter.isDue(live + (second < 80 ? 55L << 20 : 85L << 20), live))
+                    .isFalse();
+        }
     }
 }
