@@ -39,8 +39,8 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
 
     public RaftLog(RaftNodeSettings settings, StoreQuota quota) {
         this.node = new RaftNode<>(settings.withCapabilities(Capabilities.labels(quota)), new ReplicatedStateMachine());
-        this.pipeline = new ProposalPipeline(
-                this, this::commit, () -> capabilities().quota(quota), () -> WallTime.toNodeTime(Instant.now()));
+        this.pipeline =
+                new ProposalPipeline(this, this::commit, () -> capabilities().quota(quota), RaftLog::now);
     }
 
     @Override
@@ -87,7 +87,14 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
             return CompletableFuture.failedFuture(new LogUnavailable("this change needs log format " + format
                     + "; upgrade or remove these nodes first: " + capabilities().membersWithoutFormat(format)));
         }
-        return translateFailures(node.propose(validatedChange.encoded(), request));
+        return translateFailures(
+                state().recoveries().isLargeOutage(now())
+                        ? node.proposeInGroup(validatedChange.encoded(), request)
+                        : node.propose(validatedChange.encoded(), request));
+    }
+
+    private static Instant now() {
+        return WallTime.toNodeTime(Instant.now());
     }
 
     @Override

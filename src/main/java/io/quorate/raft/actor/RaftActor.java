@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
 import io.quorate.raft.actor.storage.LogWriter;
 import io.quorate.raft.actor.storage.SnapshotLoader;
 import io.quorate.raft.actor.storage.SnapshotWriter;
@@ -43,6 +44,9 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
      */
     record Propose(Optional<RequestId> request, Bytes data, CompletableFuture<Bytes> answer) implements Command {}
 
+    /** As {@link Propose}, but may wait for {@link #GROUP_COMMIT_DELAY} to share its commit with later proposals. */
+    record ProposeInGroup(Propose proposal) implements Command {}
+
     /** Answered when all previously acknowledged writes are applied on this node. */
     record ReadBarrier(CompletableFuture<Void> answer) implements Command {}
 
@@ -77,6 +81,9 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
         INSTANCE
     }
 
+    static final Duration GROUP_COMMIT_DELAY = Duration.ofMillis(25);
+
+    private final TimerScheduler<Command> timers;
     private final CoreDriver driver;
     private final Deadlines deadlines;
     private final PendingRequests requests;
@@ -88,8 +95,10 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
     private final List<CompletableFuture<Void>> barriers = new ArrayList<>();
     private boolean isFlushScheduled;
 
-    private RaftActor(ActorContext<Command> context, CoreDriver driver, Deadlines deadlines) {
+    private RaftActor(
+            ActorContext<Command> context, TimerScheduler<Command> timers, CoreDriver driver, Deadlines deadlines) {
         super(context);
+        this.timers = timers;
         this.deadlines = deadlines;
         this.driver = driver;
         this.requests = driver.requests();
@@ -108,7 +117,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
             ActorContext<Command> context, CoreDriver driver, Deadlines deadlines, Duration tickInterval) {
         return Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay(Tick.INSTANCE, tickInterval);
-            return new RaftActor(context, driver, deadlines);
+            return new RaftActor(context, timers, driver, deadlines);
         });
     }
 
@@ -117,6 +126,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
         return newReceiveBuilder()
                 .onMessage(Inbound.class, this::onInbound)
                 .onMessage(Propose.class, this::onPropose)
+                .onMessage(ProposeInGroup.class, message -> onProposeInGroup(message.proposal()))
                 .onMessage(Flush.class, flush -> onFlush())
                 .onMessage(FromLogWriter.class, message -> onLogWriterEvent(message.event()))
                 .onMessage(FromApplier.class, message -> onApplierEvent(message.event()))
@@ -140,6 +150,14 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
     private Behavior<Command> onPropose(Propose propose) {
         proposals.add(propose);
         return scheduleFlush();
+    }
+
+    private Behavior<Command> onProposeInGroup(Propose propose) {
+        if (proposals.isEmpty()) {
+            timers.startSingleTimer(Flush.INSTANCE, GROUP_COMMIT_DELAY);
+        }
+        proposals.add(propose);
+        return this;
     }
 
     private Behavior<Command> onBarrier(ReadBarrier barrier) {

@@ -114,12 +114,22 @@ public final class RaftNode<S> {
      * @param requestId a proposal with an ID that was already applied gets the earlier result and is not applied again
      */
     public CompletableFuture<Bytes> propose(Bytes command, Optional<RequestId> requestId) {
+        return propose(command, requestId, proposal -> proposal);
+    }
+
+    /** As {@link #propose}, but waits a moment for further proposals, so that they share one write and one message. */
+    public CompletableFuture<Bytes> proposeInGroup(Bytes command, Optional<RequestId> requestId) {
+        return propose(command, requestId, RaftActor.ProposeInGroup::new);
+    }
+
+    private CompletableFuture<Bytes> propose(
+            Bytes command, Optional<RequestId> requestId, Function<RaftActor.Propose, RaftActor.Command> toMessage) {
         if (command.size() > MAX_COMMAND_BYTES) {
             return CompletableFuture.failedFuture(new IllegalArgumentException(
                     "the command has " + command.size() + " bytes, but the limit is " + MAX_COMMAND_BYTES));
         }
         Bytes data = new LogCommand.ForStateMachine(command).encode();
-        return ask(result -> new RaftActor.Propose(requestId, data, result));
+        return ask(result -> toMessage.apply(new RaftActor.Propose(requestId, data, result)));
     }
 
     /** The latest state applied on this node. */

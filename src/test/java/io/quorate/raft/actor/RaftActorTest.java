@@ -105,6 +105,8 @@ class RaftActorTest {
                         Optional.empty(),
                         new LogCommand.ForStateMachine(WordListStateMachine.bytes("word")).encode(),
                         new CompletableFuture<>()),
+                new RaftActor.ProposeInGroup(new RaftActor.Propose(
+                        Optional.empty(), WordListStateMachine.bytes("word"), new CompletableFuture<>())),
                 new RaftActor.ReadBarrier(new CompletableFuture<>()),
                 new RaftActor.RequestMembershipChange(
                         new MembershipChange.Remove(new NodeId(OTHER)), new CompletableFuture<>()),

@@ -53,6 +53,24 @@ class ThreeNodesIT {
     }
 
     @Test
+    void groupedProposalsAreAppliedInOrderWithTheOthers() {
+        try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
+            nodes.startAll();
+            RaftNode<List<String>> leader = nodes.leader();
+            InProcessNodes.propose(leader, "one");
+
+            var two = leader.proposeInGroup(WordListStateMachine.bytes("two"), Optional.empty());
+            var three = leader.propose(WordListStateMachine.bytes("three"), Optional.empty());
+            var four = leader.proposeInGroup(WordListStateMachine.bytes("four"), Optional.empty());
+            List.of(two, three, four).forEach(InProcessNodes::awaitResult);
+            // Nothing but the timer flushes this one.
+            InProcessNodes.awaitResult(leader.proposeInGroup(WordListStateMachine.bytes("five"), Optional.empty()));
+
+            assertThat(leader.state()).containsExactly("one", "two", "three", "four", "five");
+        }
+    }
+
+    @Test
     void theLargestCommandIsReplicatedAndALargerOneRefused() {
         try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.startAll();
