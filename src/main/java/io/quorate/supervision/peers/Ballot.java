@@ -86,12 +86,18 @@ final class Ballot {
         return failedObservation.failingSince().equals(Optional.of(failingSince));
     }
 
-    /** Returns whether to request the node's vote now. If so, the caller must then call {@link #recordAnswer}. */
-    boolean beginRequest(String node, Instant now) {
-        ReceivedAnswer lastAnswer = answersByNode.get(node);
-        Duration requestInterval = isInFastPollingPeriod(now) ? FAST_INTERVAL : NORMAL_INTERVAL;
+    /**
+     * Returns whether to request the node's vote now. If so, the caller must then call {@link #recordAnswer}.
+     *
+     * @param isLargeOutage the fast interval then applies only to active nodes that have not confirmed the failure
+     */
+    boolean beginRequest(PeerNode node, Instant now, boolean isLargeOutage) {
+        ReceivedAnswer lastAnswer = answersByNode.get(node.id());
+        boolean hasConfirmed = lastAnswer != null && lastAnswer.answer().state() == Vote.State.FAILED;
+        boolean isUrgent = isInFastPollingPeriod(now) && (!isLargeOutage || (node.isActive() && !hasConfirmed));
+        Duration requestInterval = isUrgent ? FAST_INTERVAL : NORMAL_INTERVAL;
         return (lastAnswer == null || !isWithin(lastAnswer.requestedAt(), requestInterval, now))
-                && nodesAwaitingReply.add(node);
+                && nodesAwaitingReply.add(node.id());
     }
 
     void recordAnswer(String node, Answer answer, Instant requestedAt) {

@@ -27,6 +27,7 @@ final class Voting implements Agreement {
     private static final Logger LOG = LoggerFactory.getLogger(Voting.class);
 
     private static final int MAX_BALLOTS_COUNTED_EACH_TIME = 20;
+    private static final int LARGE_OUTAGE_BALLOTS = 10;
 
     private final PeerChannel channel;
     private final Supplier<PeerSettings> settings;
@@ -100,8 +101,11 @@ final class Voting implements Agreement {
 
     private void requestVotes(Ballot ballot, List<PeerNode> nodes) {
         Instant now = clock.instant();
+        boolean isLargeOutage = ballots.size() > LARGE_OUTAGE_BALLOTS;
         for (PeerNode node : nodes) {
-            if (!node.id().equals(channel.self()) && !node.isLegacy() && ballot.beginRequest(node.id(), now)) {
+            if (!node.id().equals(channel.self())
+                    && !node.isLegacy()
+                    && ballot.beginRequest(node, now, isLargeOutage)) {
                 channel.ask(
                                 node.id(),
                                 TOPIC,

@@ -57,6 +57,7 @@ final class FakePeers {
         boolean isUp = true;
         boolean isReachable = true;
         int leadershipTransferCount;
+        int requestedProbeCount;
         Duration clockSkew;
         Optional<Duration> clockCorrection = Optional.empty();
         private final int number;
@@ -118,6 +119,7 @@ final class FakePeers {
 
         @Override
         public CompletionStage<Observation> probeServer(InstanceKey server) {
+            requestedProbeCount++;
             return probeResult;
         }
 

@@ -65,6 +65,22 @@ class PeersTest {
         assertThat(pollVotes().verdict()).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"10, 11", "11, 3"})
+    void inALargeOutageOnlyANodeThatHasNotConfirmedIsAskedOften(int failedCount, int requestsAfterConfirming) {
+        secondNode.probeResult.complete(failedObservation);
+        thirdNode.probeResult.complete(healthyObservation);
+        for (int i = 0; i < failedCount; i++) {
+            leader.peers.agreement().openVote(failedObservation.withKey(Topologies.key("db" + i)), () -> {});
+        }
+
+        fakePeers.advanceSeconds(2);
+
+        assertThat(secondNode.requestedProbeCount).isEqualTo(requestsAfterConfirming * failedCount);
+        assertThat(thirdNode.requestedProbeCount).isEqualTo(11 * failedCount);
+        assertThat(leader.peers.report().tallies()).allMatch(tally -> tally.verdict() == Verdict.CONFIRMED);
+    }
+
     @Test
     void aVoteExpires() {
         secondNode.probeResult.complete(failedObservation);
