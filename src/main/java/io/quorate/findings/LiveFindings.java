@@ -51,9 +51,8 @@ public final class LiveFindings implements FindingQueries {
     private static final long MIN_REFRESH_MILLIS = 2_000;
     private static final long MAX_REFRESH_MILLIS = 10_000;
 
-    // In a large outage, a slow report shows that the node is short of CPU time, which the recoveries need more.
-    private static final int PAUSE_PER_REPORT_TIME = 20;
-    private static final long MAX_PAUSE_MILLIS = 60_000;
+    // The recoveries of a large outage need the CPU time more.
+    private static final long LARGE_OUTAGE_REFRESH_MILLIS = 30_000;
 
     /** The parts of a recovery history that are costly to look up for each cluster. */
     private record HistoryIndex(RecoveryHistory history, ServerStatuses statuses, List<RecoveryRecord> active) {}
@@ -72,7 +71,6 @@ public final class LiveFindings implements FindingQueries {
     private volatile boolean hadQuorum = true;
     private volatile boolean hasStarted;
     private volatile Instant lastReportAt = Instant.MIN;
-    private volatile Instant earliestRefreshAt = Instant.MIN;
 
     public LiveFindings(Ports ports, Supplier<FindingSettings> settings) {
         this.readModel = ports.readModel();
@@ -112,15 +110,12 @@ public final class LiveFindings implements FindingQueries {
      */
     public void refreshIfDue() {
         long servers = readModel.lookupView().serverKeys().size();
-        long intervalMillis =
-                Math.max(MIN_REFRESH_MILLIS, Math.min(servers * REFRESH_MILLIS_PER_SERVER, MAX_REFRESH_MILLIS));
-        Instant start = clock.instant();
-        boolean isPaused = start.isBefore(earliestRefreshAt)
-                && readModel.state().recoveries().isLargeOutage(start);
-        if (lastReportAt.isBefore(start.minusMillis(intervalMillis)) && !isPaused) {
+        Instant now = clock.instant();
+        long intervalMillis = readModel.state().recoveries().isLargeOutage(now)
+                ? LARGE_OUTAGE_REFRESH_MILLIS
+                : Math.max(MIN_REFRESH_MILLIS, Math.min(servers * REFRESH_MILLIS_PER_SERVER, MAX_REFRESH_MILLIS));
+        if (lastReportAt.isBefore(now.minusMillis(intervalMillis))) {
             report();
-            long elapsedMillis = Duration.between(start, clock.instant()).toMillis();
-            earliestRefreshAt = start.plusMillis(Math.min(PAUSE_PER_REPORT_TIME * elapsedMillis, MAX_PAUSE_MILLIS));
         }
     }
 

@@ -131,7 +131,11 @@ final class CallSchedule {
             return Optional.of(settings().minPingPeriod());
         }
         int pingedCount = state.isFailing() ? sources.failingCount() : sources.count();
-        return Optional.of(untilSlot(state, settings().pingPeriod(pingedCount)));
+        Duration period = settings().pingPeriod(pingedCount);
+        // A crash still closes the connection, so only a further hang is noticed later.
+        boolean isSlowed =
+                givesWayToOutage(state) && period.compareTo(settings().pollPeriod()) < 0;
+        return Optional.of(untilSlot(state, isSlowed ? settings().pollPeriod() : period));
     }
 
     /** Whether the recoveries of a large outage need the CPU time that regular calls would take. */

@@ -28,6 +28,8 @@ final class ReviewTiming {
      */
     static final Duration SLOW_TICK_INTERVAL = Duration.ofSeconds(5);
 
+    private static final Duration MAX_HEALTHY_PAUSE = Duration.ofSeconds(20);
+
     private final SupervisionServices services;
     private final RecoveryScheduler scheduler;
     private final EmergencyProber emergencyProber;
@@ -86,11 +88,22 @@ final class ReviewTiming {
      * observation, a vote and the cluster's turn in the queue of recoveries still cause a review at once.
      */
     boolean isWaitingInLargeOutage(Topology topology, Instant now) {
-        ReplicatedLog log = services.recovery().log();
         return lastHealthySettings == null
                 && now.isBefore(lastReviewAt.plus(SLOW_TICK_INTERVAL))
                 && topology.roots().stream().noneMatch(Member::isLastCheckValid)
-                && !(log.leadership().isLeader() && (needsEvidence || scheduler.hasRecoveryToStart()))
+                && canPostponeReview(now);
+    }
+
+    /** Whether the tick of a healthy cluster can be skipped, although a large outage has made its probes late. */
+    boolean isHealthyInLargeOutage(Topology topology, Instant now) {
+        return now.isBefore(lastReviewAt.plus(MAX_HEALTHY_PAUSE)) && canPostponeReview(now) && isSteady(topology);
+    }
+
+    /** Whether a change can wait for further changes of the cluster, because no promotion of a large outage needs it. */
+    boolean canPostponeReview(Instant now) {
+        ReplicatedLog log = services.recovery().log();
+        boolean isPromotionPending = (needsEvidence && scheduler.isIdle()) || scheduler.hasRecoveryToStart();
+        return !(log.leadership().isLeader() && isPromotionPending)
                 && log.state().recoveries().isLargeOutage(now);
     }
 

@@ -3,6 +3,7 @@ package io.quorate.supervision;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.statemachine.ReplicatedState;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -53,7 +54,20 @@ final class SourceChanges {
                 || state.recoveries().running().stream()
                         .anyMatch(recovery ->
                                 relatedServers.contains(recovery.failure().key()));
-        return isChangedByQuorate ? Set.of() : relatedServers;
+        return isChangedByQuorate || isFirstProbeAfterLargeOutageRecovery(previousObservation, observation, state)
+                ? Set.of()
+                : relatedServers;
+    }
+
+    /** {@link ChangedServers} has then just asked for the same probes, and the CPU time is needed elsewhere. */
+    private static boolean isFirstProbeAfterLargeOutageRecovery(
+            Observation previous, Observation latest, ReplicatedState state) {
+        Instant previouslySeenAt = previous.lastSeen().orElse(Instant.MAX);
+        return latest.lastSeen().filter(state.recoveries()::isLargeOutage).isPresent()
+                && previous.upstream().stream()
+                        .flatMap(source -> state.recoveries().involving(source).stream())
+                        .flatMap(recovery -> recovery.ended().stream())
+                        .anyMatch(previouslySeenAt::isBefore);
     }
 
     /**

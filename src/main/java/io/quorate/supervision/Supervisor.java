@@ -60,6 +60,8 @@ final class Supervisor implements SupervisedCluster {
     private static final String TICK_TIMER = "tick";
     private static final String BATCH_TIMER = "batch";
     private static final Duration MAX_BATCH_DELAY = Duration.ofMillis(100);
+    private static final String POSTPONED_REVIEW_TIMER = "postponed review";
+    private static final Duration LARGE_OUTAGE_REVIEW_DELAY = Duration.ofSeconds(1);
 
     private final String name;
     private final SupervisionServices services;
@@ -80,6 +82,7 @@ final class Supervisor implements SupervisedCluster {
     private Topology topology;
 
     private boolean isTickSlow;
+    private boolean isReviewPostponed;
     private Instant commandsPendingUntil = Instant.MIN;
 
     private Supervisor(String name, SupervisionServices services, Mailbox mailbox, Runnable onRecoveryInterrupted) {
@@ -120,11 +123,21 @@ final class Supervisor implements SupervisedCluster {
     @Override
     public void observe(Observation observation, Optional<Consumer<Observation>> onPublished) {
         mailbox.execute(() -> {
-            if (onPublished.isEmpty()
-                    && ReviewTiming.repeatsFailure(observation, observations.get(observation.key()))
-                    && timing.isWaitingInLargeOutage(topology, now())) {
+            Observation previous = observations.get(observation.key());
+            boolean repeatsFailure = ReviewTiming.repeatsFailure(observation, previous);
+            if (onPublished.isEmpty() && repeatsFailure && timing.isWaitingInLargeOutage(topology, now())) {
                 observations.put(observation.key(), observation);
                 batchedServers.add(observation.key());
+                return;
+            }
+            boolean isNews = previous == null || (observation.failure().isPresent() && !repeatsFailure);
+            if (onPublished.isEmpty() && !isNews && tryPostponeReview()) {
+                if (!batchedServers.add(observation.key())) {
+                    // The memory must see every observation.
+                    updateTopology();
+                    batchedServers.add(observation.key());
+                }
+                observations.put(observation.key(), observation);
                 return;
             }
             if (batchedServers.contains(observation.key())) {
@@ -155,7 +168,32 @@ final class Supervisor implements SupervisedCluster {
     }
 
     private void flushBatch() {
-        if (!batchedServers.isEmpty()) {
+        if (isTopologyOutdated()) {
+            rebuildTopology();
+        }
+    }
+
+    private boolean isTopologyOutdated() {
+        return isReviewPostponed || !batchedServers.isEmpty();
+    }
+
+    /** Returns whether a later review will pick up the caller's change. */
+    private boolean tryPostponeReview() {
+        if (!timing.canPostponeReview(now())) {
+            return false;
+        }
+        if (!isReviewPostponed) {
+            isReviewPostponed = true;
+            mailbox.schedule(POSTPONED_REVIEW_TIMER, LARGE_OUTAGE_REVIEW_DELAY, () -> {
+                flushBatch();
+                isReviewPostponed = false;
+            });
+        }
+        return true;
+    }
+
+    private void rebuildTopologyUnlessPostponed() {
+        if (!tryPostponeReview()) {
             rebuildTopology();
         }
     }
@@ -175,13 +213,13 @@ final class Supervisor implements SupervisedCluster {
     public void remove(InstanceKey server) {
         mailbox.execute(() -> {
             observations.remove(server);
-            rebuildTopology();
+            rebuildTopologyUnlessPostponed();
         });
     }
 
     @Override
     public void metadataChanged() {
-        mailbox.execute(this::rebuildTopology);
+        mailbox.execute(this::rebuildTopologyUnlessPostponed);
     }
 
     @Override
@@ -201,6 +239,7 @@ final class Supervisor implements SupervisedCluster {
     public void ifIdle(Runnable action) {
         mailbox.execute(() -> {
             if (observations.isEmpty()
+                    && !isReviewPostponed
                     && scheduler.isIdle()
                     && emergencyProber.isIdle()
                     && now().isAfter(commandsPendingUntil)) {
@@ -230,7 +269,8 @@ final class Supervisor implements SupervisedCluster {
     }
 
     private void tick() {
-        if (!timing.isWaitingInLargeOutage(topology, now())) {
+        Instant now = now();
+        if (!timing.isWaitingInLargeOutage(topology, now) && !timing.isHealthyInLargeOutage(topology, now)) {
             reviewIfNeeded();
         }
     }
@@ -312,9 +352,10 @@ final class Supervisor implements SupervisedCluster {
     }
 
     private void review() {
-        if (!batchedServers.isEmpty()) {
+        if (isTopologyOutdated()) {
             updateTopology();
         }
+        isReviewPostponed = false;
         Instant now = now();
         AnalysisSettings settings = services.policy(name).analysis();
         List<Diagnosis> diagnoses = Analyzer.analyze(topology, settings, memory, now);
@@ -373,12 +414,17 @@ final class Supervisor implements SupervisedCluster {
     private void onRecoveryEnded(String uid) {
         scheduler.onRecoveryEnded(uid, now());
         ReplicatedState state = services.recovery().log().state();
-        if (state.recoveries().recovery(uid).filter(RecoveryRecord::isRunning).isPresent()) {
+        Optional<RecoveryRecord> recovery = state.recoveries().recovery(uid);
+        boolean isInterrupted = recovery.filter(RecoveryRecord::isRunning).isPresent();
+        if (isInterrupted) {
             onRecoveryInterrupted.run();
         }
         // Probe all servers, so that the recovery's changes are visible at once, whichever cluster the servers belong
-        // to now.
-        services.probers().probeNow(topology.members().stream().map(Member::key).collect(Collectors.toSet()));
+        // to now. In a large outage, the probes that ChangedServers requests for a recorded result must be enough.
+        if (recovery.isEmpty() || isInterrupted || !state.recoveries().isLargeOutage(now())) {
+            services.probers()
+                    .probeNow(topology.members().stream().map(Member::key).collect(Collectors.toSet()));
+        }
         review();
     }
 

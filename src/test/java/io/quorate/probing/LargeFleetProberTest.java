@@ -153,7 +153,7 @@ class LargeFleetProberTest {
 
     @ParameterizedTest
     @CsvSource({"17, true, 1", "16, true, 4", "17, false, 4"})
-    void regularProbesButNotPingsGiveWayToALargeOutageOnABusyNode(int failedCount, boolean isShortOfCpu, int probes) {
+    void regularProbesGiveWayToALargeOutageOnABusyNode(int failedCount, boolean isShortOfCpu, int probes) {
         startProber(Duration.ZERO, 20).tell(new Prober.SetHasReplicas(true));
         runCalls();
         beginOutage(failedCount, isShortOfCpu);
@@ -162,6 +162,18 @@ class LargeFleetProberTest {
 
         assertThat(server.probeCount).hasValue(1 + probes);
         assertThat(server.pingCount).hasValueGreaterThanOrEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 2, 4", "false, 5, 100"})
+    void aLargeOutageSlowsThePingsOfAHealthySourceOnABusyNode(boolean isShortOfCpu, int minPings, int maxPings) {
+        startProber(Duration.ZERO, 20).tell(new Prober.SetHasReplicas(true));
+        runCalls();
+        beginOutage(17, isShortOfCpu);
+
+        runSteps(50, 200);
+
+        assertThat(server.pingCount).hasValueBetween(minPings, maxPings);
     }
 
     @ParameterizedTest

@@ -15,6 +15,7 @@ import io.quorate.operations.run.FakeServers;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FakeLog;
+import io.quorate.readmodel.PastRecoveries;
 import io.quorate.recovery.run.RecoveryActivity;
 import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.statemachine.FleetChange;
@@ -40,7 +41,7 @@ class BatchedReviewTest {
     private static final String FAILED =
             "db1 primary refused failing=10s\n+ db2 io-error\n+ db3 io-error\n+ db4 refused\n";
 
-    private Instant now = Instant.parse("2030-01-01T00:00:00Z");
+    private Instant now = Topologies.NOW;
     private final Node batching = new Node(Supervisors.LARGE_FLEET_SIZE);
     private final Node reference = new Node(4);
 
@@ -98,6 +99,38 @@ class BatchedReviewTest {
         }
     }
 
+    @Test
+    void inALargeOutageOnlyANewFailureIsReviewedAtOnce() {
+        IntStream.range(0, 11).forEach(i -> new PastRecoveries(batching.log).addCompleted("old" + i, "new" + i));
+        String stopped = HEALTHY.replace("db2", "db2 stopped");
+        observe(stopped, 1);
+        observe(stopped, 0);
+        observe(stopped, 1);
+        assertThat(batching.published()).isNotEqualTo(reference.published());
+
+        now = now.plusSeconds(1);
+        batching.fireDueTimers();
+        batching.runTasks();
+        assertThat(batching.published()).isEqualTo(reference.published());
+
+        observe(HEALTHY, 1);
+        observe(FAILED, 0);
+        assertThat(batching.published()).isEqualTo(reference.published());
+    }
+
+    @Test
+    void inALargeOutageARemovedServerLeavesTheViewWithinASecond() {
+        IntStream.range(0, 11).forEach(i -> new PastRecoveries(batching.log).addCompleted("old" + i, "new" + i));
+        batching.supervisor.remove(Topologies.key("db4"));
+        batching.runTasks();
+
+        now = now.plusSeconds(1);
+        batching.fireDueTimers();
+        batching.runTasks();
+
+        assertThat(batching.view().topology().members()).hasSize(3);
+    }
+
     private void observe(String topology, int member) {
         now = now.plusMillis(30);
         Observation observation = List.copyOf(Topologies.parse(topology, now).members())
@@ -111,12 +144,12 @@ class BatchedReviewTest {
         private final Queue<Runnable> tasks = new ArrayDeque<>();
         private final Map<Object, Runnable> shortTimers = new LinkedHashMap<>();
         private final Map<Object, Map.Entry<Instant, Runnable>> longTimers = new LinkedHashMap<>();
+        private final FakeLog log = new FakeLog();
         private final SupervisionServices services;
         private final Supervisor supervisor;
 
         Node(int fleetSize) {
             Topology topology = Topologies.parse(HEALTHY, now);
-            FakeLog log = new FakeLog();
             log.propose(new FleetChange.Discover(IntStream.rangeClosed(1, fleetSize)
                     .mapToObj(i -> Topologies.key("db" + i))
                     .collect(Collectors.toCollection(TreeSet::new))));

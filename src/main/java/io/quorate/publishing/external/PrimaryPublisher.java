@@ -46,6 +46,7 @@ public final class PrimaryPublisher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PrimaryPublisher.class);
     private static final Duration REPUBLISH_INTERVAL = Duration.ofMinutes(1);
     private static final Duration CHANGE_CHECK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration LARGE_OUTAGE_CHECK_DELAY = Duration.ofSeconds(5);
     private static final Duration INITIAL_DELAY = Duration.ofSeconds(15);
     private static final Duration LEADERSHIP_POLL_INTERVAL = Duration.ofMillis(50);
     private static final int STORE_ID_BYTES = 4;
@@ -132,7 +133,7 @@ public final class PrimaryPublisher implements AutoCloseable {
                 && isCheckQueued.compareAndSet(false, true)) {
             // A check visits every cluster, so the failovers of a large outage share one.
             boolean isLargeOutage = state.recoveries().isLargeOutage(clock.instant());
-            schedule(isLargeOutage ? CHANGE_CHECK_INTERVAL : Duration.ZERO, () -> {
+            schedule(isLargeOutage ? LARGE_OUTAGE_CHECK_DELAY : Duration.ZERO, () -> {
                 isCheckQueued.set(false);
                 storedPrimaryUpdater.updateClusters();
             });

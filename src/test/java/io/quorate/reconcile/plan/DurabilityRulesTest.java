@@ -51,6 +51,10 @@ class DurabilityRulesTest {
     }
 
     private boolean isPutOff(Topology topology) {
+        return nextRepair(topology).orElseThrow() instanceof ServerRepair.AfterGracePeriod;
+    }
+
+    private Optional<ServerRepair> nextRepair(Topology topology) {
         RecoveryPolicy policy = RecoveryPolicyFixtures.withDurability(
                 RecoveryPolicy.DEFAULT, new DurabilityPolicy(DurabilityPolicy.Mode.LOSSLESS, 1, true));
         ServerFacts facts = new ServerFacts(
@@ -65,7 +69,7 @@ class DurabilityRulesTest {
                 Optional.empty(),
                 Map.of(),
                 Topologies.NOW);
-        return DurabilityRules.nextRepair(facts).orElseThrow() instanceof ServerRepair.AfterGracePeriod;
+        return DurabilityRules.nextRepair(facts);
     }
 
     @ParameterizedTest
@@ -106,6 +110,18 @@ class DurabilityRulesTest {
                 DB1, Acknowledgers.TAG, Acknowledgers.of(acknowledgers, 1).toTag()));
 
         assertThat(isPutOff(parse(servers))).isEqualTo(waits);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, -5, false", "9, -5, true", "10, 5, true"})
+    void aLargeOutageLeavesANewPrimaryAloneUntilItsNextProbe(int otherFailovers, int probeOffsetSeconds, boolean acts) {
+        IntStream.range(0, otherFailovers)
+                .forEach(number -> new PastRecoveries(log).addCompleted("old" + number, "new" + number));
+        new PastRecoveries(log).addCompleted("db0", "db1");
+
+        Topology topology = Topologies.parse("db1\n+ db2\n+ db3", Topologies.NOW.plusSeconds(probeOffsetSeconds));
+
+        assertThat(nextRepair(topology).isPresent()).isEqualTo(acts);
     }
 
     @ParameterizedTest
