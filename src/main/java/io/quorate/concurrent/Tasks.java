@@ -41,6 +41,15 @@ public interface Tasks extends InstantSource, Executor {
     /** Like {@link #execute}, but after a delay. No thread is occupied during the delay. */
     void schedule(Duration delay, Runnable task);
 
+    /** Like {@link #schedule}, but the task is dropped if the event completes first. */
+    default void scheduleUnless(CompletionStage<?> event, Duration delay, Runnable task) {
+        schedule(delay, () -> {
+            if (!event.toCompletableFuture().isDone()) {
+                task.run();
+            }
+        });
+    }
+
     /** Returns whether the stage has completed, normally or not, within the limit. */
     boolean waitFor(CompletionStage<?> stage, Duration limit);
 

@@ -9,7 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -19,6 +22,7 @@ import java.util.random.RandomGenerator;
 public final class ThreadTasks implements Tasks {
 
     private static final RandomGenerator RANDOM = new SecureRandom();
+    private static final ScheduledExecutorService TIMER = newTimer();
 
     private final Executor executor;
     private final InstantSource clock;
@@ -76,11 +80,33 @@ public final class ThreadTasks implements Tasks {
                 .execute(task);
     }
 
+    /** A dropped task wakes no thread. */
+    @Override
+    public void scheduleUnless(CompletionStage<?> event, Duration delay, Runnable task) {
+        Future<?> timer = TIMER.schedule(() -> executor.execute(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+        event.whenComplete((value, failure) -> timer.cancel(/* mayInterruptIfRunning= */ false));
+    }
+
+    private static ScheduledExecutorService newTimer() {
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
+            Thread thread = new Thread(task, "task-timer");
+            thread.setDaemon(true);
+            return thread;
+        });
+        timer.setRemoveOnCancelPolicy(true);
+        return timer;
+    }
+
     @Override
     public boolean waitFor(CompletionStage<?> stage, Duration limit) {
         CompletableFuture<?> future = stage.toCompletableFuture();
         try {
-            future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            // A virtual thread's timed wait wakes the JDK's timer thread twice.
+            if (limit.equals(NO_LIMIT)) {
+                future.get();
+            } else {
+                future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            }
             return true;
         } catch (ExecutionException | CancellationException completedExceptionally) {
             return true;

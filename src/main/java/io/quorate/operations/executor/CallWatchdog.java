@@ -5,6 +5,8 @@ import io.quorate.concurrent.Tasks;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Aborts a slow call by closing its connection. While the call runs, a second connection pings the server: a busy
@@ -15,15 +17,15 @@ final class CallWatchdog implements AutoCloseable {
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
 
     private final ServerGateway connection;
-    private final ServerGateway pingConnection;
+    private final Supplier<ServerGateway> pingConnection;
     private final Tasks tasks;
     private final Duration pingInterval;
     private final Deadline deadline;
-    private volatile boolean hasCallEnded;
+    private final CompletableFuture<Boolean> callEnd = new CompletableFuture<>();
 
     private CallWatchdog(
             ServerGateway connection,
-            ServerGateway pingConnection,
+            Supplier<ServerGateway> pingConnection,
             Tasks tasks,
             Duration pingInterval,
             Duration limit) {
@@ -38,12 +40,12 @@ final class CallWatchdog implements AutoCloseable {
      * Watches a call until {@link #close}.
      *
      * @param connection the connection on which the watched call runs
-     * @param pingConnection a second connection to the same server, used only by this watchdog
+     * @param pingConnection opens a second connection to the same server
      * @param limit after this time the call is aborted even if the server answers pings
      */
     static CallWatchdog start(
             ServerGateway connection,
-            ServerGateway pingConnection,
+            Supplier<ServerGateway> pingConnection,
             Tasks tasks,
             Duration pingInterval,
             Duration limit) {
@@ -54,7 +56,8 @@ final class CallWatchdog implements AutoCloseable {
 
     private void scheduleCheck() {
         Duration remainingTime = deadline.remaining();
-        tasks.schedule(remainingTime.compareTo(pingInterval) < 0 ? remainingTime : pingInterval, this::check);
+        tasks.scheduleUnless(
+                callEnd, remainingTime.compareTo(pingInterval) < 0 ? remainingTime : pingInterval, this::check);
     }
 
     /**
@@ -65,32 +68,27 @@ final class CallWatchdog implements AutoCloseable {
      * call reconnects.
      */
     private void check() {
-        if (hasCallEnded) {
-            return;
-        }
         boolean hasTimeLeft = !deadline.isExpired();
         boolean mayContinue = hasTimeLeft && answersPing();
-        if (!hasCallEnded && !mayContinue) {
+        if (!callEnd.isDone() && !mayContinue) {
             connection.close();
         }
-        if (!hasCallEnded && hasTimeLeft) {
+        if (!callEnd.isDone() && hasTimeLeft) {
             scheduleCheck();
         }
     }
 
     private boolean answersPing() {
-        try {
-            pingConnection.ping(PING_TIMEOUT);
+        try (ServerGateway server = pingConnection.get()) {
+            server.ping(PING_TIMEOUT);
             return true;
         } catch (ServerException unreachable) {
             return false;
-        } finally {
-            pingConnection.close();
         }
     }
 
     @Override
     public void close() {
-        hasCallEnded = true;
+        callEnd.complete(true);
     }
 }

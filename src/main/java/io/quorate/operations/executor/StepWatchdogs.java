@@ -24,7 +24,7 @@ final class StepWatchdogs implements AutoCloseable {
                 server,
                 key -> CallWatchdog.start(
                         connection,
-                        context.connections().openForPing(key),
+                        () -> context.connections().openForPing(key),
                         context.tasks(),
                         context.timeouts().pingInterval(),
                         callTimeout));
