@@ -21,6 +21,10 @@ public record EmergencyAction(
         targets = List.copyOf(targets);
     }
 
+    public EmergencyAction withTargets(List<InstanceKey> newTargets) {
+        return new EmergencyAction(kind, newTargets, source, minInterval, reason);
+    }
+
     public enum Kind {
         /** An immediate full probe of the source. */
         PROBE_SOURCE,

@@ -21,6 +21,8 @@ public final class EmergencyThrottle {
     /** The longest {@code minInterval} of any action. An older entry can no longer throttle anything and is dropped. */
     private static final Duration MAX_INTERVAL = Duration.ofMinutes(10);
 
+    private static final Duration MAX_PROBE_WAIT = Duration.ofSeconds(1);
+
     private final Map<ActionKey, Instant> lastRunAt;
 
     /**
@@ -60,6 +62,16 @@ public final class EmergencyThrottle {
     /** Selects the targets on which the action may run now, and records it as run on them. */
     public Selection tryAcquire(EmergencyAction action, Instant now) {
         return select(action.targets(), action, now);
+    }
+
+    /**
+     * Whether a probe of the server was requested moments ago, and its result has yet to arrive.
+     *
+     * @param lastChecked the time of the newest result that has arrived
+     */
+    public boolean isAwaitingProbe(InstanceKey key, Instant lastChecked, Instant now) {
+        Instant requestedAt = lastRunAt.get(new ActionKey(key, Optional.empty()));
+        return requestedAt != null && lastChecked.isBefore(requestedAt) && !isDue(requestedAt, MAX_PROBE_WAIT, now);
     }
 
     private Selection select(List<InstanceKey> keys, EmergencyAction action, Instant now) {

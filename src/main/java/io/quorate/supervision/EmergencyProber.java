@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,7 @@ final class EmergencyProber {
     private final RecoveryServices services;
     private final ForcedReconnects reconnects;
     private final ReadModel readModel;
+    private final BooleanSupplier isFleetLarge;
     private final Consumer<Set<InstanceKey>> probeRequester;
     private final Consumer<ForcedReconnect> reconnectResultListener;
 
@@ -57,11 +59,13 @@ final class EmergencyProber {
             RecoveryServices services,
             ForcedReconnects reconnects,
             ReadModel readModel,
+            BooleanSupplier isFleetLarge,
             Consumer<Set<InstanceKey>> probeRequester,
             Consumer<ForcedReconnect> reconnectResultListener) {
         this.services = services;
         this.reconnects = reconnects;
         this.readModel = readModel;
+        this.isFleetLarge = isFleetLarge;
         this.probeRequester = probeRequester;
         this.reconnectResultListener = reconnectResultListener;
     }
@@ -84,7 +88,7 @@ final class EmergencyProber {
         for (Diagnosis diagnosis : diagnoses) {
             for (EmergencyAction action : diagnosis.emergencyActions()) {
                 if (action.kind() != EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS) {
-                    serversToProbe.addAll(selectTargets(action, now));
+                    serversToProbe.addAll(selectTargets(action, topology, now));
                 } else if (mayChangeServers(topology) && isReconnectWanted(diagnosis, topology)) {
                     startedReconnects.addAll(reconnect(action, topology, now));
                 }
@@ -105,10 +109,22 @@ final class EmergencyProber {
         return pendingReconnects.isEmpty();
     }
 
-    private List<InstanceKey> selectTargets(EmergencyAction action, Instant now) {
-        EmergencyThrottle.Selection selection = throttle.tryAcquire(action, now);
+    private List<InstanceKey> selectTargets(EmergencyAction action, Topology topology, Instant now) {
+        // Results queue up when many clusters of a large fleet fail. Asking again would only lengthen that queue.
+        List<InstanceKey> targets = action.targets().stream()
+                .filter(key -> !(isFleetLarge.getAsBoolean() && isAwaitingProbe(key, topology, now)))
+                .toList();
+        EmergencyThrottle.Selection selection = throttle.tryAcquire(action.withTargets(targets), now);
         throttle = selection.updatedThrottle();
         return selection.targets();
+    }
+
+    private boolean isAwaitingProbe(InstanceKey key, Topology topology, Instant now) {
+        return topology.member(key)
+                .filter(Member::isLastCheckValid)
+                .flatMap(member -> member.observation().lastChecked())
+                .filter(lastChecked -> throttle.isAwaitingProbe(key, lastChecked, now))
+                .isPresent();
     }
 
     private boolean mayChangeServers(Topology topology) {

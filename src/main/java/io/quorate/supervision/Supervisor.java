@@ -96,6 +96,7 @@ final class Supervisor implements SupervisedCluster {
                 services.recovery(),
                 services.reconnects(),
                 services.readModel(),
+                services::isFleetLarge,
                 services.probers()::probeNow,
                 reconnect -> mailbox.execute(() -> onReconnected(reconnect)));
         Runnable reviewSoon = () -> mailbox.execute(this::reviewIfNeeded);

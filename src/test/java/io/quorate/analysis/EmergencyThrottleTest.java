@@ -44,6 +44,21 @@ class EmergencyThrottleTest {
     }
 
     @Test
+    void aProbeIsAwaitedUntilItsResultArrivesOrForASecond() {
+        EmergencyThrottle throttle =
+                EmergencyThrottle.NONE.tryAcquire(PROBE_REPLICAS, NOW).updatedThrottle();
+        Instant before = NOW.minusSeconds(3);
+
+        assertThat(throttle.isAwaitingProbe(key("db2"), before, NOW.plusMillis(999)))
+                .isTrue();
+        assertThat(throttle.isAwaitingProbe(key("db2"), before, NOW.plusMillis(1000)))
+                .isFalse();
+        assertThat(throttle.isAwaitingProbe(key("db2"), NOW.plusMillis(5), NOW.plusMillis(300)))
+                .isFalse();
+        assertThat(throttle.isAwaitingProbe(key("db4"), before, NOW)).isFalse();
+    }
+
+    @Test
     void throttlesEachServerSeparately() {
         EmergencyThrottle throttle = EmergencyThrottle.NONE
                 .tryAcquire(key("db2"), RESTART_IO_THREADS, NOW)
