@@ -104,10 +104,21 @@ final class CallSchedule {
     /** Whether a regular probe that is due waits for another poll interval. */
     boolean postponesProbe(ProberState state) {
         Observation last = state.observation();
-        return givesWayToOutage(state)
+        return (givesWayToOutage(state) || isOwnersResultLikelyQueued(state))
                 && last.isLastCheckValid()
                 && !hasCommitStall(state)
                 && last.isCheckedWithin(settings().pollPeriod().multipliedBy(MAX_POSTPONED_POLLS), now());
+    }
+
+    /**
+     * On a busy node, the owner's result is more likely late than lost. Probing every such server of a large fleet would
+     * triple the node's probes, and keep it busy.
+     */
+    private boolean isOwnersResultLikelyQueued(ProberState state) {
+        return services.queue().isShortOfCpu()
+                && !settings().pingPeriod(sources.count()).equals(settings().minPingPeriod())
+                && peerResults.usesPeerResults(state)
+                && state.observation().isCheckedWithin(settings().pollPeriod().multipliedBy(2), now());
     }
 
     boolean shouldPingFrequently(ProberState state) {

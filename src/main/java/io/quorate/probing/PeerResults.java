@@ -135,13 +135,16 @@ final class PeerResults {
         if (isAwaitingPeerConfirmation) {
             return PEER_CONFIRMATION_TIMEOUT;
         }
-        boolean usesPeerResults =
-                role(state) == ProbeSharing.Role.STANDBY && !state.isFailing() && !state.isReturnAwaited();
+        boolean usesPeerResults = usesPeerResults(state);
         if (state.isFailing() && !state.isSource() && !state.isReturnAwaited()) {
             return settings.get().backoff(state.consecutiveFailures());
         }
         Duration pollPeriod = settings.get().pollPeriod();
         return usesPeerResults ? pollPeriod.plus(GRACE_PERIOD) : pollPeriod;
+    }
+
+    boolean usesPeerResults(ProberState state) {
+        return role(state) == ProbeSharing.Role.STANDBY && !state.isFailing() && !state.isReturnAwaited();
     }
 
     private ProbeSharing.Role role(ProberState state) {

@@ -44,7 +44,7 @@ class SharedProberTest {
         startProber(role, new Sources());
     }
 
-    private void startProber(ProbeSharing.Role role, Sources sources) {
+    private ProbeServices startProber(ProbeSharing.Role role, Sources sources) {
         ProbeServices services = ProberFixtures.fixedServices(
                 observations::add,
                 ProbeSettings.DEFAULT,
@@ -56,6 +56,7 @@ class SharedProberTest {
                 Prober.create(server, services, sources, Duration.ZERO),
                 DispatcherSelector.fromConfig("akka.test.calling-thread-dispatcher"));
         runCalls();
+        return services;
     }
 
     private void runCalls() {
@@ -110,6 +111,21 @@ class SharedProberTest {
 
         assertThat(server.pingCount).hasValue(pings);
         assertThat(server.probeCount).hasValue(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"600, 1000, 1", "600, 0, 2", "1, 1000, 2"})
+    void aBusyStandbyOfALargeFleetWaitsOneMoreIntervalForAResult(int sourceCount, int lagMillis, int probes) {
+        Sources sources = new Sources();
+        IntStream.range(0, sourceCount).forEach(n -> sources.setSource(new InstanceKey("source" + n, 3306), true));
+        ProbeQueue queue = startProber(ProbeSharing.Role.STANDBY, sources).queue();
+        IntStream.range(0, 3).forEach(i -> queue.tick(Duration.ofMillis(lagMillis)));
+
+        advance(POLL_PERIOD.plusSeconds(1));
+        assertThat(server.probeCount).hasValue(probes);
+
+        advance(POLL_PERIOD);
+        assertThat(server.probeCount).hasValue(2);
     }
 
     @Test
