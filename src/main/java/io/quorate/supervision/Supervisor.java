@@ -124,21 +124,7 @@ final class Supervisor implements SupervisedCluster {
     @Override
     public void observe(Observation observation, Optional<Consumer<Observation>> onPublished) {
         mailbox.execute(() -> {
-            Observation previous = observations.get(observation.key());
-            boolean repeatsFailure = ReviewTiming.repeatsFailure(observation, previous);
-            if (onPublished.isEmpty() && repeatsFailure && timing.isWaitingInLargeOutage(topology, now())) {
-                observations.put(observation.key(), observation);
-                batchedServers.add(observation.key());
-                return;
-            }
-            boolean isNews = previous == null || (observation.failure().isPresent() && !repeatsFailure);
-            if (onPublished.isEmpty() && !isNews && tryPostponeReview()) {
-                if (!batchedServers.add(observation.key())) {
-                    // The memory must see every observation.
-                    updateTopology();
-                    batchedServers.add(observation.key());
-                }
-                observations.put(observation.key(), observation);
+            if (onPublished.isEmpty() && tryDeferInLargeOutage(observation)) {
                 return;
             }
             if (batchedServers.contains(observation.key())) {
@@ -155,6 +141,26 @@ final class Supervisor implements SupervisedCluster {
                 onPublished.get().accept(observation);
             }
         });
+    }
+
+    /** Returns whether the observation was stored for a later review. A new server or a new failure never is. */
+    private boolean tryDeferInLargeOutage(Observation observation) {
+        InstanceKey key = observation.key();
+        Observation previous = observations.get(key);
+        boolean repeatsFailure = ReviewTiming.repeatsFailure(observation, previous);
+        if (!(repeatsFailure && timing.isWaitingInLargeOutage(topology, now()))) {
+            boolean isNewFailure = observation.failure().isPresent() && !repeatsFailure;
+            if (previous == null || isNewFailure || !tryPostponeReview()) {
+                return false;
+            }
+            if (batchedServers.contains(key)) {
+                // The analysis memory must see the previous observation before it is replaced.
+                updateTopology();
+            }
+        }
+        observations.put(key, observation);
+        batchedServers.add(key);
+        return true;
     }
 
     private boolean canWaitForSiblings(Observation observation) {
