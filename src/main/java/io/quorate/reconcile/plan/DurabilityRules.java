@@ -82,35 +82,10 @@ public final class DurabilityRules {
         return SemiSyncCluster.of(withLatestObservation(facts, topology), durability)
                 .filter(cluster ->
                         !isPrimaryInDoubt(facts.state(), cluster.primary().key()))
-                .filter(cluster -> !awaitsProbesInLargeOutage(facts, cluster))
                 .flatMap(cluster -> new DurabilityPlanner(
                                 cluster, Optional.empty(), facts.state(), Set.of(), Map.of(), facts.now())
                         .nextStep()
                         .map(step -> repair(facts, cluster, step)));
-    }
-
-    /**
-     * Whether the primary has not been probed since its recovery ended. It then seems to lack the replicas that the
-     * recovery has attached, and checking that on new connections would delay the other failovers.
-     */
-    private static boolean awaitsProbesInLargeOutage(ServerFacts facts, SemiSyncCluster cluster) {
-        InstanceKey primary = cluster.primary().key();
-        return facts.state().recoveries().isLargeOutage(facts.now())
-                && cluster.topology()
-                        .member(primary)
-                        .filter(member -> !wasSeenAfter(member, lastRecoveryEnd(facts, primary)))
-                        .isPresent();
-    }
-
-    private static Instant lastRecoveryEnd(ServerFacts facts, InstanceKey server) {
-        return facts.state().recoveries().involving(server).stream()
-                .flatMap(recovery -> recovery.ended().stream())
-                .max(Comparator.naturalOrder())
-                .orElse(Instant.MIN);
-    }
-
-    private static boolean wasSeenAfter(Member member, Instant time) {
-        return member.observation().lastSeen().filter(time::isBefore).isPresent();
     }
 
     private static ServerRepair repair(ServerFacts facts, SemiSyncCluster cluster, DurabilityStep step) {
@@ -160,9 +135,15 @@ public final class DurabilityRules {
         if (server.isEmpty()) {
             return false;
         }
-        Instant lastRecoveryEnd = lastRecoveryEnd(facts, facts.key());
+        Instant lastRecoveryEnd = facts.state().recoveries().involving(facts.key()).stream()
+                .flatMap(recovery -> recovery.ended().stream())
+                .max(Comparator.naturalOrder())
+                .orElse(Instant.MIN);
         return Stream.concat(server.stream(), topology.sourceOf(facts.key()).stream())
-                .allMatch(member -> wasSeenAfter(member, lastRecoveryEnd));
+                .allMatch(member -> member.observation()
+                        .lastSeen()
+                        .filter(lastRecoveryEnd::isBefore)
+                        .isPresent());
     }
 
     /** The published topology may not contain the observation that triggered the rule yet. */

@@ -1,5 +1,6 @@
 package io.quorate.reconcile.plan;
 
+import org.junit.jupiter.api.Test;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -51,10 +52,6 @@ class DurabilityRulesTest {
     }
 
     private boolean isPutOff(Topology topology) {
-        return nextRepair(topology).orElseThrow() instanceof ServerRepair.AfterGracePeriod;
-    }
-
-    private Optional<ServerRepair> nextRepair(Topology topology) {
         RecoveryPolicy policy = RecoveryPolicyFixtures.withDurability(
                 RecoveryPolicy.DEFAULT, new DurabilityPolicy(DurabilityPolicy.Mode.LOSSLESS, 1, true));
         ServerFacts facts = new ServerFacts(
@@ -69,7 +66,7 @@ class DurabilityRulesTest {
                 Optional.empty(),
                 Map.of(),
                 Topologies.NOW);
-        return DurabilityRules.nextRepair(facts);
+        return DurabilityRules.nextRepair(facts).orElseThrow() instanceof ServerRepair.AfterGracePeriod;
     }
 
     @ParameterizedTest
@@ -112,16 +109,15 @@ class DurabilityRulesTest {
         assertThat(isPutOff(parse(servers))).isEqualTo(waits);
     }
 
-    @ParameterizedTest
-    @CsvSource({"10, -5, false", "9, -5, true", "10, 5, true"})
-    void aLargeOutageLeavesANewPrimaryAloneUntilItsNextProbe(int otherFailovers, int probeOffsetSeconds, boolean acts) {
-        IntStream.range(0, otherFailovers)
+    @Test
+    void aLargeOutageDoesNotDelayWorkOnWhichTheCommitsOfANewPrimaryDepend() {
+        IntStream.range(0, 10)
                 .forEach(number -> new PastRecoveries(log).addCompleted("old" + number, "new" + number));
         new PastRecoveries(log).addCompleted("db0", "db1");
 
-        Topology topology = Topologies.parse("db1\n+ db2\n+ db3", Topologies.NOW.plusSeconds(probeOffsetSeconds));
+        Topology topology = Topologies.parse("db1\n+ db2\n+ db3", Topologies.NOW.minusSeconds(5));
 
-        assertThat(nextRepair(topology).isPresent()).isEqualTo(acts);
+        assertThat(isPutOff(topology)).isFalse();
     }
 
     @ParameterizedTest
