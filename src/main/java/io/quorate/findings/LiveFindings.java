@@ -119,10 +119,17 @@ public final class LiveFindings implements FindingQueries {
         }
     }
 
-    /** The summary of a large outage comes from the last report, because it needs the findings of every cluster. */
+    /**
+     * The summary of a large outage needs the findings of every cluster, so it comes from the last report. During the
+     * outage, that report is at most two seconds old.
+     */
     @Override
     public List<Finding> ofService() {
         Instant now = clock.instant();
+        if (lastReportAt.isBefore(now.minusMillis(MIN_REFRESH_MILLIS))
+                && readModel.state().recoveries().isLargeOutage(now)) {
+            return report().service();
+        }
         return serviceFindings(serviceFacts(readModel.view(), now), lastOutageSummary, now);
     }
 

@@ -90,4 +90,14 @@ class OutageSummaryTest {
         fleet.losePrimary(5, "east");
         assertThat(summary()).isEmpty();
     }
+
+    @Test
+    void aRequestGetsACurrentSummaryWhileBackgroundReportsWait() {
+        LiveFindings findings = (LiveFindings) fleet.ports.findings();
+        findings.refreshIfDue();
+        fleet.advance(Duration.ofSeconds(3));
+        IntStream.range(0, 11).forEach(this::replace);
+
+        assertThat(findings.ofService()).anyMatch(finding -> finding.is(FindingCode.LARGE_OUTAGE));
+    }
 }
