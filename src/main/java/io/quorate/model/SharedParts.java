@@ -12,8 +12,9 @@ public final class SharedParts {
     /** Returns an observation that equals {@code latest}. */
     public static Observation of(Observation latest, Observation previous) {
         return latest.instance().isPresent() && previous.instance().isPresent()
-                ? latest.withInstance(
-                        of(latest.instance().get(), previous.instance().get()))
+                ? latest.withKey(shared(latest.key(), previous.key()))
+                        .withInstance(
+                                of(latest.instance().get(), previous.instance().get()))
                 : latest;
     }
 
@@ -27,8 +28,8 @@ public final class SharedParts {
                 latest.uptime(),
                 latest.isReadOnly(),
                 latest.isSuperReadOnly(),
-                shared(latest.binaryLog(), previous.binaryLog()),
-                shared(latest.gtid(), previous.gtid()),
+                of(latest.binaryLog(), previous.binaryLog()),
+                of(latest.gtid(), previous.gtid()),
                 of(latest.channels(), previous.channels()),
                 shared(latest.lag(), previous.lag()),
                 shared(latest.semiSync(), previous.semiSync()),
@@ -62,9 +63,9 @@ public final class SharedParts {
                 latest.sqlThread(),
                 shared(latest.ioError(), previous.ioError()),
                 shared(latest.sqlError(), previous.sqlError()),
-                latest.readCoordinates(),
-                latest.executedCoordinates(),
-                latest.relayCoordinates(),
+                of(latest.readCoordinates(), previous.readCoordinates()),
+                of(latest.executedCoordinates(), previous.executedCoordinates()),
+                of(latest.relayCoordinates(), previous.relayCoordinates()),
                 latest.retrievedGtids(),
                 latest.gtidMode(),
                 shared(latest.lag(), previous.lag()),
@@ -73,6 +74,36 @@ public final class SharedParts {
                 shared(latest.security(), previous.security()),
                 shared(latest.ioState(), previous.ioState()),
                 shared(latest.sqlState(), previous.sqlState()));
+    }
+
+    private static BinaryLog of(BinaryLog latest, BinaryLog previous) {
+        return latest.equals(previous)
+                ? previous
+                : new BinaryLog(
+                        latest.isEnabled(),
+                        latest.logsReplicaUpdates(),
+                        shared(latest.format(), previous.format()),
+                        shared(latest.rowImage(), previous.rowImage()),
+                        of(latest.coordinates(), previous.coordinates()),
+                        shared(latest.filter(), previous.filter()));
+    }
+
+    private static GtidState of(GtidState latest, GtidState previous) {
+        return latest.equals(previous)
+                ? previous
+                : new GtidState(
+                        shared(latest.mode(), previous.mode()),
+                        latest.executed(),
+                        shared(latest.purged(), previous.purged()),
+                        latest.errant(),
+                        shared(latest.binlogStart(), previous.binlogStart()),
+                        latest.binlogState());
+    }
+
+    private static BinlogCoordinates of(BinlogCoordinates latest, BinlogCoordinates previous) {
+        return latest.equals(previous)
+                ? previous
+                : new BinlogCoordinates(shared(latest.file(), previous.file()), latest.position(), latest.kind());
     }
 
     private static <T> T shared(T latest, T previous) {

@@ -83,6 +83,11 @@ final class GatewayCalls {
         return new Result(startedAt, clock.instant(), Optional.empty(), Optional.of(failure));
     }
 
+    /** Drops what the ended call still holds, which every young collection would copy until the next call. */
+    void onCallEnded() {
+        ticket = Optional.empty();
+    }
+
     void raisePriority(Priority priority) {
         ticket.ifPresent(currentTicket -> queue.raisePriority(currentTicket, priority));
     }

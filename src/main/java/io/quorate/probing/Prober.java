@@ -191,6 +191,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
         if (!callEnded.caller().equals(calls)) {
             return this;
         }
+        calls.onCallEnded();
         Phase previousPhase = phase;
         phase = Phase.IDLE;
         isDisconnected = false;

@@ -40,6 +40,9 @@ class SharedPartsTest {
         assertThat(shared.version()).isSameAs(before.version());
         assertThat(shared.channels().get(0).source())
                 .isSameAs(before.channels().get(0).source());
+        assertThat(shared.channels().get(0).readCoordinates().file())
+                .isSameAs(before.channels().get(0).readCoordinates().file());
+        assertThat(shared.gtid().purged()).isSameAs(before.gtid().purged());
         assertThat(shared.gtid()).isNotEqualTo(before.gtid());
     }
 }
