@@ -2,8 +2,7 @@ package io.quorate.concurrent;
 
 import akka.actor.typed.ActorSystem;
 import java.time.Duration;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 
 /** Schedules recurring tasks. A failed run is logged, because an uncaught exception would cancel all later runs. */
 public final class PeriodicTask {
@@ -23,12 +22,14 @@ public final class PeriodicTask {
     }
 
     /** A scheduler on its own daemon thread, for work that blocks. */
-    public static ScheduledExecutorService newDaemonScheduler(String name) {
-        return Executors.newSingleThreadScheduledExecutor(work -> {
+    public static ScheduledThreadPoolExecutor newDaemonScheduler(String name) {
+        ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(1, work -> {
             Thread thread = new Thread(work, name);
             thread.setDaemon(true);
             return thread;
         });
+        scheduler.setRemoveOnCancelPolicy(true);
+        return scheduler;
     }
 
     private static void runLoggingFailure(ActorSystem<?> system, String failureMessage, Runnable task) {

@@ -12,7 +12,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -22,7 +21,7 @@ import java.util.random.RandomGenerator;
 public final class ThreadTasks implements Tasks {
 
     private static final RandomGenerator RANDOM = new SecureRandom();
-    private static final ScheduledExecutorService TIMER = newTimer();
+    private static final ScheduledExecutorService TIMER = PeriodicTask.newDaemonScheduler("task-timer");
 
     private final Executor executor;
     private final InstantSource clock;
@@ -76,25 +75,18 @@ public final class ThreadTasks implements Tasks {
 
     @Override
     public void schedule(Duration delay, Runnable task) {
-        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, executor)
-                .execute(task);
+        var unused = startTimer(delay, task);
     }
 
     /** A dropped task wakes no thread. */
     @Override
     public void scheduleUnless(CompletionStage<?> event, Duration delay, Runnable task) {
-        Future<?> timer = TIMER.schedule(() -> executor.execute(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+        Future<?> timer = startTimer(delay, task);
         event.whenComplete((value, failure) -> timer.cancel(/* mayInterruptIfRunning= */ false));
     }
 
-    private static ScheduledExecutorService newTimer() {
-        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "task-timer");
-            thread.setDaemon(true);
-            return thread;
-        });
-        timer.setRemoveOnCancelPolicy(true);
-        return timer;
+    private Future<?> startTimer(Duration delay, Runnable task) {
+        return TIMER.schedule(() -> executor.execute(task), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     @Override

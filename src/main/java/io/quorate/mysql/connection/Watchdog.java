@@ -1,5 +1,6 @@
 package io.quorate.mysql.connection;
 
+import io.quorate.concurrent.PeriodicTask;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -13,12 +14,7 @@ public final class Watchdog {
     private final AtomicBoolean isPlaceholderTaskScheduled = new AtomicBoolean();
 
     public Watchdog() {
-        timer = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "mysql-watchdog");
-            thread.setDaemon(true);
-            return thread;
-        });
-        timer.setRemoveOnCancelPolicy(true);
+        timer = PeriodicTask.newDaemonScheduler("mysql-watchdog");
         timer.setKeepAliveTime(10, TimeUnit.SECONDS);
         timer.allowCoreThreadTimeOut(true);
     }
