@@ -9,6 +9,7 @@ import io.quorate.raft.actor.OutcomeUnclear;
 import io.quorate.raft.actor.RaftNode;
 import io.quorate.raft.actor.RaftNodeSettings;
 import io.quorate.raft.actor.RefusedByLeader;
+import io.quorate.raft.actor.peer.PeerMessenger;
 import io.quorate.raft.core.RaftState;
 import io.quorate.raft.core.log.Bytes;
 import io.quorate.raft.core.log.RequestId;
@@ -138,6 +139,11 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
     @Override
     public NodeClusterStatus status() {
         return StatusReport.of(node);
+    }
+
+    /** The members that can exchange peer messages. Every such message needs it, and it costs less than {@link #status}. */
+    public PeerMessenger.Directory peerDirectory() {
+        return StatusReport.peerDirectory(node);
     }
 
     @Override

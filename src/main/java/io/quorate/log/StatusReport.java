@@ -3,6 +3,7 @@ package io.quorate.log;
 import io.quorate.raft.actor.MemberActivity;
 import io.quorate.raft.actor.RaftNode;
 import io.quorate.raft.actor.RaftNodeSettings;
+import io.quorate.raft.actor.peer.PeerMessenger;
 import io.quorate.raft.core.RaftState;
 import io.quorate.raft.core.Role;
 import io.quorate.raft.core.log.SnapshotMeta;
@@ -10,6 +11,7 @@ import io.quorate.raft.core.membership.Configuration;
 import io.quorate.raft.core.membership.Member;
 import io.quorate.raft.core.membership.NodeId;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +35,30 @@ final class StatusReport {
         return node.raftState()
                 .map(state -> new StatusReport(node, state).report())
                 .orElseGet(() -> statusWithoutRaftState(node));
+    }
+
+    static PeerMessenger.Directory peerDirectory(RaftNode<?> node) {
+        Configuration configuration =
+                node.raftState().flatMap(StatusReport::configurationOf).orElse(null);
+        if (configuration == null) {
+            return new PeerMessenger.Directory("", Map.of());
+        }
+        Map<String, String> addresses = new HashMap<>();
+        for (Member member : configuration.members()) {
+            if (member.labels().containsKey(RaftNodeSettings.PEER_PROTOCOL)) {
+                addresses.put(member.id().text(), addressOf(member));
+            }
+        }
+        return new PeerMessenger.Directory(configuration.clusterId().toString(), addresses);
+    }
+
+    private static Optional<Configuration> configurationOf(RaftState state) {
+        return state.configurationIndex() > 0 ? state.configuration() : Optional.empty();
+    }
+
+    private static String addressOf(Member member) {
+        return member.labels()
+                .getOrDefault(RaftNodeSettings.ADDRESS, member.id().text());
     }
 
     private static NodeClusterStatus statusWithoutRaftState(RaftNode<?> node) {
@@ -61,8 +87,7 @@ final class StatusReport {
     }
 
     private NodeClusterStatus report() {
-        Optional<Configuration> configuration =
-                state.configurationIndex() > 0 ? state.configuration() : Optional.empty();
+        Optional<Configuration> configuration = configurationOf(state);
         Optional<Member> leader = state.leader().flatMap(id -> configuration.flatMap(c -> c.member(id)));
         Map<NodeId, MemberActivity> activity =
                 node.memberActivity().stream().collect(Collectors.toMap(MemberActivity::node, s -> s));
@@ -142,8 +167,7 @@ final class StatusReport {
                 isSelf ? Optional.of(Duration.ZERO) : activity.flatMap(MemberActivity::timeSinceResponse);
         return new NodeClusterStatus.MemberStatus(
                 member.id().text(),
-                member.labels()
-                        .getOrDefault(RaftNodeSettings.ADDRESS, member.id().text()),
+                addressOf(member),
                 Optional.ofNullable(member.labels().get(RaftNodeSettings.HTTP_URI)),
                 member.isVoter(),
                 member.incarnation().isPresent(),

@@ -144,6 +144,6 @@ public final class RaftLogProvider implements LogProvider {
 
     @Override
     public PeerChannel startPeerChannel(ActorContext<?> guardian) {
-        return new RaftPeerChannel(guardian, log::status);
+        return new RaftPeerChannel(guardian, log::status, log::peerDirectory);
     }
 }

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * The channel of a Raft node. The voters and their addresses come from the Raft configuration, so they are known
@@ -28,20 +27,12 @@ public final class RaftPeerChannel implements PeerChannel {
     private final ActorSystem<?> system;
 
     /** Starts the receiving actor as a child of the guardian. */
-    public RaftPeerChannel(ActorContext<?> guardian, Supplier<NodeClusterStatus> status) {
+    public RaftPeerChannel(
+            ActorContext<?> guardian, Supplier<NodeClusterStatus> status, Supplier<PeerMessenger.Directory> directory) {
         this.status = status;
         this.self = status.get().self();
         this.system = guardian.getSystem();
-        this.messenger = PeerMessenger.start(guardian, self, () -> directory(status.get()));
-    }
-
-    private static PeerMessenger.Directory directory(NodeClusterStatus status) {
-        return new PeerMessenger.Directory(
-                status.clusterId().orElse(""),
-                status.members().stream()
-                        .filter(member -> member.labels().containsKey(RaftNodeSettings.PEER_PROTOCOL))
-                        .collect(Collectors.toMap(
-                                NodeClusterStatus.MemberStatus::id, NodeClusterStatus.MemberStatus::address)));
+        this.messenger = PeerMessenger.start(guardian, self, directory);
     }
 
     @Override
