@@ -60,7 +60,7 @@ final class CallSchedule {
             return true;
         }
         Duration pingPeriod = settings().pingPeriod(sources.count());
-        return pingPeriod.equals(settings().minPingPeriod())
+        return !settings().isFleetLarge(sources.count())
                 || (!shouldPingFrequently(state)
                         && !now().isBefore(lastCallAt.plus(pingPeriod.multipliedBy(PING_INTERVALS_PER_KEEP_ALIVE))));
     }
@@ -116,7 +116,7 @@ final class CallSchedule {
      */
     private boolean isOwnersResultLikelyQueued(ProberState state) {
         return services.queue().isShortOfCpu()
-                && !settings().pingPeriod(sources.count()).equals(settings().minPingPeriod())
+                && settings().isFleetLarge(sources.count())
                 && peerResults.usesPeerResults(state)
                 && state.observation().isCheckedWithin(settings().pollPeriod().multipliedBy(2), now());
     }

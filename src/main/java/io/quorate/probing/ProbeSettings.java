@@ -73,6 +73,11 @@ public record ProbeSettings(
         return rateLimitedMillis > minPingPeriod.toMillis() ? Duration.ofMillis(rateLimitedMillis) : minPingPeriod;
     }
 
+    /** Whether the sources are too many to ping each at the shortest interval. */
+    boolean isFleetLarge(int sourceCount) {
+        return !pingPeriod(sourceCount).equals(minPingPeriod);
+    }
+
     /** The probe interval of a server that is not pinged, after the given number of consecutive failures. */
     Duration backoff(int failures) {
         double millis = Math.min(pollPeriod.toMillis() * Math.pow(limits.deadBackoffFactor(), failures), (double)
