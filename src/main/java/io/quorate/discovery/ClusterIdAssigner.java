@@ -18,6 +18,7 @@ import io.quorate.statemachine.ServerStatuses;
 import io.quorate.supervision.ClusterMatcher;
 import io.quorate.supervision.ClusterMatcher.PrimaryState;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -35,12 +36,16 @@ public final class ClusterIdAssigner {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterIdAssigner.class);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
+    /** A check visits every cluster, and the recoveries record their new primaries themselves. */
+    private static final Duration LARGE_OUTAGE_CHECK_INTERVAL = Duration.ofSeconds(20);
+
     private final ReplicatedLog log;
     private final ReadModel readModel;
     private final InstantSource clock;
     private final ClusterMatcher matcher;
     private final Set<String> reportedConflicts = new HashSet<>();
     private CompletableFuture<?> pendingProposals = CompletableFuture.completedFuture(null);
+    private Instant lastCheckAt = Instant.MIN;
 
     private ClusterIdAssigner(ReplicatedLog log, ReadModel readModel, Tasks tasks) {
         this.log = log;
@@ -59,6 +64,11 @@ public final class ClusterIdAssigner {
         if (!log.leadership().isLeader() || !pendingProposals.isDone()) {
             return;
         }
+        Instant now = clock.instant();
+        if (now.isBefore(lastCheckAt.plus(LARGE_OUTAGE_CHECK_INTERVAL)) && readModel.isLargeOutage(now)) {
+            return;
+        }
+        lastCheckAt = now;
         ReplicatedState state = log.state();
         Set<InstanceKey> failingOverPrimaries = state.recoveries().recoveries().stream()
                 .filter(recovery -> recovery.isRunning() && recovery.kind().replacesPrimary())
@@ -71,7 +81,7 @@ public final class ClusterIdAssigner {
                 state.clusters(),
                 state.fleet().known(),
                 failingOverPrimaries,
-                clock.instant()));
+                now));
         changes.addAll(endDowntimeChanges(clusters, statuses));
         pendingProposals =
                 CompletableFuture.allOf(changes.stream().map(this::propose).toArray(CompletableFuture[]::new));

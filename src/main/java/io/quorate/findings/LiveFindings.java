@@ -46,14 +46,6 @@ public final class LiveFindings implements FindingQueries {
 
     private static final String SERVICE_SCOPE = "service";
 
-    // A report visits every server, so a larger fleet gets fewer background reports.
-    private static final long REFRESH_MILLIS_PER_SERVER = 10;
-    private static final long MIN_REFRESH_MILLIS = 2_000;
-    private static final long MAX_REFRESH_MILLIS = 10_000;
-
-    // The recoveries of a large outage need the CPU time more.
-    private static final long LARGE_OUTAGE_REFRESH_MILLIS = 30_000;
-
     /** The parts of a recovery history that are costly to look up for each cluster. */
     private record HistoryIndex(RecoveryHistory history, ServerStatuses statuses, List<RecoveryRecord> active) {}
 
@@ -63,6 +55,7 @@ public final class LiveFindings implements FindingQueries {
     private final InstantSource clock;
     private final Supplier<FindingSettings> settings;
     private final FailoverObstacles obstacles = new FailoverObstacles();
+    private final ReportSchedule schedule = new ReportSchedule();
     private final JobFindings jobFindings;
     private final Map<String, Instant> sinceById = new ConcurrentHashMap<>();
     private volatile HistoryIndex historyIndex =
@@ -70,7 +63,6 @@ public final class LiveFindings implements FindingQueries {
     private volatile Optional<DraftFinding> lastOutageSummary = Optional.empty();
     private volatile boolean hadQuorum = true;
     private volatile boolean hasStarted;
-    private volatile Instant lastReportAt = Instant.MIN;
 
     public LiveFindings(Ports ports, Supplier<FindingSettings> settings) {
         this.readModel = ports.readModel();
@@ -86,9 +78,7 @@ public final class LiveFindings implements FindingQueries {
         Instant now = clock.instant();
         FleetView view = readModel.view();
         ServiceFacts service = serviceFacts(view, now);
-        long secondsSinceLastReport = now.getEpochSecond() - lastReportAt.getEpochSecond();
-        lastReportAt = now;
-        obstacles.expire(view, now, secondsSinceLastReport);
+        obstacles.expire(view, now, schedule.recordStart(now));
         List<ClusterFindings> clusters = LeftBehindServers.clusters(view).stream()
                 .map(cluster -> new ClusterFindings(cluster.name(), cluster.alias(), evaluate(view, cluster, now)))
                 .sorted(ClusterFindings.WORST_FIRST)
@@ -109,25 +99,21 @@ public final class LiveFindings implements FindingQueries {
      * appeared, and keep the cached failover plans current.
      */
     public void refreshIfDue() {
-        long servers = readModel.lookupView().serverKeys().size();
         Instant now = clock.instant();
-        long intervalMillis = readModel.state().recoveries().isLargeOutage(now)
-                ? LARGE_OUTAGE_REFRESH_MILLIS
-                : Math.max(MIN_REFRESH_MILLIS, Math.min(servers * REFRESH_MILLIS_PER_SERVER, MAX_REFRESH_MILLIS));
-        if (lastReportAt.isBefore(now.minusMillis(intervalMillis))) {
+        if (schedule.isDue(readModel.lookupView().serverKeys().size(), readModel.isLargeOutage(now), now)) {
             report();
+            schedule.recordDuration(Duration.between(now, clock.instant()));
         }
     }
 
     /**
-     * The summary of a large outage needs the findings of every cluster, so it comes from the last report. During the
-     * outage, that report is at most two seconds old.
+     * The summary of a large outage needs the findings of every cluster, so it comes from the last report. While there
+     * is an outage to sum up, that report is at most two seconds old.
      */
     @Override
     public List<Finding> ofService() {
         Instant now = clock.instant();
-        if (lastReportAt.isBefore(now.minusMillis(MIN_REFRESH_MILLIS))
-                && readModel.state().recoveries().isLargeOutage(now)) {
+        if (!schedule.hasRecentReport(now) && (lastOutageSummary.isPresent() || readModel.isLargeOutage(now))) {
             return report().service();
         }
         return serviceFindings(serviceFacts(readModel.view(), now), lastOutageSummary, now);

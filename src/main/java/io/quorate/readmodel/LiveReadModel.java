@@ -7,6 +7,7 @@ import io.quorate.log.Leadership;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
+import io.quorate.statemachine.RecoveryHistory;
 import io.quorate.statemachine.ReplicatedState;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -38,6 +39,8 @@ public final class LiveReadModel implements ReadModel, ViewPublisher {
     private final HistoryEvents historyEvents;
     private final LagHistory lagHistory = new LagHistory();
     private final ProxyStatuses proxies = new ProxyStatuses();
+    private final RecentPrimaryFailures primaryFailures =
+            new RecentPrimaryFailures(RecoveryHistory.LARGE_OUTAGE_SERVERS);
 
     /** Guarded by {@code this}. Maps a cluster name to its update, or to empty if the cluster was withdrawn. */
     private final Map<String, Optional<Update>> pendingUpdates = new LinkedHashMap<>();
@@ -103,6 +106,7 @@ public final class LiveReadModel implements ReadModel, ViewPublisher {
         ClusterView.Analysis analysis = new ClusterView.Analysis(diagnoses, changelog, refusals);
         enqueue(topology.name(), Optional.of(new Update(topology, analysis)));
         lagHistory.record(topology);
+        primaryFailures.record(topology);
         if (clock.instant().isAfter(nextLagCleanup)) {
             dropLagOfForgottenServers();
         }
@@ -114,6 +118,7 @@ public final class LiveReadModel implements ReadModel, ViewPublisher {
     @Override
     public void removeCluster(String clusterName) {
         enqueue(clusterName, Optional.empty());
+        primaryFailures.remove(clusterName);
         dropLagOfForgottenServers();
         emit(new FleetEvent.ClusterRemoved(clusterName));
     }
@@ -144,6 +149,11 @@ public final class LiveReadModel implements ReadModel, ViewPublisher {
     @Override
     public Leadership leadership() {
         return log.leadership();
+    }
+
+    @Override
+    public boolean isLargeOutage(Instant now) {
+        return primaryFailures.areMany(now) || log.state().recoveries().isLargeOutage(now);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.quorate.readmodel;
 
 import io.quorate.log.Leadership;
 import io.quorate.statemachine.ReplicatedState;
+import java.time.Instant;
 import java.util.function.Consumer;
 
 /** Read access to this node's view. All methods are thread-safe and non-blocking. */
@@ -22,6 +23,9 @@ public interface ReadModel {
     ReplicatedState state();
 
     Leadership leadership();
+
+    /** Whether so many primaries have just failed, or so many recoveries have just begun, that other work should wait. */
+    boolean isLargeOutage(Instant now);
 
     /** This node's identity and health. */
     NodeFacts node();

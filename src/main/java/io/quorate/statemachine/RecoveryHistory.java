@@ -48,7 +48,9 @@ public record RecoveryHistory(
     static final int MAX_DETECTIONS = 5_000;
     static final int MAX_RECOVERIES = 2_000;
     static final int MAX_STEPS = 40_000;
-    private static final int LARGE_OUTAGE_RECOVERIES = 10;
+    /** An outage of more servers than this is large. */
+    public static final int LARGE_OUTAGE_SERVERS = 10;
+
     private static final Duration LARGE_OUTAGE_PERIOD = Duration.ofSeconds(10);
 
     /** The index key of all running recoveries. */
@@ -103,7 +105,7 @@ public record RecoveryHistory(
      */
     public boolean isLargeOutage(Instant now) {
         Set<InstanceKey> failedServers = new HashSet<>();
-        for (int i = recoveries.size() - 1; i >= 0 && failedServers.size() <= LARGE_OUTAGE_RECOVERIES; i--) {
+        for (int i = recoveries.size() - 1; i >= 0 && failedServers.size() <= LARGE_OUTAGE_SERVERS; i--) {
             RecoveryRecord recovery = recoveries.get(i);
             if (Duration.between(recovery.startedAt(), now).abs().compareTo(LARGE_OUTAGE_PERIOD) > 0) {
                 break;
@@ -112,7 +114,7 @@ public record RecoveryHistory(
                 failedServers.add(recovery.failure().key());
             }
         }
-        return failedServers.size() > LARGE_OUTAGE_RECOVERIES;
+        return failedServers.size() > LARGE_OUTAGE_SERVERS;
     }
 
     /** The running recoveries whose claim names this server, oldest first. */

@@ -108,13 +108,26 @@ final class RecoveryScheduler {
                         !startedRecoveries.containsValue(key) && !runner.pacer().isWaiting(key));
     }
 
-    /** Leaves out the failures whose recovery is queued. The nodes vote on them again when it is their turn. */
-    List<Diagnosis> withoutQueued(List<Diagnosis> diagnoses) {
-        return recoverableServers.isEmpty()
-                ? diagnoses
-                : diagnoses.stream()
-                        .filter(diagnosis -> !runner.pacer().isWaiting(diagnosis.key()))
-                        .toList();
+    boolean hasQueuedRecovery() {
+        return recoverableServers.stream().anyMatch(runner.pacer()::isWaiting);
+    }
+
+    /**
+     * The failures on which the nodes vote now. They vote on a queued recovery again when it is its turn. In a large
+     * outage, a vote opens only once a recovery needs it.
+     */
+    List<Diagnosis> selectForVote(List<Diagnosis> diagnoses, Instant now) {
+        if (diagnoses.isEmpty()) {
+            return diagnoses;
+        }
+        boolean isLargeOutage = services.readModel().isLargeOutage(now);
+        return diagnoses.stream()
+                .filter(diagnosis -> !runner.pacer().isWaiting(diagnosis.key()))
+                .filter(diagnosis -> !isLargeOutage
+                        || diagnosis.actionability().recovery().isPresent()
+                        || votes.tallyOf(diagnosis.key()).isPresent()
+                        || !history().claiming(diagnosis.key()).isEmpty())
+                .toList();
     }
 
     // ---- automatic recoveries
@@ -359,61 +372,9 @@ final class RecoveryScheduler {
                         blockReason));
     }
 
-    // ---- requested and resumed recoveries
-
-    /**
-     * Starts or refuses an operator's recovery.
-     *
-     * @return the description of a temporary obstacle, in which case the caller must retry; empty if the command was
-     *     handled
-     */
-    Optional<String> tryRecover(RecoverCommand command, Diagnosis diagnosis, Topology topology, Instant requestedAt) {
-        InstanceKey key = diagnosis.key();
-        Optional<RecoveryKind> kind = diagnosis.code().recovery();
-        Optional<String> obstacle = kind.flatMap(k -> runner.cancelAndFindObstacle(key, topology.name(), k));
-        if (obstacle.isPresent()) {
-            return obstacle;
-        }
-        // Automatic attempts that are refused can follow each other closely, and only a named successor ends them.
-        if (command.candidate().isPresent() && kind.isPresent() && runner.isBusy(key, kind)) {
-            return Optional.of("a recovery of " + key + " is running");
-        }
-        String uid = runner.newUid();
-        Optional<InstanceKey> successor = history().successorSince(key, requestedAt);
-        if (successor.isPresent()) {
-            command.refuse(uid, successor.get() + " has replaced " + key + " meanwhile");
-        } else if (kind.isEmpty()) {
-            command.refuse(uid, key + ": " + diagnosis.description());
-        } else if (runner.isBusy(key, kind)) {
-            command.refuse(uid, "a recovery of " + key + " is running");
-        } else {
-            RecoveryRequest request = RecoveryRequest.forced(
-                    uid,
-                    summary(diagnosis, topology),
-                    kind.get(),
-                    topologyFor(kind, key, topology),
-                    command.candidate(),
-                    command.skipsHooks());
-            start(request).thenAccept(command.outcome()::complete);
-        }
-        return Optional.empty();
-    }
-
-    /**
-     * Resumes an interrupted recovery. Ignores the retry delay, because that recovery may have left I/O threads
-     * stopped.
-     */
-    void resume(RecoveryRecord interruptedRecovery, Topology topology) {
-        InstanceKey key = interruptedRecovery.failure().key();
-        Optional<RecoveryKind> kind = Optional.of(interruptedRecovery.kind());
-        if (!runner.isBusy(key, kind) && topology.member(key).isPresent()) {
-            start(RecoveryRequest.resuming(runner.newUid(), interruptedRecovery, topologyFor(kind, key, topology)));
-        }
-    }
-
     // ---- all recoveries
 
-    private CompletionStage<RecoveryOutcome> start(RecoveryRequest request) {
+    CompletionStage<RecoveryOutcome> start(RecoveryRequest request) {
         CompletionStage<RecoveryOutcome> completion = runner.start(request);
         startedRecoveries.put(request.uid(), request.failure().key());
         completion.thenAccept(outcome -> {
@@ -435,14 +396,14 @@ final class RecoveryScheduler {
     }
 
     /** The recovery of a Group Replication member needs the other members, which may be in another topology by now. */
-    private Topology topologyFor(Optional<RecoveryKind> kind, InstanceKey failedServer, Topology topology) {
+    Topology topologyFor(Optional<RecoveryKind> kind, InstanceKey failedServer, Topology topology) {
         return kind.equals(Optional.of(RecoveryKind.GROUP_MEMBER))
                 ? GroupMembers.addTo(
                         topology, failedServer, services.readModel().view())
                 : topology;
     }
 
-    private FailureSummary summary(Diagnosis diagnosis, Topology topology) {
+    FailureSummary summary(Diagnosis diagnosis, Topology topology) {
         Optional<ClusterView> view = services.readModel().view().cluster(topology.name());
         return diagnosis.summary(
                 topology.name(),

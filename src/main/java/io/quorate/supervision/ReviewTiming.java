@@ -3,7 +3,6 @@ package io.quorate.supervision;
 import io.quorate.analysis.AnalysisSettings;
 import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.DiagnosisCode;
-import io.quorate.log.ReplicatedLog;
 import io.quorate.model.Annotations;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -11,6 +10,7 @@ import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Topology;
+import io.quorate.readmodel.ReadModel;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -101,10 +101,13 @@ final class ReviewTiming {
 
     /** Whether a change can wait for further changes of the cluster, because no promotion of a large outage needs it. */
     boolean canPostponeReview(Instant now) {
-        ReplicatedLog log = services.recovery().log();
-        boolean isPromotionPending = (needsEvidence && scheduler.isIdle()) || scheduler.hasRecoveryToStart();
-        return !(log.leadership().isLeader() && isPromotionPending)
-                && log.state().recoveries().isLargeOutage(now);
+        ReadModel readModel = services.readModel();
+        return readModel.isLargeOutage(now) && !(readModel.leadership().isLeader() && isPromotionPending());
+    }
+
+    private boolean isPromotionPending() {
+        return scheduler.hasRecoveryToStart()
+                || (needsEvidence && scheduler.isIdle() && !scheduler.hasQueuedRecovery());
     }
 
     /**

@@ -48,13 +48,6 @@ final class Supervisor implements SupervisedCluster {
     private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration CHANGELOG_EXPIRY_INTERVAL = Duration.ofMinutes(1);
-    private static final Duration COMMAND_RETRY_INTERVAL = Duration.ofMillis(100);
-
-    /**
-     * How long an operator's command waits for an obstacle, such as a cancelled recovery, to go away. An obstacle
-     * normally ends quickly. If it lasts longer than this, the command is refused.
-     */
-    private static final Duration OBSTACLE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final String REVIEW_TIMER = "review";
     private static final String TICK_TIMER = "tick";
@@ -69,6 +62,7 @@ final class Supervisor implements SupervisedCluster {
     private final Runnable onRecoveryInterrupted;
     private final EmergencyProber emergencyProber;
     private final RecoveryScheduler scheduler;
+    private final RequestedRecoveries requests;
     private final ClusterVotes votes;
     private final ReviewTiming timing;
     private final Map<InstanceKey, Observation> observations = new TreeMap<>();
@@ -83,7 +77,6 @@ final class Supervisor implements SupervisedCluster {
 
     private boolean isTickSlow;
     private boolean isReviewPostponed;
-    private Instant commandsPendingUntil = Instant.MIN;
 
     private Supervisor(String name, SupervisionServices services, Mailbox mailbox, Runnable onRecoveryInterrupted) {
         this.name = name;
@@ -103,6 +96,7 @@ final class Supervisor implements SupervisedCluster {
         this.votes = new ClusterVotes(services.agreement(), reviewSoon);
         this.scheduler =
                 new RecoveryScheduler(services, votes, uid -> mailbox.execute(() -> onRecoveryEnded(uid)), reviewSoon);
+        this.requests = new RequestedRecoveries(services, scheduler, mailbox, this::currentTopology, this::diagnose);
         this.timing = new ReviewTiming(services, scheduler, emergencyProber);
     }
 
@@ -231,15 +225,12 @@ final class Supervisor implements SupervisedCluster {
 
     @Override
     public void recover(RecoverCommand command) {
-        mailbox.execute(() -> tryRecover(command, now().plus(OBSTACLE_TIMEOUT)));
+        mailbox.execute(() -> requests.recover(command));
     }
 
     @Override
     public void resume(RecoveryRecord interruptedRecovery) {
-        mailbox.execute(() -> {
-            flushBatch();
-            scheduler.resume(interruptedRecovery, topology);
-        });
+        mailbox.execute(() -> requests.resume(interruptedRecovery));
     }
 
     @Override
@@ -249,7 +240,7 @@ final class Supervisor implements SupervisedCluster {
                     && !isReviewPostponed
                     && scheduler.isIdle()
                     && emergencyProber.isIdle()
-                    && now().isAfter(commandsPendingUntil)) {
+                    && requests.isIdle()) {
                 action.run();
             }
         });
@@ -370,7 +361,7 @@ final class Supervisor implements SupervisedCluster {
         if (isTickSlow && !timing.isSteady(topology)) {
             scheduleTick(/* isSlow= */ false);
         }
-        votes.update(topology, scheduler.withoutQueued(diagnoses));
+        votes.update(topology, scheduler.selectForVote(diagnoses, now));
         changelog = changelog.updatedWith(topology, diagnoses, now);
         Map<InstanceKey, String> blockReasons = scheduler.blockReasons();
         services.views().publish(topology, diagnoses, changelog, blockReasons);
@@ -392,30 +383,13 @@ final class Supervisor implements SupervisedCluster {
 
     // ---- recoveries
 
-    private void tryRecover(RecoverCommand command, Instant deadline) {
+    private Topology currentTopology() {
         flushBatch();
-        Optional<Member> failedMember = topology.member(command.failedServer());
-        if (failedMember.isEmpty()) {
-            command.refuseUnknownServer();
-            return;
-        }
-        Instant now = now();
-        Diagnosis diagnosis = Analyzer.diagnoseServer(
-                failedMember.get(), topology, services.policy(name).analysis(), memory, now);
-        scheduler
-                .tryRecover(command, diagnosis, topology, deadline.minus(OBSTACLE_TIMEOUT))
-                .ifPresent(obstacle -> {
-                    if (now.isBefore(deadline)) {
-                        commandsPendingUntil = now.plus(OBSTACLE_TIMEOUT);
-                        mailbox.schedule(command, COMMAND_RETRY_INTERVAL, () -> tryRecover(command, deadline));
-                    } else {
-                        command.refuse(
-                                "",
-                                command.failedServer() + " is not recovered yet: " + obstacle
-                                        + ". Quorate gave up waiting after " + OBSTACLE_TIMEOUT.toSeconds()
-                                        + " s; retry later");
-                    }
-                });
+        return topology;
+    }
+
+    private Diagnosis diagnose(Member member) {
+        return Analyzer.diagnoseServer(member, topology, services.policy(name).analysis(), memory, now());
     }
 
     private void onRecoveryEnded(String uid) {

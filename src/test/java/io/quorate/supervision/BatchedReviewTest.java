@@ -3,7 +3,6 @@ package io.quorate.supervision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.TestSeed;
-import io.quorate.concurrent.Mailbox;
 import io.quorate.concurrent.ThreadTasks;
 import io.quorate.hooks.HookResult;
 import io.quorate.log.Leadership;
@@ -20,14 +19,9 @@ import io.quorate.recovery.run.RecoveryActivity;
 import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.statemachine.FleetChange;
 import io.quorate.supervision.peers.Agreement;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -56,7 +50,7 @@ class BatchedReviewTest {
             if (isFailure) {
                 assertThat(batching.published()).isEqualTo(reference.published());
             } else if (random.nextInt(3) == 0) {
-                batching.fireShortTimers();
+                batching.mailbox.fireShortTimers();
                 assertThat(batching.published()).isEqualTo(reference.published());
             }
         }
@@ -89,11 +83,11 @@ class BatchedReviewTest {
                 batching.observe(running);
                 reference.observe(running);
             }
-            batching.fireDueTimers();
-            batching.fireShortTimers();
+            batching.mailbox.fireDueTimers();
+            batching.mailbox.fireShortTimers();
             // A change of metadata forces a review.
             reference.supervisor.metadataChanged();
-            reference.runTasks();
+            reference.mailbox.runTasks();
 
             assertThat(batching.published()).isEqualTo(reference.published());
         }
@@ -109,8 +103,7 @@ class BatchedReviewTest {
         assertThat(batching.published()).isNotEqualTo(reference.published());
 
         now = now.plusSeconds(1);
-        batching.fireDueTimers();
-        batching.runTasks();
+        batching.mailbox.fireDueTimers();
         assertThat(batching.published()).isEqualTo(reference.published());
 
         observe(HEALTHY, 1);
@@ -122,11 +115,10 @@ class BatchedReviewTest {
     void inALargeOutageARemovedServerLeavesTheViewWithinASecond() {
         IntStream.range(0, 11).forEach(i -> new PastRecoveries(batching.log).addCompleted("old" + i, "new" + i));
         batching.supervisor.remove(Topologies.key("db4"));
-        batching.runTasks();
+        batching.mailbox.runTasks();
 
         now = now.plusSeconds(1);
-        batching.fireDueTimers();
-        batching.runTasks();
+        batching.mailbox.fireDueTimers();
 
         assertThat(batching.view().topology().members()).hasSize(3);
     }
@@ -140,10 +132,8 @@ class BatchedReviewTest {
         reference.observe(observation);
     }
 
-    private final class Node implements Mailbox {
-        private final Queue<Runnable> tasks = new ArrayDeque<>();
-        private final Map<Object, Runnable> shortTimers = new LinkedHashMap<>();
-        private final Map<Object, Map.Entry<Instant, Runnable>> longTimers = new LinkedHashMap<>();
+    private final class Node {
+        private final ManualMailbox mailbox = new ManualMailbox(() -> now);
         private final FakeLog log = new FakeLog();
         private final SupervisionServices services;
         private final Supervisor supervisor;
@@ -168,29 +158,13 @@ class BatchedReviewTest {
                             failure -> Optional.empty()),
                     new RecordingProbers(),
                     Agreement.NONE);
-            supervisor = Supervisor.start(topology.name(), services, this, () -> {});
+            supervisor = Supervisor.start(topology.name(), services, mailbox, () -> {});
             topology.members().forEach(member -> observe(member.observation()));
         }
 
         void observe(Observation observation) {
             supervisor.observe(observation, Optional.empty());
-            runTasks();
-        }
-
-        void fireDueTimers() {
-            longTimers.values().removeIf(timer -> !timer.getKey().isAfter(now) && tasks.add(timer.getValue()));
-        }
-
-        void fireShortTimers() {
-            tasks.addAll(shortTimers.values());
-            shortTimers.clear();
-            runTasks();
-        }
-
-        private void runTasks() {
-            while (!tasks.isEmpty()) {
-                tasks.remove().run();
-            }
+            mailbox.runTasks();
         }
 
         ClusterView view() {
@@ -205,30 +179,5 @@ class BatchedReviewTest {
                             .map(d -> List.of(d.key(), d.code(), d.warnings(), d.actionability()))
                             .toList());
         }
-
-        @Override
-        public void execute(Runnable task) {
-            tasks.add(task);
-        }
-
-        @Override
-        public void schedule(Object key, Duration delay, Runnable task) {
-            if (delay.toMillis() <= 100) {
-                shortTimers.put(key, task);
-            } else {
-                longTimers.put(key, Map.entry(now.plus(delay), task));
-            }
-        }
-
-        @Override
-        public void repeat(Duration interval, Runnable task) {}
-
-        @Override
-        public Mailbox child(String name) {
-            return this;
-        }
-
-        @Override
-        public void stop() {}
     }
 }

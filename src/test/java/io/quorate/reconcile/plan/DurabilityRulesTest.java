@@ -1,6 +1,5 @@
 package io.quorate.reconcile.plan;
 
-import org.junit.jupiter.api.Test;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -111,8 +111,7 @@ class DurabilityRulesTest {
 
     @Test
     void aLargeOutageDoesNotDelayWorkOnWhichTheCommitsOfANewPrimaryDepend() {
-        IntStream.range(0, 10)
-                .forEach(number -> new PastRecoveries(log).addCompleted("old" + number, "new" + number));
+        IntStream.range(0, 10).forEach(number -> new PastRecoveries(log).addCompleted("old" + number, "new" + number));
         new PastRecoveries(log).addCompleted("db0", "db1");
 
         Topology topology = Topologies.parse("db1\n+ db2\n+ db3", Topologies.NOW.minusSeconds(5));
