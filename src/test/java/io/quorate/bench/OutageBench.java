@@ -94,7 +94,12 @@ public final class OutageBench {
         long start = System.nanoTime();
         nodes.nodes().forEach(ClusterNode::start);
         int serverCount = fleet.servers(cluster -> true).size();
-        Waiting.isMetWithin(LIMIT, () -> fleet.probedServerCount() == serverCount);
+        Waiting.isMetWithin(LIMIT, () -> {
+            if (!nodes.nodes().stream().allMatch(ClusterNode::isRunning)) {
+                throw new IllegalStateException("a node has stopped; logs=FOLDER saves its output");
+            }
+            return fleet.probedServerCount() == serverCount;
+        });
         Report.line(
                 "%d of %d servers probed %.1f s after the start",
                 fleet.probedServerCount(), serverCount, secondsSince(start));
