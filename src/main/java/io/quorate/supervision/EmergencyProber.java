@@ -1,5 +1,6 @@
 package io.quorate.supervision;
 
+import java.time.Duration;
 import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.DiagnosisCode;
 import io.quorate.analysis.EmergencyAction;
@@ -38,6 +39,9 @@ import org.slf4j.LoggerFactory;
 final class EmergencyProber {
 
     private static final Logger LOG = LoggerFactory.getLogger(EmergencyProber.class);
+
+    /** A follower starts no recovery, and collects the missing evidence at once if it becomes the leader. */
+    private static final Duration LARGE_OUTAGE_FOLLOWER_INTERVAL = Duration.ofSeconds(30);
 
     private final RecoveryServices services;
     private final ForcedReconnects reconnects;
@@ -114,7 +118,10 @@ final class EmergencyProber {
         List<InstanceKey> targets = action.targets().stream()
                 .filter(key -> !(isFleetLarge.getAsBoolean() && isAwaitingProbe(key, topology, now)))
                 .toList();
-        EmergencyThrottle.Selection selection = throttle.tryAcquire(action.withTargets(targets), now);
+        boolean isLeftToLeader = !readModel.leadership().isLeader() && readModel.isLargeOutage(now);
+        EmergencyThrottle.Selection selection = throttle.tryAcquire(
+                action.withTargets(targets, isLeftToLeader ? LARGE_OUTAGE_FOLLOWER_INTERVAL : action.minInterval()),
+                now);
         throttle = selection.updatedThrottle();
         return selection.targets();
     }

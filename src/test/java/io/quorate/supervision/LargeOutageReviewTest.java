@@ -1,5 +1,6 @@
 package io.quorate.supervision;
 
+import io.quorate.log.Leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.concurrent.ThreadTasks;
@@ -28,7 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The reviews and votes of a leader whose recoveries never get any CPU time. */
+/** The reviews, probes and votes of a node whose recoveries never get any CPU time. */
 class LargeOutageReviewTest {
 
     private static final String HEALTHY = "#p primary\n+ #a\n+ #b";
@@ -38,6 +39,7 @@ class LargeOutageReviewTest {
     private Instant now = Topologies.NOW;
     private final Set<InstanceKey> votedServers = new HashSet<>();
     private final List<String> reviewedClusters = new ArrayList<>();
+    private final RecordingProbers probers = new RecordingProbers();
     private final FakeLog log = new FakeLog();
     private final SupervisionServices services = createServices();
 
@@ -94,6 +96,20 @@ class LargeOutageReviewTest {
         assertThat(during.countReviewsIn(10)).isEqualTo(1);
     }
 
+    @Test
+    void aFollowerRepeatsItsEmergencyProbesOnlyOnceItLeads() {
+        log.setLeadership(new Leadership(false, 1, Optional.of("n2")));
+        Cluster last = addClusters(11, UNCONFIRMED).get(10);
+        assertThat(probers.probeNowRequests).hasSize(11);
+
+        assertThat(last.countReviewsIn(10)).isPositive();
+        assertThat(probers.probeNowRequests).hasSize(11);
+
+        log.setLeadership(new Leadership(true, 2, Optional.of("n1")));
+        assertThat(last.countReviewsIn(1)).isPositive();
+        assertThat(probers.probeNowRequests).hasSize(12);
+    }
+
     private boolean isLargeOutage() {
         return services.readModel().isLargeOutage(now);
     }
@@ -124,7 +140,7 @@ class LargeOutageReviewTest {
                         task -> {},
                         new RecoveryActivity((phase, duration) -> {}),
                         failure -> Optional.empty()),
-                new RecordingProbers(),
+                probers,
                 new RecordingAgreement());
         created.readModel().subscribe(event -> {
             if (event instanceof FleetEvent.ClusterChanged changed) {
