@@ -50,6 +50,6 @@ add_sizing_options() {
   fi
   case $cores:$1:${QUORATE_JAVA_OPTS:-} in
     *:kv:* | *:hraftd:* | *TieredStopAtLevel=4*) ;;
-    [12]:*) options+=(-XX:TieredStopAtLevel=1) ;;
+    [12]:*) options+=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.3) ;;
   esac
 }

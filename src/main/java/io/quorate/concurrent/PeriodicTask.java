@@ -21,7 +21,7 @@ public final class PeriodicTask {
                         delay, delay, () -> runLoggingFailure(system, failureMessage, task), system.executionContext());
     }
 
-    /** A scheduler on its own daemon thread, for work that blocks. */
+    /** A scheduler on its own daemon thread, on which a cancelled task frees its memory at once. */
     public static ScheduledThreadPoolExecutor newDaemonScheduler(String name) {
         ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(1, work -> {
             Thread thread = new Thread(work, name);

@@ -48,6 +48,7 @@ public record RecoveryHistory(
     static final int MAX_DETECTIONS = 5_000;
     static final int MAX_RECOVERIES = 2_000;
     static final int MAX_STEPS = 40_000;
+
     /** An outage of more servers than this is large. */
     public static final int LARGE_OUTAGE_SERVERS = 10;
 

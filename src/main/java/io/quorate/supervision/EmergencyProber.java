@@ -1,6 +1,5 @@
 package io.quorate.supervision;
 
-import java.time.Duration;
 import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.DiagnosisCode;
 import io.quorate.analysis.EmergencyAction;
@@ -17,6 +16,7 @@ import io.quorate.readmodel.ReadModel;
 import io.quorate.reconcile.ForcedReconnects;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.run.RecoveryServices;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -52,6 +52,7 @@ class LauncherTest {
                         .filter(argument -> argument.startsWith(TIER_OPTION))
                         .reduce((earlier, later) -> later))
                 .isEqualTo(Optional.ofNullable(expectedTierLevel).map(TIER_OPTION::concat));
+        assertThat(arguments.contains("-XX:CompileThresholdScaling=0.3")).isEqualTo("1".equals(expectedTierLevel));
     }
 
     @ParameterizedTest

@@ -1,10 +1,10 @@
 package io.quorate.supervision;
 
-import io.quorate.log.Leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.concurrent.ThreadTasks;
 import io.quorate.hooks.HookResult;
+import io.quorate.log.Leadership;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
