@@ -171,6 +171,9 @@ final class ServerOptions {
     private List<String> oracleReplicationOptions() {
         List<String> options = new ArrayList<>(List.of("--gtid-mode=ON", "--enforce-gtid-consistency=ON"));
         options.add(installation.version() >= 80_026 ? "--log-replica-updates=ON" : "--log-slave-updates=ON");
+        // Many servers share a few cores, where helper threads and spinning cost more CPU time than they save.
+        options.addAll(List.of(
+                "--loose-innodb-log-writer-threads=OFF", "--innodb-purge-threads=1", "--innodb-sync-spin-loops=0"));
         if (installation.version() < 80_000) {
             options.addAll(List.of("--master-info-repository=TABLE", "--relay-log-info-repository=TABLE"));
         }

@@ -205,8 +205,7 @@ final class FailoverFixture implements AutoCloseable {
 
     /** Waits until the load has written this many more rows. */
     void awaitMoreRows(int count) {
-        long target = load.lastAcknowledgedRow() + count;
-        awaitThat("the load writes " + count + " rows").until(() -> load.lastAcknowledgedRow() >= target);
+        load.awaitMoreRows(count);
     }
 
     // ---- the node's view and recoveries

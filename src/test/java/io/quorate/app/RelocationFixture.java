@@ -170,8 +170,7 @@ final class RelocationFixture implements AutoCloseable {
 
     /** Asserts that all replicas replicate and receive the load's new rows, and that no server is in maintenance. */
     void assertConsistent() {
-        long lastRow = load.lastAcknowledgedRow() + 20;
-        await("the load writes 20 more rows").atMost(TIMEOUT).until(() -> load.lastAcknowledgedRow() >= lastRow);
+        long lastRow = load.awaitMoreRows(20);
         servers.replicas()
                 .forEach(replica -> await(replica + " has row " + lastRow)
                         .atMost(TIMEOUT)

@@ -99,7 +99,7 @@ public final class IntermediateBench {
             builder.replica(ReplicaSpec.named("leaf" + i).below("intermediate"));
         }
         try (SandboxTopology servers = builder.start();
-                WriteLoad load = WriteLoad.on(servers.primary());
+                WriteLoad load = WriteLoad.atFullRate(servers.primary());
                 LocalNode node = LocalNode.withSeeds(List.of(servers.primary().key()), SETTINGS)) {
             Waiting.untilDiscovered(node.readModel(), servers.replicas().size());
             servers.awaitCaughtUp(Waiting.TIMEOUT);

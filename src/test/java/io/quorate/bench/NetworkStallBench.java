@@ -60,7 +60,7 @@ public final class NetworkStallBench {
                         .behindStallableLinks()
                         .replicas(REPLICAS)
                         .start();
-                WriteLoad load = WriteLoad.on(servers.primary());
+                WriteLoad load = WriteLoad.atFullRate(servers.primary());
                 LocalNode node = LocalNode.withSeeds(List.of(servers.primary().key()))) {
             Waiting.untilDiscovered(node.readModel(), REPLICAS);
             long unreachableMillis;
