@@ -6,10 +6,8 @@ import io.quorate.hooks.HookContext;
 import io.quorate.hooks.HookPoint;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
-import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.ServerGateway;
@@ -18,11 +16,9 @@ import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.executor.StepGuard;
 import io.quorate.operations.plan.Plan;
-import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
-import io.quorate.operations.plan.move.Relocate;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.recovery.run.AcknowledgerStore;
@@ -43,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Swaps the roles of a healthy primary and one of its replicas, the target. {@link #takeOver} lists the steps.
  *
- * <p>Making the target writable is the point of no return. Any failure before it goes through {@link #undo}. A failure
- * after it fails the takeover, but the target stays the primary. Each instance of this class runs one takeover.
+ * <p>Making the target writable is the point of no return. Any failure before it goes through {@link TakeoverUndo}. A
+ * failure after it fails the takeover, but the target stays the primary. Each instance of this class runs one takeover.
  *
  * <p>A failover pre-empts the takeover up to the write outage, and cuts the undo short. After that, finishing is the
  * fastest way to a writable primary: the takeover goes on if the target has all transactions.
@@ -60,14 +56,12 @@ final class PlannedTakeover implements Procedure {
      */
     private static final Duration LATE_TRANSACTIONS_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration PREEMPTED_PROBE_TIMEOUT = Duration.ofMillis(500);
-
     private final RecoveryContext context;
     private final Tasks tasks;
     private final TakeoverPlan plan;
     private final TakeoverPolicy policy;
     private final TakeoverPreflight preflight;
-    private final Progress progress = new Progress();
+    private final TakeoverStepRunner runner;
 
     private RecoveryProxies proxies = RecoveryProxies.NONE;
     private boolean hasDisabledEvents;
@@ -78,18 +72,13 @@ final class PlannedTakeover implements Procedure {
      */
     private @Nullable Deadline writeOutage;
 
-    /**
-     * Why a step was not allowed to run, for example because this node lost its lease. The next leader then runs the
-     * remaining steps.
-     */
-    private Optional<String> interruption = Optional.empty();
-
     PlannedTakeover(RecoveryContext context, TakeoverPlan plan, TakeoverPolicy policy, TakeoverPreflight preflight) {
         this.context = context;
         this.tasks = context.tasks();
         this.plan = plan;
         this.policy = policy;
         this.preflight = preflight;
+        this.runner = new TakeoverStepRunner(context);
     }
 
     @Override
@@ -136,9 +125,7 @@ final class PlannedTakeover implements Procedure {
 
     @Override
     public RecoveryRecord.Result failed(String reason) {
-        progress.addError(reason);
-        context.record(reason);
-        return progress.failureResult();
+        return runner.fail(reason);
     }
 
     private ProcedureResult takeOver() {
@@ -158,7 +145,8 @@ final class PlannedTakeover implements Procedure {
             context.record(plan.target() + " is writable; writes were unavailable for "
                     + outage.elapsed().toMillis() + " ms");
         } catch (Aborted aborted) {
-            return undo(aborted);
+            return new TakeoverUndo(context, plan, policy, preflight, runner, this::releaseProxies)
+                    .run(aborted, writeOutage, hasDisabledEvents);
         }
         return finish(cutover);
     }
@@ -186,10 +174,11 @@ final class PlannedTakeover implements Procedure {
     private void moveReplicasBelowTarget() throws Aborted {
         for (Plan move : plan.movesBeforeSwitch()) {
             abortIfPreempted();
-            PlanReport report = run(move);
+            PlanReport report = runner.run(move);
             abortIfInterrupted(report.guardRejection());
             if (!report.failures().isEmpty()) {
-                throw new Aborted("not all replicas could be moved: " + String.join("; ", failures(report)));
+                throw new Aborted(
+                        "not all replicas could be moved: " + String.join("; ", TakeoverStepRunner.failures(report)));
             }
         }
     }
@@ -205,7 +194,7 @@ final class PlannedTakeover implements Procedure {
     /** Runs before the write outage, because {@code super_read_only} forbids {@code ALTER EVENT}. */
     private void disableEvents() throws Aborted {
         hasDisabledEvents = true;
-        PlanReport report = runAndReport(plan.events().disablePlan());
+        PlanReport report = runner.runAndReport(plan.events().disablePlan());
         abortIfInterrupted(report.guardRejection());
         if (!report.failures().isEmpty()) {
             throw new Aborted("writes were not stopped: scheduled events could not be disabled");
@@ -240,7 +229,7 @@ final class PlannedTakeover implements Procedure {
 
     /** Returns the GTIDs that the primary has executed; empty without GTIDs. */
     private Optional<GtidSet> setPrimaryReadOnly() throws Aborted {
-        PlanReport report = run(plan.setPrimaryReadOnly(policy.maxWriteOutage()));
+        PlanReport report = runner.run(plan.setPrimaryReadOnly(policy.maxWriteOutage()));
         // If the step was interrupted, the statement was never sent, so there are no writes to restore.
         abortIfInterrupted(report.guardRejection());
         abortIfFailed(report);
@@ -251,11 +240,11 @@ final class PlannedTakeover implements Procedure {
     private Cutover catchUp(Optional<GtidSet> executed, Deadline outage) throws Aborted {
         try {
             if (plan.isByGtid() && executed.isPresent()) {
-                abortIfFailed(run(plan.catchUp(executed.get(), outage.remaining())));
+                abortIfFailed(runner.run(plan.catchUp(executed.get(), outage.remaining())));
             } else {
                 BinlogCoordinates primaryBinlogEnd = binlogEnd(plan.primary())
                         .orElseThrow(() -> new Aborted("the binlog coordinates of " + plan.primary() + " are unknown"));
-                abortIfFailed(run(plan.catchUp(primaryBinlogEnd, outage.remaining())));
+                abortIfFailed(runner.run(plan.catchUp(primaryBinlogEnd, outage.remaining())));
             }
             if (executed.isPresent()) {
                 Optional<String> missingTransactions =
@@ -287,7 +276,7 @@ final class PlannedTakeover implements Procedure {
                 outage.isExpired() ? Optional.of("the time limit for stopping writes has expired") : Optional.empty();
         PlanReport report =
                 context.run(plan.makeTargetWritable(), context.lease().and(deadlineGuard));
-        progress.addParticipantsIncludingFinalSteps(report);
+        runner.progress().addParticipantsIncludingFinalSteps(report);
         Optional<ServerStepsReport> failedSteps =
                 report.abortingFailure().filter(PlannedTakeover::mayHaveChangedReadOnly);
         if (failedSteps.isPresent()) {
@@ -334,6 +323,7 @@ final class PlannedTakeover implements Procedure {
     // After the point of no return: the target is the primary.
 
     private ProcedureResult finish(Cutover cutover) {
+        Progress progress = runner.progress();
         CompletionStage<List<String>> proxyFailures = proxies.switchTo(plan.target(), context);
         context.propose(new PromotionChanges(context.request(), context.policy())
                 .forTakeover(plan.target(), context.services()));
@@ -342,17 +332,17 @@ final class PlannedTakeover implements Procedure {
         detachTarget();
         for (PlanReport report : tasks.inParallel(
                 List.of(plan.attachOldPrimary(cutover.targetBinlogEnd()), plan.movesAfterSwitch()), context::run)) {
-            addToProgress(report);
+            runner.add(report);
             if (plan.request().startsOldPrimary()) {
                 progress.addIfNotAttached(plan.primary(), report);
             }
         }
-        runAndReport(plan.events().enablePlan());
+        runner.runAndReport(plan.events().enablePlan());
         tasks.await(proxyFailures).forEach(progress::addError);
         return new ProcedureResult(
                 progress.takeoverResult(
                         plan.target(), targetAlias(), plan.recoveryMethodName(), tasks.await(coordinates)),
-                interruption);
+                runner.interruption());
     }
 
     /**
@@ -364,11 +354,12 @@ final class PlannedTakeover implements Procedure {
         if (hasFailedOn(plan.target(), report)) {
             report = context.run(plan.detachTarget());
         }
-        addToProgress(report);
+        runner.add(report);
         if (hasFailedOn(plan.target(), report)) {
             context.propose(new PromotionChanges(context.request(), context.policy()).forAttachedTarget(plan.target()));
             if (hasFailedOn(plan.primary(), report)) {
-                runAndReport(plan.copyAccountFromSibling(context.request().topology()));
+                runner.runAndReport(
+                        plan.copyAccountFromSibling(context.request().topology()));
             }
         }
     }
@@ -395,98 +386,11 @@ final class PlannedTakeover implements Procedure {
                 && cutover.executed()
                         .filter(cutoverGtids -> cutoverGtids.contains(currentGtids.get()))
                         .isEmpty()) {
-            runAndReport(plan.catchUp(currentGtids.get(), LATE_TRANSACTIONS_TIMEOUT));
+            runner.runAndReport(plan.catchUp(currentGtids.get(), LATE_TRANSACTIONS_TIMEOUT));
         }
     }
 
-    // The undo path.
-
-    /** Reverts what was done so far, in reverse order. */
-    private ProcedureResult undo(Aborted aborted) {
-        String reason = aborted.reason;
-        if (aborted.kind == Aborted.Kind.INTERRUPTED) {
-            return interrupted(reason);
-        }
-        if (aborted.kind == Aborted.Kind.TARGET_MAY_BE_WRITABLE) {
-            return new ProcedureResult(failed(reason), Optional.empty());
-        }
-        if (writeOutage != null) {
-            reason = new WriteRestore(context, plan, progress, writeOutage)
-                    .run(reason, aborted.kind == Aborted.Kind.PRIMARY_STATEMENT_PENDING);
-            if (!ResumedTakeover.mayContinue(context)) {
-                return interrupted(reason);
-            }
-            reason = "the takeover was rolled back: " + reason;
-        }
-        releaseProxies();
-        if (hasDisabledEvents) {
-            runAndReport(plan.events().restorePlan());
-        }
-        progress.addError(reason);
-        context.record(reason);
-        moveReplicasBack();
-        return new ProcedureResult(progress.failureResult(), interruption);
-    }
-
-    /** Moves back the replicas that this takeover has moved below the target. */
-    private void moveReplicasBack() {
-        // A failover must not wait for probes of a primary that hangs.
-        if (plan.replicasMovedBeforeSwitch().isEmpty()
-                || (context.preemption().isPresent()
-                        && context.probe(plan.primary(), PREEMPTED_PROBE_TIMEOUT)
-                                .isEmpty())) {
-            return;
-        }
-        Topology currentTopology = preflight.probe(context.request().topology());
-        PlanContext planContext = new PlanContext(currentTopology, policy.operations(), tasks.instant());
-        List<Plan> moves = plan.replicasMovedBeforeSwitch().stream()
-                .filter(replica ->
-                        currentTopology.sourceOf(replica).map(Member::key).equals(Optional.of(plan.target())))
-                .flatMap(replica -> planMoveBack(replica, planContext).stream())
-                .toList();
-        tasks.inParallel(moves, context::run).forEach(this::addToProgress);
-    }
-
-    private Optional<Plan> planMoveBack(InstanceKey replica, PlanContext planContext) {
-        return new Relocate(replica, plan.primary())
-                .plan(planContext)
-                .fold(ready -> Optional.of(ready.plan()), refusal -> {
-                    progress.addError(replica + " cannot be moved back below the primary: " + refusal.message());
-                    return Optional.empty();
-                });
-    }
-
-    private ProcedureResult interrupted(String reason) {
-        return new ProcedureResult(failed("interrupted: " + reason), Optional.of(reason));
-    }
-
-    // Running steps.
-
-    /** Runs the steps and leaves their failures to the caller. */
-    private PlanReport run(Plan steps) {
-        PlanReport report = context.run(steps);
-        progress.addParticipantsIncludingFinalSteps(report);
-        return report;
-    }
-
-    /** Runs the steps and adds their failures to the takeover's errors. */
-    private PlanReport runAndReport(Plan steps) {
-        PlanReport report = context.run(steps);
-        addToProgress(report);
-        return report;
-    }
-
-    private void addToProgress(PlanReport report) {
-        progress.addParticipantsIncludingFinalSteps(report);
-        failures(report).forEach(progress::addError);
-        if (report.guardRejection().isPresent()) {
-            interruption = report.guardRejection();
-        }
-    }
-
-    private static List<String> failures(PlanReport report) {
-        return report.failures().stream().map(ServerStepsReport::describeState).toList();
-    }
+    // Reasons to abort.
 
     private void abortIfPreempted() throws Aborted {
         Optional<String> reason = context.preemption();
@@ -520,35 +424,5 @@ final class PlannedTakeover implements Procedure {
 
     private String targetAlias() {
         return HookContexts.aliasOf(Optional.of(plan.pair().target()));
-    }
-
-    /** Ends the takeover before the point of no return. */
-    private static final class Aborted extends Exception {
-
-        enum Kind {
-            /** Everything is undone. */
-            FAILED,
-            /** Everything is undone, but the statement that sets the primary read-only may still take effect. */
-            PRIMARY_STATEMENT_PENDING,
-            /** Nothing is undone, because that could leave two writable primaries. */
-            TARGET_MAY_BE_WRITABLE,
-            /** This node lost its lease before it stopped writes. The next leader undoes the preparation. */
-            INTERRUPTED
-        }
-
-        private static final long serialVersionUID = 1L;
-
-        private final Kind kind;
-        private final String reason;
-
-        Aborted(String reason) {
-            this(Kind.FAILED, reason);
-        }
-
-        Aborted(Kind kind, String reason) {
-            super(reason, null, false, false);
-            this.kind = kind;
-            this.reason = reason;
-        }
     }
 }

@@ -1,0 +1,39 @@
+package io.quorate.recovery.run.takeover;
+
+/** Ends a planned takeover before the point of no return. */
+final class Aborted extends Exception {
+
+    enum Kind {
+        /** Everything is undone. */
+        FAILED,
+        /** Everything is undone, but the statement that sets the primary read-only may still take effect. */
+        PRIMARY_STATEMENT_PENDING,
+        /** Nothing is undone, because that could leave two writable primaries. */
+        TARGET_MAY_BE_WRITABLE,
+        /** This node lost its lease before it stopped writes. The next leader undoes the preparation. */
+        INTERRUPTED
+    }
+
+    private static final long serialVersionUID = 1L;
+
+    private final Kind kind;
+    private final String reason;
+
+    Aborted(String reason) {
+        this(Kind.FAILED, reason);
+    }
+
+    Aborted(Kind kind, String reason) {
+        super(reason, null, false, false);
+        this.kind = kind;
+        this.reason = reason;
+    }
+
+    Kind kind() {
+        return kind;
+    }
+
+    String reason() {
+        return reason;
+    }
+}

@@ -1,0 +1,68 @@
+package io.quorate.recovery.run.takeover;
+
+import io.quorate.model.RecoveryRecord;
+import io.quorate.operations.executor.PlanReport;
+import io.quorate.operations.executor.ServerStepsReport;
+import io.quorate.operations.plan.Plan;
+import io.quorate.recovery.run.Progress;
+import io.quorate.recovery.run.RecoveryContext;
+import java.util.List;
+import java.util.Optional;
+
+/** Runs the steps of one planned takeover, and collects what its result reports. */
+final class TakeoverStepRunner {
+
+    private final RecoveryContext context;
+    private final Progress progress = new Progress();
+
+    /**
+     * Why a step was not allowed to run, for example because this node lost its lease. The next leader then runs the
+     * remaining steps.
+     */
+    private Optional<String> interruption = Optional.empty();
+
+    TakeoverStepRunner(RecoveryContext context) {
+        this.context = context;
+    }
+
+    /** Runs the steps and leaves their failures to the caller. */
+    PlanReport run(Plan plan) {
+        PlanReport report = context.run(plan);
+        progress.addParticipantsIncludingFinalSteps(report);
+        return report;
+    }
+
+    /** Runs the steps and adds their failures to the takeover's errors. */
+    PlanReport runAndReport(Plan plan) {
+        PlanReport report = context.run(plan);
+        add(report);
+        return report;
+    }
+
+    void add(PlanReport report) {
+        progress.addParticipantsIncludingFinalSteps(report);
+        failures(report).forEach(progress::addError);
+        if (report.guardRejection().isPresent()) {
+            interruption = report.guardRejection();
+        }
+    }
+
+    static List<String> failures(PlanReport report) {
+        return report.failures().stream().map(ServerStepsReport::describeState).toList();
+    }
+
+    /** Adds the reason to the takeover's errors and to its log. */
+    RecoveryRecord.Result fail(String reason) {
+        progress.addError(reason);
+        context.record(reason);
+        return progress.failureResult();
+    }
+
+    Progress progress() {
+        return progress;
+    }
+
+    Optional<String> interruption() {
+        return interruption;
+    }
+}
