@@ -119,6 +119,12 @@ public final class LiveFindings implements FindingQueries {
         return serviceFindings(serviceFacts(readModel.view(), now), lastOutageSummary, now);
     }
 
+    @Override
+    public List<Finding> ofServiceWithoutSummary() {
+        Instant now = clock.instant();
+        return serviceFindings(serviceFacts(readModel.view(), now), Optional.empty(), now);
+    }
+
     private List<Finding> serviceFindings(ServiceFacts facts, Optional<DraftFinding> outage, Instant now) {
         List<DraftFinding> drafts = new ArrayList<>(ServiceRules.evaluate(facts));
         outage.ifPresent(drafts::add);

@@ -100,4 +100,18 @@ class OutageSummaryTest {
 
         assertThat(findings.ofService()).anyMatch(finding -> finding.is(FindingCode.LARGE_OUTAGE));
     }
+
+    @Test
+    void aRequestAboutOneClusterComputesNoReport() {
+        IntStream.range(0, 5).forEach(number -> fleet.losePrimary(number, "east"));
+        assertThat(summary()).isPresent();
+        fleet.advance(Duration.ofSeconds(3));
+        // A report would plan the failover of this new cluster.
+        fleet.observe("other primary writable\n+ otherreplica read-only");
+        fleet.nodesReportCount.set(0);
+
+        assertThat(fleet.ports.findings().ofServiceWithoutSummary())
+                .noneMatch(finding -> finding.is(FindingCode.LARGE_OUTAGE));
+        assertThat(fleet.nodesReportCount).hasValue(1);
+    }
 }

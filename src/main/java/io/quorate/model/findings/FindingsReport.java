@@ -41,4 +41,11 @@ public record FindingsReport(Instant at, boolean isComplete, List<Finding> servi
     public FindingSeverity severity() {
         return FindingSeverity.worstOf(all());
     }
+
+    /** Omits the summary of a large outage, which is about other clusters and must not change a cluster's verdict. */
+    public List<Finding> serviceWithoutSummary() {
+        return service.stream()
+                .filter(finding -> !finding.is(FindingCode.LARGE_OUTAGE))
+                .toList();
+    }
 }

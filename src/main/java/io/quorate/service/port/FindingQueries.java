@@ -19,6 +19,11 @@ public interface FindingQueries {
         return report().service();
     }
 
+    /** See {@link FindingsReport#serviceWithoutSummary}. */
+    default List<Finding> ofServiceWithoutSummary() {
+        return report().serviceWithoutSummary();
+    }
+
     /**
      * The findings of one cluster, worst first. For the topology of a former primary or lost replica, these are the
      * findings of its cluster that concern the topology's servers.

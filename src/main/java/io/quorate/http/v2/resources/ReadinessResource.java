@@ -16,7 +16,6 @@ import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.findings.Finding;
-import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingsReport;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.LeftBehindServers;
@@ -106,16 +105,9 @@ final class ReadinessResource {
         return Reply.of(FindingsDocument.of(new FindingsReport(
                 report.at(),
                 report.isComplete(),
-                withoutFleetSummary(report.service()),
+                report.serviceWithoutSummary(),
                 List.of(new FindingsReport.ClusterFindings(
                         cluster.name(), cluster.alias(), ports.findings().ofCluster(cluster))))));
-    }
-
-    /** The failures of other clusters must not change the verdict on one cluster. */
-    private static List<Finding> withoutFleetSummary(List<Finding> serviceFindings) {
-        return serviceFindings.stream()
-                .filter(finding -> !finding.is(FindingCode.LARGE_OUTAGE))
-                .toList();
     }
 
     private Reply renameEffects(Call call) {
@@ -130,7 +122,7 @@ final class ReadinessResource {
 
     private Optional<RecoveryExplanationDocument> explain(ReadinessQueries queries, ClusterView cluster) {
         List<Finding> findings = Stream.concat(
-                        withoutFleetSummary(ports.findings().ofService()).stream(),
+                        ports.findings().ofServiceWithoutSummary().stream(),
                         ports.findings().ofCluster(cluster).stream())
                 .sorted(Finding.WORST_FIRST)
                 .toList();
