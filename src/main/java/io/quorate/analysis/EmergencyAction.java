@@ -21,8 +21,12 @@ public record EmergencyAction(
         targets = List.copyOf(targets);
     }
 
-    public EmergencyAction withTargets(List<InstanceKey> newTargets, Duration newMinInterval) {
-        return new EmergencyAction(kind, newTargets, source, newMinInterval, reason);
+    public EmergencyAction withTargets(List<InstanceKey> newTargets) {
+        return new EmergencyAction(kind, newTargets, source, minInterval, reason);
+    }
+
+    public EmergencyAction withMinInterval(Duration newMinInterval) {
+        return new EmergencyAction(kind, targets, source, newMinInterval, reason);
     }
 
     public enum Kind {

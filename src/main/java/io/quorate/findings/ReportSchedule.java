@@ -3,7 +3,7 @@ package io.quorate.findings;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Decides when a report of findings is computed although nobody has asked for one. Thread-safe. */
+/** Decides when the next background report of findings is due. Thread-safe. */
 final class ReportSchedule {
 
     // A report visits every server, so a larger fleet gets fewer background reports.

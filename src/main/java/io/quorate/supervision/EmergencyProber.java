@@ -119,9 +119,9 @@ final class EmergencyProber {
                 .filter(key -> !(isFleetLarge.getAsBoolean() && isAwaitingProbe(key, topology, now)))
                 .toList();
         boolean isLeftToLeader = !readModel.leadership().isLeader() && readModel.isLargeOutage(now);
-        EmergencyThrottle.Selection selection = throttle.tryAcquire(
-                action.withTargets(targets, isLeftToLeader ? LARGE_OUTAGE_FOLLOWER_INTERVAL : action.minInterval()),
-                now);
+        Duration minInterval = isLeftToLeader ? LARGE_OUTAGE_FOLLOWER_INTERVAL : action.minInterval();
+        EmergencyThrottle.Selection selection =
+                throttle.tryAcquire(action.withTargets(targets).withMinInterval(minInterval), now);
         throttle = selection.updatedThrottle();
         return selection.targets();
     }
