@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** Describes a topology, then starts its servers in parallel and sets up replication. */
@@ -64,27 +66,18 @@ public final class TopologyBuilder {
         return this;
     }
 
-    /**
-     * The topology that {@link #start} would start. Topologies with equal blueprints are interchangeable.
-     *
-     * @param servers by name, the primary first
-     * @param sources the source of each replica
-     * @param channelSpecs the channel settings of each replica
-     */
-    record Blueprint(
-            Map<String, ServerSpec> servers, Map<String, String> sources, Map<String, ChannelSpec> channelSpecs) {}
-
-    Blueprint blueprint() {
-        Map<String, String> sources = new LinkedHashMap<>();
-        Map<String, ChannelSpec> channelSpecs = new LinkedHashMap<>();
-        replicas.forEach(replica -> sources.put(replica.name(), replica.source()));
-        replicas.forEach(replica -> channelSpecs.put(replica.name(), replica.channelSpec()));
-        return new Blueprint(specs(), sources, channelSpecs);
-    }
-
     /** Starts all servers, and returns when every replica is replicating and has caught up. */
     public SandboxTopology start() {
-        SandboxTopology topology = new SandboxTopology(startAll(specs()));
+        return start(sandbox::start);
+    }
+
+    /** Like {@link #start()}, but takes a running, empty server from {@code idleServers} if it has one for the spec. */
+    SandboxTopology startReusing(Function<ServerSpec, Optional<SandboxServer>> idleServers) {
+        return start(spec -> idleServers.apply(spec).orElseGet(() -> sandbox.start(spec)));
+    }
+
+    private SandboxTopology start(Function<ServerSpec, SandboxServer> starter) {
+        SandboxTopology topology = new SandboxTopology(startAll(specs(), starter));
         try {
             topology.setUpReplication(replicas);
             return topology;
@@ -92,14 +85,6 @@ public final class TopologyBuilder {
             topology.close();
             throw e;
         }
-    }
-
-    /**
-     * Sets up replication again on existing servers. They must have been started from an equal {@link Blueprint}, and
-     * must have no transactions to replicate yet.
-     */
-    void reconnect(SandboxTopology servers) {
-        servers.setUpReplication(replicas);
     }
 
     private Map<String, ServerSpec> specs() {
@@ -122,12 +107,13 @@ public final class TopologyBuilder {
         return new ServerSpec(spec.distribution(), options, spec.isBehindLink(), spec.isSupervised(), spec.isStock());
     }
 
-    private Map<String, SandboxServer> startAll(Map<String, ServerSpec> specs) {
+    private static Map<String, SandboxServer> startAll(
+            Map<String, ServerSpec> specs, Function<ServerSpec, SandboxServer> starter) {
         ExecutorService executor = Executors.newFixedThreadPool(START_PARALLELISM);
         try {
             Map<String, CompletableFuture<SandboxServer>> futures = new LinkedHashMap<>();
             specs.forEach((name, spec) ->
-                    futures.put(name, CompletableFuture.supplyAsync(() -> sandbox.start(spec), executor)));
+                    futures.put(name, CompletableFuture.supplyAsync(() -> starter.apply(spec), executor)));
             Map<String, SandboxServer> servers = new LinkedHashMap<>();
             futures.forEach((name, server) -> servers.put(name, server.join()));
             return servers;

@@ -10,10 +10,10 @@ import io.quorate.model.Acknowledgers;
 import io.quorate.model.Member;
 import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.readmodel.ClusterView;
-import io.quorate.sandbox.ReusedTopologies;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServerPool;
 import io.quorate.sandbox.TestServers;
 import java.util.List;
 import java.util.Map;
@@ -38,9 +38,9 @@ final class DurabilityFixture implements AutoCloseable {
         this(FailoverFixture.startNode(lease(distribution, replicaCount), settings));
     }
 
-    /** A reused primary is read-only even for administrators. */
-    private static ReusedTopologies.Lease lease(ServerDistribution distribution, int replicaCount) {
-        ReusedTopologies.Lease lease = TestServers.lease(
+    /** With {@link #OPTIONS}, the primary starts read-only. */
+    private static ServerPool.Lease lease(ServerDistribution distribution, int replicaCount) {
+        ServerPool.Lease lease = TestServers.lease(
                 TestServers.topology(distribution).with(OPTIONS).replicas(replicaCount));
         lease.servers().primary().execute("SET GLOBAL read_only = 0");
         return lease;

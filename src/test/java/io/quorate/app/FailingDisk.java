@@ -8,9 +8,9 @@ import io.quorate.app.process.Folders;
 import io.quorate.cluster.SmallDisk;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sandbox.ReplicaSpec;
-import io.quorate.sandbox.ReusedTopologies;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServerPool;
 import io.quorate.sandbox.TestServers;
 import io.quorate.sim.RecommendedConfiguration;
 import java.io.IOException;
@@ -66,7 +66,7 @@ public final class FailingDisk implements AutoCloseable {
         SmallDisk disk = SmallDisk.mountFreezable(fault == Fault.FULL_LOGS ? 8 : 300);
         DurabilityFixture fixture;
         try {
-            ReusedTopologies.Lease lease = startServers(distribution, serverOnDisk, fault, disk);
+            ServerPool.Lease lease = startServers(distribution, serverOnDisk, fault, disk);
             fixture = new DurabilityFixture(FailoverFixture.startNode(lease, servers -> settings));
         } catch (RuntimeException | AssertionError e) {
             disk.close();
@@ -84,7 +84,7 @@ public final class FailingDisk implements AutoCloseable {
         }
     }
 
-    private static ReusedTopologies.Lease startServers(
+    private static ServerPool.Lease startServers(
             ServerDistribution distribution, String serverOnDisk, Fault fault, SmallDisk disk) {
         String[] optionsOnDisk = switch (fault) {
             // The stock size, because the size of the redo log can decide whether the server waits or exits.
@@ -100,13 +100,13 @@ public final class FailingDisk implements AutoCloseable {
             case FROZEN, READ_ONLY -> new String[0];
         };
         Function<String, String[]> options = server -> server.equals(serverOnDisk) ? optionsOnDisk : new String[0];
-        // The unique option keeps the servers from being reused by another test.
-        ReusedTopologies.Lease lease = TestServers.lease(TestServers.topology(distribution)
+        ServerPool.Lease lease = ServerPool.Lease.exclusive(TestServers.topology(distribution)
                 .with(DurabilityFixture.OPTIONS)
-                .with("sync-binlog=1", "report-user=" + disk.folder().getFileName())
+                .with("sync-binlog=1")
                 .primary(spec -> spec.with(options.apply("primary")))
                 .replica(ReplicaSpec.named("replica1").with(options.apply("replica1")))
-                .replicas(1));
+                .replicas(1)
+                .start());
         if (fault != Fault.FULL_LOGS) {
             disk.moveDataOf(lease.servers().server(serverOnDisk));
             lease.servers().primary().execute("SET GLOBAL read_only = 0");

@@ -14,10 +14,10 @@ import io.quorate.model.RecoveryStep;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.sandbox.ReplicaSpec;
-import io.quorate.sandbox.ReusedTopologies;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServerPool;
 import io.quorate.sandbox.TestServers;
 import io.quorate.sandbox.TopologyBuilder;
 import java.time.Duration;
@@ -45,13 +45,13 @@ final class FailoverFixture implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(100);
 
     private final LogLines log = new LogLines();
-    private final ReusedTopologies.Lease lease;
+    private final ServerPool.Lease lease;
     private final SandboxTopology servers;
     private final LocalNode node;
     private final WriteLoad load;
     private final InstanceKey originalPrimary;
 
-    private FailoverFixture(ReusedTopologies.Lease lease, Function<SandboxTopology, Map<String, ?>> settings) {
+    private FailoverFixture(ServerPool.Lease lease, Function<SandboxTopology, Map<String, ?>> settings) {
         this.lease = lease;
         this.servers = lease.servers();
         this.originalPrimary = servers.primary().key();
@@ -93,12 +93,12 @@ final class FailoverFixture implements AutoCloseable {
             ServerDistribution distribution,
             UnaryOperator<TopologyBuilder> configureTopology,
             Map<String, ?> settings) {
-        ReusedTopologies.Lease lease = TestServers.lease(configureTopology.apply(TestServers.topology(distribution)));
+        ServerPool.Lease lease = TestServers.lease(configureTopology.apply(TestServers.topology(distribution)));
         FilePositionReplication.convert(lease.servers());
         return startNode(lease, servers -> settings);
     }
 
-    static FailoverFixture startNode(ReusedTopologies.Lease lease, Function<SandboxTopology, Map<String, ?>> settings) {
+    static FailoverFixture startNode(ServerPool.Lease lease, Function<SandboxTopology, Map<String, ?>> settings) {
         FailoverFixture fixture = new FailoverFixture(lease, settings);
         try {
             fixture.awaitDiscovery();

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cluster.Certificates;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.sandbox.ReusedTopologies;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServerPool;
 import io.quorate.sandbox.TestServers;
 import io.quorate.sandbox.TopologyBuilder;
 import io.quorate.sim.RecommendedConfiguration;
@@ -103,7 +103,7 @@ final class JdbcFixture implements AutoCloseable {
         if (vendor == Vendor.MARIADB) {
             topology = topology.with(tlsOptions(folder));
         }
-        ReusedTopologies.Lease lease =
+        ServerPool.Lease lease =
                 TestServers.lease(configureTopology.apply(topology).replicas(2));
         this.vendor = vendor;
         primary = lease.servers().primary();

@@ -10,6 +10,7 @@ import io.quorate.sandbox.SandboxException;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServerPool;
 import io.quorate.sandbox.TestServers;
 import io.quorate.sandbox.TopologyBuilder;
 import java.time.Duration;
@@ -28,14 +29,16 @@ final class RelocationFixture implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+    private final ServerPool.Lease lease;
     private final SandboxTopology servers;
     private final LocalNode node;
     private final WriteLoad load;
 
-    private RelocationFixture(SandboxTopology servers, Map<String, ?> overrides) {
+    private RelocationFixture(ServerPool.Lease lease, Map<String, ?> overrides) {
+        this.lease = lease;
+        this.servers = lease.servers();
         Map<String, Object> settings = new HashMap<>(settings(servers));
         settings.putAll(overrides);
-        this.servers = servers;
         this.load = WriteLoad.on(servers.primary());
         this.node = LocalNode.withSeeds(List.of(servers.replicas().get(0).key()), settings);
     }
@@ -52,8 +55,7 @@ final class RelocationFixture implements AutoCloseable {
     }
 
     static RelocationFixture start(ServerDistribution distribution, UnaryOperator<TopologyBuilder> configureTopology) {
-        return startNode(
-                configureTopology.apply(TestServers.topology(distribution)).start(), Map.of());
+        return startNode(TestServers.lease(configureTopology.apply(TestServers.topology(distribution))), Map.of());
     }
 
     /** Starts a topology that replicates by file and position. */
@@ -67,14 +69,13 @@ final class RelocationFixture implements AutoCloseable {
             ServerDistribution distribution,
             Map<String, ?> overrides,
             UnaryOperator<TopologyBuilder> configureTopology) {
-        SandboxTopology servers =
-                configureTopology.apply(TestServers.topology(distribution)).start();
-        FilePositionReplication.convert(servers);
-        return startNode(servers, overrides);
+        ServerPool.Lease lease = TestServers.lease(configureTopology.apply(TestServers.topology(distribution)));
+        FilePositionReplication.convert(lease.servers());
+        return startNode(lease, overrides);
     }
 
-    private static RelocationFixture startNode(SandboxTopology servers, Map<String, ?> overrides) {
-        RelocationFixture fixture = new RelocationFixture(servers, overrides);
+    private static RelocationFixture startNode(ServerPool.Lease lease, Map<String, ?> overrides) {
+        RelocationFixture fixture = new RelocationFixture(lease, overrides);
         try {
             fixture.awaitDiscovery();
             return fixture;
@@ -208,6 +209,6 @@ final class RelocationFixture implements AutoCloseable {
     public void close() {
         load.close();
         node.close();
-        servers.close();
+        lease.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.sandbox;
 
+import com.mysql.cj.exceptions.MysqlErrorNumbers;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -7,15 +8,19 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Resets a server for reuse: running, with no source, no data and no GTIDs. */
+/** Resets a running server for reuse: writable, with no clients, no source, no data and no GTIDs. */
 final class ServerReset {
 
+    static final String SANDBOX_USERS = "('root', 'quorate', 'repl')";
+
+    private static final String CLIENTS_QUERY = "SELECT id FROM information_schema.processlist"
+            + " WHERE id <> CONNECTION_ID() AND user NOT IN ('system user', 'event_scheduler')";
     private static final String DROP_SCHEMA_STATEMENTS_QUERY = "SELECT CONCAT('DROP DATABASE `', schema_name, '`')"
             + " FROM information_schema.schemata"
             + " WHERE schema_name NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys')";
     private static final String DROP_USER_STATEMENTS_QUERY =
-            "SELECT CONCAT('DROP USER `', user, '`@`', host, '`') FROM mysql.user"
-                    + " WHERE user NOT IN ('root', 'quorate', 'repl') AND user NOT LIKE '%.%'";
+            "SELECT CONCAT('DROP USER `', user, '`@`', host, '`') FROM mysql.user" + " WHERE user NOT IN "
+                    + SANDBOX_USERS + " AND user NOT LIKE '%.%'";
 
     /** Returns no rows if the semi-sync plugin is not loaded. */
     private static final String SEMI_SYNC_SOURCE_VARIABLES = "SHOW GLOBAL VARIABLES WHERE variable_name IN"
@@ -24,12 +29,7 @@ final class ServerReset {
     private ServerReset() {}
 
     static void reset(SandboxServer server) {
-        server.link().ifPresent(StallableLink::restore);
-        if (server.isRunning()) {
-            server.resume();
-        } else {
-            server.start();
-        }
+        disconnectClients(server);
         try (Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {
             for (String variable : queryFirstColumn(statement, SEMI_SYNC_SOURCE_VARIABLES)) {
@@ -74,25 +74,32 @@ final class ServerReset {
         if (server.distribution().isMariaDb()) {
             statements.add("SET GLOBAL gtid_slave_pos = ''");
         }
-        if (isReadOnly(server.spec())) {
-            statements.add("SET GLOBAL read_only = 1");
-            if (!server.distribution().isMariaDb()) {
-                statements.add("SET GLOBAL super_read_only = 1");
-            }
-        }
         return statements;
     }
 
-    /** The last occurrence of the option wins, as on a command line. */
-    private static boolean isReadOnly(ServerSpec spec) {
-        return spec.options().stream()
-                .filter(option -> option.startsWith("read-only="))
-                .reduce((first, last) -> last)
-                .filter("read-only=ON"::equals)
-                .isPresent();
+    /** Ends the sessions of clients and replicas, which may hold locks or plugins. */
+    static void disconnectClients(SandboxServer server) {
+        try (Connection connection = server.connect();
+                Statement statement = connection.createStatement()) {
+            for (String id : queryFirstColumn(statement, CLIENTS_QUERY)) {
+                killIfConnected(statement, id);
+            }
+        } catch (SQLException e) {
+            throw new SandboxException(server + " cannot end its sessions: " + e.getMessage(), e);
+        }
     }
 
-    private static List<String> queryFirstColumn(Statement statement, String query) throws SQLException {
+    private static void killIfConnected(Statement statement, String id) throws SQLException {
+        try {
+            statement.execute("KILL " + id);
+        } catch (SQLException e) {
+            if (e.getErrorCode() != MysqlErrorNumbers.ER_NO_SUCH_THREAD) {
+                throw e;
+            }
+        }
+    }
+
+    static List<String> queryFirstColumn(Statement statement, String query) throws SQLException {
         List<String> values = new ArrayList<>();
         try (ResultSet rows = statement.executeQuery(query)) {
             while (rows.next()) {

@@ -15,7 +15,7 @@ public final class TestServers {
     private static final Sandbox SANDBOX = Sandbox.open(message -> System.out.println("[sandbox] " + message));
     private static final Map<ServerDistribution, SandboxServer> SHARED_SERVERS =
             new EnumMap<>(ServerDistribution.class);
-    private static final ReusedTopologies TOPOLOGY_POOL = new ReusedTopologies();
+    private static final ServerPool POOL = new ServerPool();
 
     private TestServers() {}
 
@@ -35,9 +35,9 @@ public final class TestServers {
         return sandbox(distribution).topology(distribution);
     }
 
-    /** Returns the described topology, either newly started or reset after an earlier test. */
-    public static ReusedTopologies.Lease lease(TopologyBuilder builder) {
-        return TOPOLOGY_POOL.lease(builder);
+    /** Returns the described topology. Each server is either new, or was reset after an earlier test. */
+    public static ServerPool.Lease lease(TopologyBuilder builder) {
+        return POOL.lease(builder);
     }
 
     /**
