@@ -102,7 +102,8 @@ public final class FailingDisk implements AutoCloseable {
         Function<String, String[]> options = server -> server.equals(serverOnDisk) ? optionsOnDisk : new String[0];
         ServerPool.Lease lease = ServerPool.Lease.exclusive(TestServers.topology(distribution)
                 .with(DurabilityFixture.OPTIONS)
-                .with("sync-binlog=1")
+                // As at stock settings, because the threads that write decide how a disk fault shows.
+                .with("sync-binlog=1", "loose-innodb-log-writer-threads=ON")
                 .primary(spec -> spec.with(options.apply("primary")))
                 .replica(ReplicaSpec.named("replica1").with(options.apply("replica1")))
                 .replicas(1)

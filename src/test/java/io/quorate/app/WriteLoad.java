@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
  * fails or the load is stopped. The numbers have no gaps, so counting the rows up to n shows whether any is missing.
  *
  * <p>Replicating the rows is most of the CPU time of a test. The load therefore runs at its full rate only during
- * {@link #awaitMoreRows} and for the next second, which is when tests inject their faults.
+ * {@link #awaitMoreRows} and for the next second. Call it just before a fault that should hit a busy primary.
  */
 public final class WriteLoad implements AutoCloseable {
 

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Servers that are reset between tests, because starting them is most of the cost of a failover test. A topology of any
+ * Servers that are reset between tests, because starting them is much of the cost of a failover test. A topology of any
  * shape takes each server from the pool if one has the same spec. A server that cannot be reset is discarded.
  *
  * <p>Thread-safe.

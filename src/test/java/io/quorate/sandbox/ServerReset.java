@@ -19,8 +19,8 @@ final class ServerReset {
             + " FROM information_schema.schemata"
             + " WHERE schema_name NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys')";
     private static final String DROP_USER_STATEMENTS_QUERY =
-            "SELECT CONCAT('DROP USER `', user, '`@`', host, '`') FROM mysql.user" + " WHERE user NOT IN "
-                    + SANDBOX_USERS + " AND user NOT LIKE '%.%'";
+            "SELECT CONCAT('DROP USER `', user, '`@`', host, '`') FROM mysql.user WHERE user NOT IN " + SANDBOX_USERS
+                    + " AND user NOT LIKE '%.%'";
 
     /** Returns no rows if the semi-sync plugin is not loaded. */
     private static final String SEMI_SYNC_SOURCE_VARIABLES = "SHOW GLOBAL VARIABLES WHERE variable_name IN"
