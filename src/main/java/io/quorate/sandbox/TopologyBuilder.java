@@ -1,6 +1,7 @@
 package io.quorate.sandbox;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,12 +112,11 @@ public final class TopologyBuilder {
             Map<String, ServerSpec> specs, Function<ServerSpec, SandboxServer> starter) {
         ExecutorService executor = Executors.newFixedThreadPool(START_PARALLELISM);
         try {
-            Map<String, CompletableFuture<SandboxServer>> futures = new LinkedHashMap<>();
-            specs.forEach((name, spec) ->
-                    futures.put(name, CompletableFuture.supplyAsync(() -> starter.apply(spec), executor)));
-            Map<String, SandboxServer> servers = new LinkedHashMap<>();
-            futures.forEach((name, server) -> servers.put(name, server.join()));
-            return servers;
+            List<CompletableFuture<SandboxServer>> futures = specs.values().stream()
+                    .map(spec -> CompletableFuture.supplyAsync(() -> starter.apply(spec), executor))
+                    .toList();
+            return assignNames(
+                    specs, futures.stream().map(CompletableFuture::join).toList());
         } catch (CompletionException e) {
             throw e.getCause() instanceof SandboxException cause
                     ? cause
@@ -124,5 +124,17 @@ public final class TopologyBuilder {
         } finally {
             executor.shutdown();
         }
+    }
+
+    /** Servers with equal specs get their names in the order of their keys, which break ties in Quorate's choices. */
+    private static Map<String, SandboxServer> assignNames(Map<String, ServerSpec> specs, List<SandboxServer> servers) {
+        List<SandboxServer> unnamed = new ArrayList<>(servers);
+        unnamed.sort(Comparator.comparing(SandboxServer::key));
+        Map<String, SandboxServer> serversByName = new LinkedHashMap<>();
+        specs.forEach((name, spec) -> {
+            int index = unnamed.stream().map(SandboxServer::spec).toList().indexOf(spec);
+            serversByName.put(name, unnamed.remove(index));
+        });
+        return serversByName;
     }
 }

@@ -97,18 +97,21 @@ final class DurabilityFixture implements AutoCloseable {
      * back, because a replica stays in the record during a short outage.
      */
     void awaitGuarantee(SandboxServer primary, List<SandboxServer> replicas, int count) {
-        awaitAsserted(replicas + " acknowledge the commits of " + primary, () -> {
-            assertThat(record(primary))
-                    .isEqualTo(Acknowledgers.of(
-                            replicas.stream().map(SandboxServer::key).toList(), count));
-            assertThat(cluster.member(primary)
-                            .instance()
-                            .map(server -> SemiSyncVerdict.of(server).guaranteedCount()))
-                    .contains(count);
-            assertThat(replicas).map(cluster::member).allMatch(DurabilityFixture::isAcknowledging);
-            assertThat(statusOf(primary, "clients")).isEqualTo(replicas.size());
-            assertThat(isReportedAsDegraded()).isFalse();
-        });
+        awaitAsserted(
+                replicas + " acknowledge the commits of " + primary, () -> assertGuarantee(primary, replicas, count));
+    }
+
+    void assertGuarantee(SandboxServer primary, List<SandboxServer> replicas, int count) {
+        assertThat(record(primary))
+                .isEqualTo(Acknowledgers.of(
+                        replicas.stream().map(SandboxServer::key).toList(), count));
+        assertThat(cluster.member(primary)
+                        .instance()
+                        .map(server -> SemiSyncVerdict.of(server).guaranteedCount()))
+                .contains(count);
+        assertThat(replicas).map(cluster::member).allMatch(DurabilityFixture::isAcknowledging);
+        assertThat(statusOf(primary, "clients")).isEqualTo(replicas.size());
+        assertThat(isReportedAsDegraded()).isFalse();
     }
 
     private static boolean isAcknowledging(Member replica) {

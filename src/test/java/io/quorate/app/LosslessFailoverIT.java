@@ -10,6 +10,7 @@ import io.quorate.sandbox.ServerDistribution;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -34,9 +35,15 @@ class LosslessFailoverIT {
             fixture.awaitGuarantee(oldPrimary, List.of(target, acknowledger), 1);
 
             takeOver(fixture, oldPrimary, target);
-            fixture.awaitGuarantee(target, List.of(oldPrimary, acknowledger), 1);
+            // The third replica takes the old primary's place if the old primary is slow to connect or to catch up.
+            SandboxServer third = replicas.get(2);
+            Supplier<SandboxServer> spare =
+                    () -> fixture.record(target).servers().contains(third.key()) ? third : oldPrimary;
+            fixture.awaitAsserted(
+                    "two replicas acknowledge the commits of the new primary",
+                    () -> fixture.assertGuarantee(target, List.of(spare.get(), acknowledger), 1));
 
-            refuseUntilASuccessorIsNamed(fixture, target, acknowledger, oldPrimary);
+            refuseUntilASuccessorIsNamed(fixture, target, acknowledger, spare.get());
         }
     }
 
@@ -56,7 +63,7 @@ class LosslessFailoverIT {
     private static void refuseUntilASuccessorIsNamed(
             DurabilityFixture fixture, SandboxServer primary, SandboxServer acknowledger, SandboxServer successor) {
         String missing = acknowledger.key().toString();
-        // The successor was the first primary, and has counted commits that were under way when semi-sync was enabled.
+        // The first primary has counted commits that were under way when semi-sync was enabled.
         long earlierUnacknowledgedCommits = statusOf(successor, "no_tx");
         acknowledger.kill();
         primary.kill();

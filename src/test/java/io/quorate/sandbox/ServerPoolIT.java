@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -47,6 +48,19 @@ class ServerPoolIT {
                 assertThat(server.queryOne("SHOW DATABASES LIKE 'shop'")).isEmpty();
                 assertThat(server.replication().position()).isEmpty();
             });
+        }
+    }
+
+    @Test
+    void reusedReplicasAreNamedInTheOrderOfTheirKeys() {
+        for (int round = 0; round < 2; round++) {
+            try (ServerPool.Lease lease = TestServers.lease(
+                    TestServers.topology(ServerDistribution.MARIADB_11_4).replicas(3))) {
+                assertThat(lease.servers().replicas().stream()
+                                .map(SandboxServer::key)
+                                .toList())
+                        .isSorted();
+            }
         }
     }
 }
