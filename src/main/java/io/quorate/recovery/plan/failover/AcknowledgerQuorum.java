@@ -103,6 +103,15 @@ public final class AcknowledgerQuorum {
         List<String> doubts = new ArrayList<>(doubts(key -> doubtFromProbes(key)
                 .or(() -> doubtFromMeasurement(key, measurement))
                 .or(() -> doubtFromPosition(key, candidateSet, catchUp))));
+        // The members vouch only for the failed primary's own commits: their move to it discarded their relay logs.
+        failure.demotedPrimaries().stream()
+                .filter(key -> !measurement.positions().containsKey(key)
+                        || doubtFromPosition(key, candidateSet, catchUp).isPresent())
+                .sorted()
+                .forEach(
+                        key -> doubts.add(
+                                key
+                                        + " was the primary until just before the failure, and may hold commits that the successor cannot get"));
         loss.filter(missing -> !wasWaitingForAcknowledgement(missing))
                 .ifPresent(missing -> doubts.add("no reachable replica has received " + missing.transactions()));
         return doubts;

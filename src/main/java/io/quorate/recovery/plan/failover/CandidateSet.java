@@ -96,7 +96,7 @@ final class CandidateSet {
                     replicaPosition.channel(channel),
                     failure.isStoppedByOperator(instance, channel),
                     executed,
-                    failure.isOtherCoPrimary(member.key())
+                    failure.wasWriterSinceLastProbe(member.key())
                             ? instance.gtid().errant()
                             : ReplicaErrantGtids.of(instance, executed, primary),
                     Optional.empty(),

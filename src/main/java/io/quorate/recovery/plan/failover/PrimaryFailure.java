@@ -9,6 +9,7 @@ import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.ReplicaPosition;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The input of a failover plan.
@@ -28,6 +31,8 @@ import java.util.Set;
  * @param otherCoPrimary empty if the failed server has no source
  * @param finalWrites everything that the failed server wrote, read after it stopped taking writes; empty if only its
  *     last probe is known
+ * @param demotedPrimaries the servers that a takeover has demoted since the failed server's last probe. That probe lacks
+ *     their last commits, which must not be taken for errant transactions
  */
 public record PrimaryFailure(
         Topology topology,
@@ -36,11 +41,13 @@ public record PrimaryFailure(
         Map<InstanceKey, ReplicaPosition> reprobedPositions,
         Set<InstanceKey> stoppedByRecovery,
         Optional<InstanceKey> otherCoPrimary,
-        Optional<LastWrites> finalWrites) {
+        Optional<LastWrites> finalWrites,
+        Set<InstanceKey> demotedPrimaries) {
 
     public PrimaryFailure {
         reprobedPositions = Map.copyOf(reprobedPositions);
         stoppedByRecovery = Set.copyOf(stoppedByRecovery);
+        demotedPrimaries = Set.copyOf(demotedPrimaries);
         if (topology.member(failed).isEmpty()) {
             throw new IllegalArgumentException(failed + " is not in the cluster " + topology.name());
         }
@@ -48,7 +55,7 @@ public record PrimaryFailure(
 
     /** Creates a failure whose replicas have not been probed again since the diagnosis. */
     public PrimaryFailure(Topology topology, InstanceKey failed, Optional<InstanceKey> designatedSuccessor) {
-        this(topology, failed, designatedSuccessor, Map.of(), Set.of(), Optional.empty(), Optional.empty());
+        this(topology, failed, designatedSuccessor, Map.of(), Set.of(), Optional.empty(), Optional.empty(), Set.of());
     }
 
     public PrimaryFailure withStoppedByRecovery(Collection<InstanceKey> replicas) {
@@ -59,7 +66,30 @@ public record PrimaryFailure(
                 reprobedPositions,
                 Set.copyOf(replicas),
                 otherCoPrimary,
-                finalWrites);
+                finalWrites,
+                demotedPrimaries);
+    }
+
+    /** @param recoveries gives the recoveries and takeovers that involve a server */
+    public PrimaryFailure withDemotedPrimaries(Function<InstanceKey, List<RecoveryRecord>> recoveries) {
+        Instant probedAt = failedMember().observation().lastSeen().orElse(Instant.MIN);
+        Set<InstanceKey> demoted = topology.members().stream()
+                .flatMap(member -> recoveries.apply(member.key()).stream())
+                .filter(recovery -> recovery.isPlanned()
+                        && recovery.intent().isPresent()
+                        && recovery.ended().filter(probedAt::isBefore).isPresent())
+                .map(takeover -> takeover.failure().key())
+                .filter(key -> !key.equals(failed))
+                .collect(Collectors.toSet());
+        return new PrimaryFailure(
+                topology,
+                failed,
+                designatedSuccessor,
+                reprobedPositions,
+                stoppedByRecovery,
+                otherCoPrimary,
+                finalWrites,
+                demoted);
     }
 
     public PrimaryFailure withTopology(Topology newTopology) {
@@ -70,12 +100,20 @@ public record PrimaryFailure(
                 reprobedPositions,
                 stoppedByRecovery,
                 otherCoPrimary,
-                finalWrites);
+                finalWrites,
+                demotedPrimaries);
     }
 
     public PrimaryFailure withReprobedPositions(Map<InstanceKey, ReplicaPosition> positions) {
         return new PrimaryFailure(
-                topology, failed, designatedSuccessor, positions, stoppedByRecovery, otherCoPrimary, finalWrites);
+                topology,
+                failed,
+                designatedSuccessor,
+                positions,
+                stoppedByRecovery,
+                otherCoPrimary,
+                finalWrites,
+                demotedPrimaries);
     }
 
     /**
@@ -98,7 +136,8 @@ public record PrimaryFailure(
                 reprobedPositions,
                 stoppedByRecovery,
                 otherCoPrimary,
-                Optional.of(lastWrites));
+                Optional.of(lastWrites),
+                demotedPrimaries);
     }
 
     /**
@@ -122,7 +161,14 @@ public record PrimaryFailure(
         Optional<InstanceKey> key = coPrimaryMember.map(Member::key);
         Optional<InstanceKey> requiredSuccessor = designatedSuccessor.or(() -> mustTakeOver ? key : Optional.empty());
         return new PrimaryFailure(
-                topology, failed, requiredSuccessor, reprobedPositions, stoppedByRecovery, key, finalWrites);
+                topology,
+                failed,
+                requiredSuccessor,
+                reprobedPositions,
+                stoppedByRecovery,
+                key,
+                finalWrites,
+                demotedPrimaries);
     }
 
     /** The other co-primary, if it is writable and a different server is to be promoted. */
@@ -134,6 +180,11 @@ public record PrimaryFailure(
                         .flatMap(Member::instance)
                         .filter(instance -> !instance.isReadOnly())
                         .isPresent());
+    }
+
+    /** Whether the replica may rightly have written transactions that the failed server's last probe lacks. */
+    boolean wasWriterSinceLastProbe(InstanceKey replica) {
+        return isOtherCoPrimary(replica) || demotedPrimaries.contains(replica);
     }
 
     boolean isOtherCoPrimary(InstanceKey key) {

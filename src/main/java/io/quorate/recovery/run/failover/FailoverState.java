@@ -65,7 +65,8 @@ final class FailoverState {
                         acknowledgers.withCommittedRecord(request.topology(), failed),
                         failed,
                         request.designatedSuccessor())
-                .withStoppedByRecovery(stoppedByQuorate(context));
+                .withStoppedByRecovery(stoppedByQuorate(context))
+                .withDemotedPrimaries(context.services().log().state().recoveries()::involving);
         return request.kind().equals(Optional.of(RecoveryKind.CO_PRIMARY))
                 ? failure.asCoPrimaryFailure(
                         context.policy(),

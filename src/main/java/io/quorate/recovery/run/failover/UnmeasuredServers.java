@@ -117,7 +117,11 @@ final class UnmeasuredServers {
                 .reduce(GtidSet::union)
                 .map(received -> received.subtract(successorGtids))
                 .map(extraGtids -> oldPrimary()
-                        .map(primary -> writtenBy(List.of(primary), extraGtids))
+                        .map(primary -> writtenBy(
+                                failure.demotedPrimaries().contains(server.key())
+                                        ? List.of(primary, server)
+                                        : List.of(primary),
+                                extraGtids))
                         .orElseGet(() -> notWrittenBy(otherServers, extraGtids)))
                 .filter(missingGtids -> !missingGtids.isEmpty()));
     }
