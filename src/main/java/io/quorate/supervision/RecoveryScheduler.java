@@ -6,7 +6,6 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.Restarts;
 import io.quorate.model.Topology;
 import io.quorate.model.nodes.Tally;
 import io.quorate.policy.ClusterPolicy;
@@ -18,7 +17,6 @@ import io.quorate.recovery.plan.gate.RecoveryKindRule;
 import io.quorate.recovery.run.RecoveryOutcome;
 import io.quorate.recovery.run.RecoveryRequest;
 import io.quorate.recovery.run.control.RecoveryRunner;
-import io.quorate.statemachine.RecoveryChange.Acknowledge;
 import io.quorate.statemachine.RecoveryHistory;
 import io.quorate.supervision.peers.ClusterVotes;
 import java.time.Duration;
@@ -301,11 +299,13 @@ final class RecoveryScheduler {
         decision.rejectionReason().ifPresent(blockReason -> reportBlockReason(failure, kind, blockReason, now));
         if (decision.isAllowed()) {
             blockReasons.remove(failure.key());
-        } else if (kind == RecoveryKind.WRITABILITY) {
-            endBlockAfterRestart(failure, topology, now);
-        } else if (kind.replacesPrimary()
-                && evaluateGate(failure, kind, topology, gateState.relevantTo(kind), now)
-                        .isAllowed()) {
+        } else if (!kind.replacesPrimary()) {
+            history()
+                    .blockerOf(kind, failure.key(), failure.clusterName(), now)
+                    .flatMap(blocker -> BlockPeriods.earlyEnd(blocker, failure, topology, now))
+                    .ifPresent(services.recovery().log()::propose);
+        } else if (evaluateGate(failure, kind, topology, gateState.relevantTo(kind), now)
+                .isAllowed()) {
             runner.preempt(failure.key(), failure.clusterName(), kind);
             preemptingSince.putIfAbsent(failure.key(), now);
         }
@@ -325,31 +325,6 @@ final class RecoveryScheduler {
     private RecoveryKindRule startRule(RecoveryKind kind, FailureSummary failure, Topology topology, Instant now) {
         return Adjustment.startRule(
                 kind, failure, topology, services.policy(topology.name()).recovery(), now);
-    }
-
-    /**
-     * After a recovery has made a primary writable, the block period keeps Quorate from doing so again, because an
-     * operator may have set {@code read_only} on purpose. If the server has restarted since, the restart has set
-     * {@code read_only}, so this method ends the block by acknowledging that recovery.
-     */
-    private void endBlockAfterRestart(FailureSummary failure, Topology topology, Instant now) {
-        history()
-                .blockerOf(RecoveryKind.WRITABILITY, failure.key(), failure.clusterName(), now)
-                .filter(earlierRecovery -> earlierRecovery
-                        .ended()
-                        .flatMap(end -> topology.member(failure.key())
-                                .map(Member::observation)
-                                .filter(latest ->
-                                        latest.lastSeen().filter(end::isBefore).isPresent())
-                                .filter(latest -> Restarts.mayHaveStartedAfter(latest, end)))
-                        .isPresent())
-                .ifPresent(earlierRecovery -> services.recovery()
-                        .log()
-                        .propose(new Acknowledge(
-                                new Acknowledge.Scope(Acknowledge.Scope.Kind.UID, earlierRecovery.uid()),
-                                "quorate",
-                                failure.key() + " has restarted since this recovery",
-                                now)));
     }
 
     /** Logs and publishes the reason why a recovery is blocked, but only when that reason changes. */
