@@ -3,14 +3,50 @@ package io.quorate.sim.cases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.RecoveryRecord;
+import io.quorate.settings.DurabilityKeys;
 import io.quorate.settings.RecoveryKeys;
+import io.quorate.sim.RecommendedConfiguration;
 import io.quorate.sim.Simulation;
+import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.Write;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A former primary returns after a failover. */
 class RejoinTest {
+
+    /** The replica receives these commits through the old primary, and they wait for its own acknowledgement. */
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aLostReplicaRejoinsAlthoughItHasCommitsThatStillWait(Flavor flavor) {
+        Simulation.run(sim -> {
+            SimCluster cluster = new SimCluster(sim, flavor, "best", "lost");
+            RecommendedConfiguration.applyTo(sim);
+            sim.configure(DurabilityKeys.ACKNOWLEDGEMENTS, 2);
+            sim.configure(DurabilityKeys.ON_TOO_FEW_REPLICAS, "block");
+            sim.start();
+            sim.sleep(SimCluster.OBSERVATION_PERIOD);
+            cluster.stopLoad();
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.kind() == Statement.Kind.MAKE_WRITABLE,
+                            () -> sim.faults().kill("lost"));
+            var unused = sim.forceFailover("primary", Optional.of("best"));
+            sim.awaitRecovery();
+            Write write = sim.network().addClient("tester").write(sim.server("best"));
+            sim.sleep(SimCluster.OBSERVATION_PERIOD);
+
+            sim.faults().restart("lost", /* isWritable= */ false, 0);
+
+            cluster.await("the commit", write::isAcknowledged);
+            cluster.awaitHealthy("best", 2);
+        });
+    }
 
     @Test
     void automaticRejoinAttachesTheFormerPrimaryAndALostReplica() {

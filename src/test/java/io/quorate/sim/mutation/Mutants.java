@@ -162,7 +162,7 @@ public final class Mutants {
                     "A server rejoins despite errant transactions",
                     Invariant.TABLES_AGREE,
                     43,
-                    new Patch("operations/plan/move/Rejoin", ".check(Rejoin::checkNoErrantTransactions)", ""),
+                    new Patch("operations/plan/move/Rejoin", ".check(Rejoin::checkNotAhead)", ""),
                     new Patch(
                             "operations/plan/move/Rejoin",
                             "new Step.AwaitSourceCatchUp(server, below, planContext.policy().replicaTimeout())",

@@ -118,7 +118,7 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
 
     private PlanningResult planWithoutClone(Checked<RejoinServers> pair, PlanContext planContext) {
         return pair.check(servers -> ReusedGtidCheck.check(server, servers.successor(), planContext))
-                .check(Rejoin::checkNoErrantTransactions)
+                .check(Rejoin::checkNotAhead)
                 .check(Rejoin::checkNoRelayLogLoss)
                 .check(Rejoin::checkNoGap)
                 .check(Rejoin::checkNotPurged)
@@ -151,6 +151,10 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
                 "their transactions cannot be compared; restore it from a backup"));
     }
 
+    private static Optional<Refusal> checkNotAhead(RejoinServers pair) {
+        return isStoppedWithWaitingCommits(pair) ? Optional.empty() : checkNoErrantTransactions(pair);
+    }
+
     public static Optional<Refusal> checkNoErrantTransactions(RejoinServers pair) {
         Optional<GtidSet> successorExecuted = pair.successor().gtid().executed();
         Optional<GtidSet> serverExecuted = pair.rejoiningServer().gtid().executed();
@@ -167,10 +171,7 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
         InstanceKey key = pair.rejoiningServer().key();
         String errant = missing.toLine();
         Instance successor = pair.successor();
-        // MySQL sends a commit to the replicas before it adds the commit to gtid_executed.
-        if (successor.semiSync().waitingCommits() > 0
-                && UnreplicatedTransactions.writtenBy(missing, successor.serverUuid(), successor.serverId())
-                        .contains(missing)) {
+        if (areWaitingCommits(missing, successor)) {
             return Optional.of(new Refusal(
                     RefusalCode.TOPOLOGY_CHANGED,
                     key + " has commits that still wait for semi-sync replicas on " + successor.key() + ": " + errant,
@@ -190,6 +191,33 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
                 "keep it read-only, and save them: quorate-client export-transactions " + ShellWord.of(key)
                         + " prints them as SQL; apply the ones you need to the primary, then rejoin the server with"
                         + " --clone, which deletes all its data"));
+    }
+
+    /** MySQL sends a commit to the replicas before it adds the commit to {@code gtid_executed}. */
+    private static boolean areWaitingCommits(GtidSet missing, Instance successor) {
+        return successor.semiSync().waitingCommits() > 0
+                && UnreplicatedTransactions.writtenBy(missing, successor.serverUuid(), successor.serverId())
+                        .contains(missing);
+    }
+
+    /**
+     * Whether the server is ahead only by the successor's waiting commits, and can get no further transactions. It must
+     * not wait for those commits, because they may need its own acknowledgement.
+     */
+    private static boolean isStoppedWithWaitingCommits(RejoinServers pair) {
+        Instance server = pair.rejoiningServer();
+        return server.isReadOnly()
+                && server.channel()
+                        .filter(channel -> !channel.sqlThread().isRunning())
+                        .isPresent()
+                && server.gtid()
+                        .executed()
+                        .flatMap(own -> pair.successor()
+                                .gtid()
+                                .executed()
+                                .map(executed -> UnreplicatedTransactions.of(own, executed)))
+                        .filter(missing -> !missing.isEmpty() && areWaitingCommits(missing, pair.successor()))
+                        .isPresent();
     }
 
     /**
@@ -302,8 +330,10 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
             steps.add(new SettingStep.SetEventsEnabled(server, events, false));
         }
         steps.add(new Step.ReadPositions(server));
-        steps.add(
-                new Step.AwaitSourceCatchUp(server, below, planContext.policy().replicaTimeout()));
+        if (isCloned || !isStoppedWithWaitingCommits(pair)) {
+            steps.add(new Step.AwaitSourceCatchUp(
+                    server, below, planContext.policy().replicaTimeout()));
+        }
         replicaWithAccount.ifPresent(sibling -> steps.add(new Step.CopyAccount(
                 server, channel, sibling.key(), sibling.channel().name())));
         if (replicaWithAccount.isEmpty() && pair.rejoiningServer().replicationCredentialsAvailable()) {
