@@ -91,6 +91,18 @@ final class ObservedRun {
         sim.sleep(length);
         Write write = sim.network().addClient("tester").write(sim.servers().get(0));
         sim.sleep(Duration.ofSeconds(1));
-        return write.isAcknowledged();
+        // A primary that has reused GTIDs gets acknowledgements only from replicas that have silently diverged from it.
+        return write.isAcknowledged()
+                && !(write.wasAcknowledgedByReplicas()
+                        && write.receivers().stream()
+                                .map(sim::server)
+                                .allMatch(replica -> hasLostRowsOf(write.server(), replica, sim)));
+    }
+
+    private static boolean hasLostRowsOf(SimServer primary, SimServer replica, Simulation sim) {
+        return sim.faults().mayReuseGtids(sim.checkedCluster(primary))
+                && sim.network().writes().stream()
+                        .anyMatch(write ->
+                                write.server() == primary && replica.hasRowOf(write) && !primary.hasRowOf(write));
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.sim;
 import io.quorate.model.Maintenance;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
 import io.quorate.settings.RepairKeys;
 import io.quorate.sim.server.Flavor;
@@ -99,6 +100,17 @@ final class RepairChecks {
         }
     }
 
+    /** A rejoin that runs into an SQL error stops the replica, and reports that in its status. */
+    private boolean wasStoppedByFailedRejoin(SimServer replica) {
+        return replica.source().equals(Optional.of(cluster.primary().key()))
+                && sim.state()
+                        .recoveries()
+                        .serverStatuses()
+                        .of(replica.key())
+                        .filter(status -> status.isLeftBehind() && status.has(ServerStatus.Flag.REJOIN_REFUSED))
+                        .isPresent();
+    }
+
     /** Without a primary there is nothing to repair. */
     private boolean isSettled(SimServer replica) {
         SimServer primary = cluster.primary();
@@ -107,6 +119,7 @@ final class RepairChecks {
                 .flatMap(RepairProgress::parse);
         return primary == replica
                 || sim.state().recoveries().serverStatuses().isFenced(replica.key())
+                || wasStoppedByFailedRejoin(replica)
                 || !primary.isWritable()
                 || deliberatelyStopped.contains(replica)
                 || !cluster.checked().setting(RepairKeys.REPAIR_REPLICATION)

@@ -191,7 +191,7 @@ final class StatementChecks implements SimRaft.Listener {
         }
         boolean stopsReplicaOfFailedPrimary = statement.kind() == Kind.STOP_REPLICATION
                 && statement.server().source().equals(Optional.of(failedPrimary))
-                && !activeReconnects.contains(nodeAndServer);
+                && !stoppedForReconnect.contains(nodeAndServer);
         if (stopsReplicaOfFailedPrimary && intents.isEmpty()) {
             fail(Invariant.INTENT, statement, "before the failover's intent was committed");
         }
