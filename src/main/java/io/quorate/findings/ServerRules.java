@@ -7,6 +7,7 @@ import io.quorate.model.CommitStall;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.PendingUndo;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.ReplicationChannel;
@@ -276,6 +277,12 @@ final class ServerRules {
                 .map(Diagnosis::code)
                 .filter(DiagnosisCode.PRIMARY_IDENTITY_CHANGED::equals)
                 .flatMap(this::commandFor)
+                .or(
+                        () -> PendingUndo.inTags(server.annotations().tags())
+                                .map(
+                                        undo -> Actions.showServer(
+                                                "Recovery " + undo.recoveryId()
+                                                        + " may have made its candidate writable. Quorate restores writes once that server answers and has taken none. Before you run set-writeable yourself, make sure that the candidate is read-only or stopped.")))
                 .orElseGet(() -> Actions.command(
                         Kind.SHOW_SERVER,
                         "Check that the server has all the data, then make it writable.",

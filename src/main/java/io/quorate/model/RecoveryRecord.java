@@ -211,6 +211,11 @@ public record RecoveryRecord(
         return failure.commandHint().startsWith("force-") ? Optional.of("Forced failover") : Optional.empty();
     }
 
+    /** Whether another leader ended the recovery, which also acknowledges it. The result then lists no changes. */
+    public boolean wasAbandoned() {
+        return ended.isPresent() && acknowledgement.map(Acknowledgement::at).equals(ended);
+    }
+
     public boolean isImported() {
         return epoch == IMPORTED_EPOCH;
     }

@@ -53,6 +53,7 @@ public final class ReservedTags {
             new Row(PrimaryRole.TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(SemiSyncSettings.PENDING_TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(REPLACED_SOURCE_TAG, OnRestore.DROP, OnRequest.REMOVE),
+            new Row(PendingUndo.TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(PendingRestart.TAG, OnRestore.DROP, OnRequest.REMOVE_AFTER_JOB),
             new Row(RepairProgress.TAG, OnRestore.DROP, OnRequest.NOTHING),
             new Row(OriginalNetTimeout.TAG, OnRestore.DROP, OnRequest.NOTHING),

@@ -4,6 +4,7 @@ import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
 import io.quorate.operations.executor.LeaderLease;
 import io.quorate.operations.run.OperationReport;
@@ -77,6 +78,7 @@ public final class Reconciler {
 
     /**
      * @param startOperation starts an operation; must not block
+     * @param resumeRecovery starts a recovery that continues the given one; must not block
      * @param onFencedServersChanged receives the fenced servers whenever that set changes
      * @param probeNow asks for immediate probes
      */
@@ -85,9 +87,17 @@ public final class Reconciler {
             Settings settings,
             ReadModel readModel,
             Function<OperationRequest, CompletionStage<OperationReport>> startOperation,
+            Consumer<RecoveryRecord> resumeRecovery,
             Consumer<Set<InstanceKey>> onFencedServersChanged,
             Consumer<Set<InstanceKey>> probeNow) {
-        this(services, settings, new PublishedClusters(readModel), startOperation, onFencedServersChanged, probeNow);
+        this(
+                services,
+                settings,
+                new PublishedClusters(readModel),
+                startOperation,
+                resumeRecovery,
+                onFencedServersChanged,
+                probeNow);
     }
 
     Reconciler(
@@ -95,6 +105,7 @@ public final class Reconciler {
             Settings settings,
             ClusterLookup clusters,
             Function<OperationRequest, CompletionStage<OperationReport>> startOperation,
+            Consumer<RecoveryRecord> resumeRecovery,
             Consumer<Set<InstanceKey>> onFencedServersChanged,
             Consumer<Set<InstanceKey>> probeNow) {
         this.services = services;
@@ -107,7 +118,8 @@ public final class Reconciler {
                 settings.failedPrimaryWaitPeriod().isZero() ? fencedServers -> {} : onFencedServersChanged);
         this.reconnects = new ForcedReconnects(services);
         this.activity = new NodeActivity(reconnects, services.activity());
-        this.actions = new RepairActions(services, reconnects, startOperation, probeNow, this::isUnreachable);
+        this.actions =
+                new RepairActions(services, reconnects, startOperation, resumeRecovery, probeNow, this::isUnreachable);
         services.activity().fences().setRetryHandler(attempt -> actions.retryFence(attempt, this::isLeftToProber));
     }
 

@@ -2,6 +2,8 @@ package io.quorate.reconcile;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.OriginalNetTimeout;
+import io.quorate.model.PendingUndo;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.LeaderLease;
@@ -36,6 +38,7 @@ final class RepairActions {
     private final RecoveryServices services;
     private final ForcedReconnects reconnects;
     private final Function<OperationRequest, CompletionStage<OperationReport>> startOperation;
+    private final Consumer<RecoveryRecord> resumeRecovery;
     private final Consumer<Set<InstanceKey>> probeNow;
     private final Predicate<InstanceKey> isUnreachable;
     private final Instant startedAt;
@@ -46,11 +49,13 @@ final class RepairActions {
             RecoveryServices services,
             ForcedReconnects reconnects,
             Function<OperationRequest, CompletionStage<OperationReport>> startOperation,
+            Consumer<RecoveryRecord> resumeRecovery,
             Consumer<Set<InstanceKey>> probeNow,
             Predicate<InstanceKey> isUnreachable) {
         this.services = services;
         this.reconnects = reconnects;
         this.startOperation = startOperation;
+        this.resumeRecovery = resumeRecovery;
         this.probeNow = probeNow;
         this.isUnreachable = isUnreachable;
         this.startedAt = services.tasks().instant();
@@ -96,6 +101,12 @@ final class RepairActions {
                     .attempt(attempt);
         } else if (repair instanceof ServerRepair.StoreRepairProgress store) {
             new ReplicationRepairAction(services, store.replica(), lease, this::runAndAwait).store(store.progress());
+        } else if (repair instanceof ServerRepair.ResumeTakeover resume) {
+            resumeRecovery.accept(resume.takeover());
+            return resume.retryDelay();
+        } else if (repair instanceof ServerRepair.FinishUndo finish) {
+            RepairAudit.record(services, "undo-recovery", finish.server(), finish.message());
+            return run(new ServerRepair.RemoveTag(finish.server(), PendingUndo.TAG), memory, lease);
         } else if (repair instanceof ServerRepair.RemoveTag remove) {
             services.tasks().await(services.log().propose(new MetadataChange.DeleteTag(remove.server(), remove.tag())));
         } else if (repair instanceof ServerRepair.RunOperation operation) {

@@ -226,6 +226,16 @@ public record RecoveryHistory(
                 .map(RecoveryRecord::startedAt);
     }
 
+    /** The ended failovers and takeovers of this primary from the given recovery on, oldest first. */
+    public List<RecoveryRecord> endedAttemptsSince(InstanceKey primary, long firstId) {
+        return involving(primary).stream()
+                .filter(recovery -> recovery.id() >= firstId
+                        && !recovery.isRunning()
+                        && recovery.kind().replacesPrimary()
+                        && recovery.failure().key().equals(primary))
+                .toList();
+    }
+
     /** The server that has replaced this primary in a failover or takeover that ended after the given time. */
     public Optional<InstanceKey> successorSince(InstanceKey primary, Instant time) {
         return involving(primary).stream()

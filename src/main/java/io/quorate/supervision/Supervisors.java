@@ -292,6 +292,11 @@ public final class Supervisors {
         return command.outcome();
     }
 
+    /** Continues a recovery that has ended with work left to do. */
+    public void resumeEnded(RecoveryRecord recovery) {
+        mailbox.execute(() -> resume(recovery));
+    }
+
     // ---- the replicated state
 
     /**

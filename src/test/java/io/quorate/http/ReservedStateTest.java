@@ -27,7 +27,8 @@ class ReservedStateTest {
             "copy-pending",
             "role-before-restart",
             "semi-sync-pending",
-            "replaced-source");
+            "replaced-source",
+            "undo-pending");
 
     private final TestNode node = new TestNode();
 

@@ -98,6 +98,7 @@ class FenceRepairTest {
                 new Reconciler.Settings(fenceEnforcementPeriod, /* isObserveOnly= */ false, Integer.MAX_VALUE),
                 server -> Optional.empty(),
                 request -> CompletableFuture.completedFuture(Reconcilers.refusedReport(request)),
+                recovery -> {},
                 keys -> reportedFencedServers = keys,
                 keys -> {});
     }

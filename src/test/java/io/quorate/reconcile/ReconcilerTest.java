@@ -391,6 +391,7 @@ class ReconcilerTest {
                     requests.add(request);
                     return operationRunner.apply(request);
                 },
+                recovery -> {},
                 keys -> {},
                 keys -> {});
     }

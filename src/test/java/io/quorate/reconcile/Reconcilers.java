@@ -43,6 +43,7 @@ public final class Reconcilers {
                 new Reconciler.Settings(ONE_DAY, /* isObserveOnly= */ false, Integer.MAX_VALUE),
                 clusters,
                 operationRunner,
+                recovery -> {},
                 keys -> {},
                 keys -> {});
     }

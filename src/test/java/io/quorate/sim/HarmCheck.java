@@ -47,9 +47,8 @@ final class HarmCheck {
         while (!cluster.canCommit()
                 && !isForbiddenByDurability()
                 && !isLeftAloneAndReported()
-                && !hasFailoverLeftWorkToDo()
+                && !isUndoUnsafe()
                 && !isIsolationFenceWaiting()
-                && !isSemiSyncRecoveryBlocked()
                 && !checked.isTamperedWith()) {
             long waitedNanos = sim.clock().nanoTime() - Math.max(startNanos, faults.lastFaultChangeNanos(checked));
             if (waitedNanos > sim.invariants().settleTimeoutNanos()) {
@@ -103,37 +102,37 @@ final class HarmCheck {
                 .isPresent();
     }
 
-    /** A failover or takeover that fails after it has set the primary read-only, or has reset a replica, tells the operator so. */
-    private boolean hasFailoverLeftWorkToDo() {
-        return checked.recoveries().stream()
-                .filter(recovery -> recovery.kind().replacesPrimary())
-                .reduce((earlier, later) -> later)
-                .filter(recovery ->
-                        !recovery.isRunning() && recovery.successor().isEmpty())
-                .filter(recovery -> cluster.primary().isReadOnly()
-                        ? Invariants.isForced(recovery)
-                                || failedCandidate(recovery).isPresent()
-                        : failedCandidate(recovery)
-                                .filter(candidate -> candidate.source().isEmpty())
-                                .isPresent())
-                .isPresent();
+    /**
+     * A primary stays read-only after a failed failover or takeover while a candidate may take writes or has taken some,
+     * and if the primary has restarted. An undo that had to wait for a server also waits for an operator's restraints.
+     */
+    private boolean isUndoUnsafe() {
+        SimServer primary = cluster.primary();
+        return primary.isReadOnly()
+                && checked.recoveries().stream()
+                        .filter(recovery -> recovery.kind().replacesPrimary()
+                                && recovery.failure().key().equals(primary.key()))
+                        .filter(recovery ->
+                                !recovery.isRunning() && recovery.successor().isEmpty())
+                        .anyMatch(recovery -> isUndoUnsafe(recovery, primary));
     }
 
-    private Optional<SimServer> failedCandidate(RecoveryRecord failover) {
-        return failover.intent()
+    private boolean isUndoUnsafe(RecoveryRecord recovery, SimServer primary) {
+        long startNanos = Invariants.toSimulatedNanos(recovery.startedAt());
+        boolean isCandidateInDoubt = recovery.intent()
                 .flatMap(RecoveryRecord.RecoveryIntent::successor)
                 .map(sim.network()::server)
-                .filter(candidate -> faults.wasImpaired(candidate, Invariants.toSimulatedNanos(failover.startedAt())));
-    }
-
-    /** With {@code semiSync=exact}, the removal of a surplus acknowledger starts a block period like any recovery. */
-    private boolean isSemiSyncRecoveryBlocked() {
-        SimServer primary = cluster.primary();
-        return primary.waitingCommits() > 0
-                && checked.recoveries().stream()
-                        .anyMatch(recovery -> recovery.kind() == RecoveryKind.SEMI_SYNC
-                                && recovery.successor().equals(Optional.of(primary.key()))
-                                && recovery.isActiveAt(sim.clock().instant()));
+                .filter(candidate -> faults.wasImpaired(candidate, startNanos))
+                .filter(candidate -> faults.ongoingOutage(candidate).isPresent()
+                        || (candidate.isReadOnly() && !primary.executed().contains(candidate.executed()))
+                        || cluster.operator().hasMaintenance()
+                        || sim.state().recoveries().areRecoveriesDisabled())
+                .isPresent();
+        return recovery.intent().isPresent()
+                && (isCandidateInDoubt
+                        || faults.outages(primary).stream()
+                                .anyMatch(period -> period.isOngoing()
+                                        || (period.outage.needsRestart() && period.endNanos >= startNanos)));
     }
 
     /** The leader lifts an isolation fence only outside maintenance, and once a replica in another data center answers. */

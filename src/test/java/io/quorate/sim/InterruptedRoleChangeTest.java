@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -54,6 +55,37 @@ class InterruptedRoleChangeTest {
         Write write = sim.network().addClient("tester").write(writable.get(0));
         sim.await("a commit", write::isAcknowledged);
         checks.check();
+    }
+
+    /** After its hang, db1 still lists its former replicas. */
+    @Test
+    void theOldPrimaryIsFencedIfItsSuccessorIsLostTogetherWithTheLeader() {
+        Simulation.run(sim -> {
+            start(sim, Flavor.MYSQL, "db2", "db3");
+            sim.setPromotionRule("db2", PromotionRule.PREFER);
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.kind() == Statement.Kind.MAKE_WRITABLE,
+                            () -> sim.faults().isolateLeader(SEVERAL_PROBES));
+            sim.faults()
+                    .beforeStatement(
+                            statement -> sim.server("db3").source().equals(Optional.of(sim.key("db2"))),
+                            () -> sim.faults().beginOutage("db2", Faults.Outage.CUT_FROM_NODES));
+            sim.faults().beginOutage("db1", Faults.Outage.HANG);
+            sim.await(
+                    "the end of the resumed failover",
+                    () -> sim.recoveries().size() == 2
+                            && !sim.recoveries().get(1).isRunning());
+            assertThat(sim.recoveries())
+                    .allMatch(recovery -> recovery.successor().isEmpty());
+            sim.faults().endOutage("db1");
+            sim.sleep(SEVERAL_PROBES);
+
+            sim.faults().endOutage("db2");
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(sim.servers()).filteredOn(SimServer::isWritable).containsExactly(sim.server("db2"));
+        });
     }
 
     /** The preferred db2 copies transactions from db3 when the first leader dies. */

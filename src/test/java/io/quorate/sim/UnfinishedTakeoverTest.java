@@ -3,6 +3,7 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.RecoveryRecord;
+import io.quorate.settings.DurabilityKeys;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
@@ -45,6 +46,35 @@ class UnfinishedTakeoverTest {
             }
             Write write = sim.network().addClient("tester").write(sim.server("db2"));
             sim.await("a commit", write::isAcknowledged);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, false", "MYSQL, true", "MARIADB, false"})
+    void aReplicaThatMissedItsMoveIsRepointedWhenItReturns(Flavor flavor, boolean leaderCrashes) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            sim.addCluster("db1", "db2", "db3");
+            RecommendedConfiguration.applyTo(sim);
+            sim.configure(DurabilityKeys.ACKNOWLEDGEMENTS, 2);
+            sim.configure(DurabilityKeys.ON_TOO_FEW_REPLICAS, "block");
+            sim.start();
+            sim.sleep(Duration.ofSeconds(20));
+            sim.faults().beforeStatement(statement -> sim.server("db2").isWritable(), () -> {
+                sim.faults().kill("db3");
+                if (leaderCrashes) {
+                    sim.faults().crashLeader(Duration.ofSeconds(5));
+                }
+            });
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
+            Write write = sim.network().addClient("tester").write(sim.server("db2"));
+
+            sim.faults().restart("db3", /* isWritable= */ false, 0);
+
+            sim.await("a commit", write::isAcknowledged);
+            sim.await("the move", () -> sim.server("db3").source().equals(Optional.of(sim.key("db2"))));
+            sim.settle();
         });
     }
 

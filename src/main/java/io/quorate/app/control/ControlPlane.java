@@ -20,6 +20,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.model.users.RightsCheck;
 import io.quorate.operations.run.OperationServices;
 import io.quorate.operations.run.Operations;
@@ -154,8 +155,13 @@ public final class ControlPlane {
                         dependencies.largeFleetSize()),
                 dependencies.readModel(),
                 operations::run,
+                this::resume,
                 dependencies.probers()::setAwaitedServers,
                 dependencies.probers()::probeNow);
+    }
+
+    private void resume(RecoveryRecord recovery) {
+        supervisors.resumeEnded(recovery);
     }
 
     private Supervisors newSupervisors() {

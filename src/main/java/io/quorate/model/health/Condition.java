@@ -5,6 +5,7 @@ import io.quorate.model.IncompleteData;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.PendingRestart;
+import io.quorate.model.PendingUndo;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.ReservedTags;
@@ -64,6 +65,7 @@ public enum Condition {
             ReservedTags.FORCED_RECONNECT,
             ReservedTags.ISOLATION_FENCE,
             ReservedTags.REPLACED_SOURCE_TAG,
+            PendingUndo.TAG,
             "gtid-kept");
 
     /** The columns are the constants of {@link Use}. A dash means that the condition does not matter for that use. */

@@ -315,6 +315,7 @@ final class OperationRun {
                 new OperationReport.FinishedRun(operation, ready.prediction(), report);
         new ClusterAliasMover(services).moveAliasIfJoined(finishedRun);
         returnToService.recordRejoinIfSuccessful(finishedRun);
+        returnToService.cancelPendingUndo(finishedRun);
         notifyRoleSwap(finishedRun, probedTopology);
         return finishedRun;
     }

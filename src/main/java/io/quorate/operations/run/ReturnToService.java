@@ -4,12 +4,15 @@ import io.quorate.concurrent.Tasks;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.PendingUndo;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Step;
+import io.quorate.operations.plan.server.SwitchReadOnly;
 import io.quorate.operations.run.OperationReport.FinishedRun;
+import io.quorate.statemachine.MetadataChange;
 import io.quorate.statemachine.MetadataChange.EndDowntime;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +47,16 @@ record ReturnToService(ReplicatedLog log, Tasks tasks) {
                                 status.key() + " is no longer fenced: an operator asked to " + operation.describe())
                         .toCompletableFuture())
                 .toArray(CompletableFuture[]::new)));
+    }
+
+    /** A request that sets {@code read_only} on a server overrules the undo of an earlier recovery. */
+    void cancelPendingUndo(FinishedRun report) {
+        if (report.isDone() && report.operation() instanceof SwitchReadOnly request) {
+            Optional.ofNullable(log.state().metadata().tags().get(request.key()))
+                    .flatMap(PendingUndo::inTags)
+                    .ifPresent(undo ->
+                            tasks.await(log.propose(new MetadataChange.DeleteTag(request.key(), PendingUndo.TAG))));
+        }
     }
 
     /**

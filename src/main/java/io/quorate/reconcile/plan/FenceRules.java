@@ -3,6 +3,8 @@ package io.quorate.reconcile.plan;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
+import io.quorate.model.PendingUndo;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.Flag;
@@ -11,6 +13,7 @@ import io.quorate.statemachine.Claims;
 import io.quorate.statemachine.FormerPrimaries;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -97,8 +100,7 @@ public final class FenceRules {
 
     private Optional<ServerRepair> repairForReturnedServer(Instance server) {
         if (status.state() == State.REPLACING) {
-            return Optional.of(new ServerRepair.ResolveUnfinishedFailover(
-                    status, server.replicas().isEmpty() && hasReplicas(status.primary())));
+            return resolveUnfinishedFailover(server);
         }
         if (evidence.hasRejoined(server, facts.statuses())) {
             // Do not record the rejoin while an operation holds the server's lock: a clone, for example, may still
@@ -113,6 +115,34 @@ public final class FenceRules {
                     Event.FENCED, " came back and is read-only; it stays fenced until you run rejoin or release-fence");
         }
         return releaseIfPrimaryAgain();
+    }
+
+    private Optional<ServerRepair> resolveUnfinishedFailover(Instance server) {
+        boolean mayBeReplaced = hasCandidateTakenOverReplicas(server) && !hasCandidateStayedReadOnly();
+        boolean isWaitingForCandidate = server.isReadOnly()
+                && facts.tag(PendingUndo.TAG).flatMap(PendingUndo::parse).isPresent();
+        return mayBeReplaced && isWaitingForCandidate
+                ? Optional.empty()
+                : Optional.of(new ServerRepair.ResolveUnfinishedFailover(status, mayBeReplaced));
+    }
+
+    /**
+     * Whether the failover ended without trying to make its candidate writable, and no probe has shown a promotion since.
+     * The candidate's replicas are then those that it always had.
+     */
+    private boolean hasCandidateStayedReadOnly() {
+        InstanceKey candidate = status.primary();
+        return facts.state()
+                        .recoveries()
+                        .recovery(status.recoveryUid())
+                        .filter(failover -> !failover.wasAbandoned())
+                        .flatMap(RecoveryRecord::result)
+                        .filter(result -> !result.lostReplicas().contains(candidate))
+                        .isPresent()
+                && Optional.ofNullable(facts.observations().get(candidate))
+                        .flatMap(Observation::instance)
+                        .filter(Instance::isReadOnly)
+                        .isPresent();
     }
 
     private Optional<ServerRepair> releaseIfPrimaryAgain() {
@@ -147,10 +177,18 @@ public final class FenceRules {
                 .isPresent();
     }
 
-    private boolean hasReplicas(InstanceKey source) {
+    /** A primary that was hung still lists its former replicas for a while. */
+    private boolean hasCandidateTakenOverReplicas(Instance oldPrimary) {
+        InstanceKey source = status.primary();
+        List<InstanceKey> formerReplicas = facts.state()
+                .recoveries()
+                .recovery(status.recoveryUid())
+                .map(failover -> failover.failure().replicas())
+                .orElse(List.of());
         return facts.observations().values().stream()
                 .filter(observation ->
                         observation.isLastCheckValid() && observation.upstream().equals(Optional.of(source)))
+                .filter(observation -> oldPrimary.replicas().isEmpty() || formerReplicas.contains(observation.key()))
                 .anyMatch(observation -> facts.state().fleet().known().contains(observation.key()));
     }
 

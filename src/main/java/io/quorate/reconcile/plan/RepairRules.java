@@ -53,6 +53,7 @@ public final class RepairRules {
         RESTORE_NET_TIMEOUT(Queue.OTHER, Trigger.TIMER),
         END_ISOLATION_FENCE(Queue.OTHER, Trigger.TIMER),
         REPOINT(Queue.OTHER, Trigger.TIMER),
+        UNDO(Queue.OTHER, Trigger.PROBE),
         REJOIN(Queue.OTHER, Trigger.PROBE),
         REPLACED_SOURCE(Queue.OTHER, Trigger.PROBE),
         WRITABLE_REPLICA(Queue.OTHER, Trigger.PROBE),
@@ -90,6 +91,7 @@ public final class RepairRules {
             case RESTORE_NET_TIMEOUT -> ReconnectRules.restoreNetTimeout(facts);
             case END_ISOLATION_FENCE -> IsolationRules.nextRepair(facts);
             case REPOINT -> RepointRules.nextRepair(facts);
+            case UNDO -> UndoRules.nextRepair(facts);
             case REJOIN -> RejoinRules.nextRepair(facts);
             case REPLACED_SOURCE -> ReplacedSourceRule.nextRepair(facts);
             case WRITABLE_REPLICA -> WritableReplicaRule.nextRepair(facts);

@@ -5,7 +5,6 @@ import static io.quorate.model.ReservedTags.REPLACED_SOURCE_TAG;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.Observation;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.OperationScope;
 import io.quorate.operations.plan.PlanContext;
@@ -67,12 +66,7 @@ final class ReplacedSourceRule {
 
     /** An earlier probe may show the roles from before the takeover. */
     private static Optional<Instance> probedSinceTag(ServerFacts facts, InstanceKey server) {
-        return Optional.ofNullable(facts.observations().get(server))
-                .filter(Observation::isLastCheckValid)
-                .filter(probe -> probe.lastSeen()
-                        .filter(facts.tagFirstSeenAt(REPLACED_SOURCE_TAG)::isBefore)
-                        .isPresent())
-                .flatMap(Observation::instance);
+        return facts.probedSince(server, facts.tagFirstSeenAt(REPLACED_SOURCE_TAG));
     }
 
     private static ServerRepair repair(Reset reset) {

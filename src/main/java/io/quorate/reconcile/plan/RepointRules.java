@@ -33,8 +33,11 @@ public final class RepointRules {
     /** The replica's new source; empty if the recovery chose none. */
     public static Optional<InstanceKey> target(ServerRepair.Repoint repair) {
         ServerStatus status = repair.status();
-        boolean hasNewPrimary =
-                repair.recovery().kind().replacesPrimary() && !status.primary().equals(status.failed());
+        // The old primary of a takeover stays in the cluster, and may have been promoted again.
+        boolean isCompletedTakeover =
+                repair.recovery().isPlanned() && repair.recovery().successor().isPresent();
+        boolean hasNewPrimary = repair.recovery().kind().replacesPrimary()
+                && (!status.primary().equals(status.failed()) || isCompletedTakeover);
         return hasNewPrimary ? Optional.of(status.primary()) : repair.recovery().successor();
     }
 

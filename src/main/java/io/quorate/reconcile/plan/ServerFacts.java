@@ -62,6 +62,13 @@ public record ServerFacts(
         return latestValidObservationOf(server).flatMap(Observation::instance);
     }
 
+    /** As {@link #reachableInstance}, but empty unless that probe began after the given time. */
+    Optional<Instance> probedSince(InstanceKey server, Instant time) {
+        return latestValidObservationOf(server)
+                .filter(probe -> probe.lastSeen().filter(time::isBefore).isPresent())
+                .flatMap(Observation::instance);
+    }
+
     private Optional<Observation> latestValidObservationOf(InstanceKey server) {
         return Optional.ofNullable(observations.get(server)).filter(Observation::isLastCheckValid);
     }

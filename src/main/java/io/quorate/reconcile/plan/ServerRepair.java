@@ -90,6 +90,12 @@ public sealed interface ServerRepair {
      */
     record AfterGracePeriod(String subject, Duration period, ServerRepair repair) implements ServerRepair {}
 
+    /** Completes or rolls back a takeover that ended while one of its two servers did not answer. */
+    record ResumeTakeover(RecoveryRecord takeover, Duration retryDelay) implements ServerRepair {}
+
+    /** Records a finished undo in the timeline, and removes its tag. */
+    record FinishUndo(InstanceKey server, String message) implements ServerRepair {}
+
     record RemoveTag(InstanceKey server, String tag) implements ServerRepair {}
 
     /**

@@ -5,6 +5,7 @@ import io.quorate.model.FailureSummary;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.PendingUndo;
 import io.quorate.model.ReservedTags;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.recovery.plan.RecoveryPolicy;
@@ -68,6 +69,9 @@ public final class PromotionChanges {
         if (pendingSemiSync != null) {
             changes.add(new MetadataChange.PutTag(successor, SemiSyncSettings.PENDING_TAG, pendingSemiSync));
             changes.add(new MetadataChange.DeleteTag(formerPrimary, SemiSyncSettings.PENDING_TAG));
+        }
+        if (tags != null && PendingUndo.inTags(tags).isPresent()) {
+            changes.add(new MetadataChange.DeleteTag(formerPrimary, PendingUndo.TAG));
         }
         String domain = request.failure().clusterDomain();
         if (!domain.isEmpty()) {

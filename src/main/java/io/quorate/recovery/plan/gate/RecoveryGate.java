@@ -4,6 +4,7 @@ import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
+import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
@@ -279,7 +280,43 @@ public final class RecoveryGate {
                         failure.key() + " was replaced by " + r.successor().orElseThrow() + " in " + describe(r),
                         "",
                         "make it a replica: quorate-client rejoin " + ShellWord.of(failure.key())))
+                .or(this::checkNoUnfinishedTakeover)
                 .orElseGet(() -> Check.pass(Gate.REPLACED, "it has not been replaced", ""));
+    }
+
+    /** The target of an unfinished takeover has no fence, and can take writes while it is still a replica. */
+    private Optional<Check> checkNoUnfinishedTakeover() {
+        if (kindRule.kind() != RecoveryKind.WRITABILITY) {
+            return Optional.empty();
+        }
+        long firstUndecidedId = failedMember()
+                .flatMap(primary -> PendingUndo.inTags(primary.annotations().tags()))
+                .map(PendingUndo::recoveryId)
+                .orElse(Long.MAX_VALUE);
+        return gateState.recoveries().stream()
+                .filter(r -> r.isPlanned()
+                        && r.successor().isEmpty()
+                        && r.failure().key().equals(failure.key()))
+                .flatMap(r -> r
+                        .intent()
+                        .flatMap(RecoveryRecord.RecoveryIntent::successor)
+                        .filter(target -> r.id() >= firstUndecidedId || isWritable(target))
+                        .map(target -> Check.fail(
+                                Gate.REPLACED,
+                                "takeover " + r.id() + " is unfinished, and its target " + target + " may be writable",
+                                "",
+                                "make sure that " + target
+                                        + " is read-only or stopped, then run: quorate-client set-writeable "
+                                        + ShellWord.of(failure.key())))
+                        .stream())
+                .findFirst();
+    }
+
+    private boolean isWritable(InstanceKey server) {
+        return topology.member(server)
+                .flatMap(Member::instance)
+                .filter(instance -> !instance.isReadOnly())
+                .isPresent();
     }
 
     /**

@@ -95,7 +95,7 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
      */
     private boolean keepsItsSource(ReplicationChannel channel, Instance target) {
         boolean isPrimaryFailover = recovery.kind().replacesPrimary();
-        if (channel.source().equals(failedServer())) {
+        if (channel.source().equals(failedServer()) && !target.key().equals(failedServer())) {
             return channel.ioThread().isRunning()
                     && (!isPrimaryFailover || (target.isReplica() && target.isReadOnly()));
         }

@@ -176,7 +176,7 @@ public final class InterruptedTakeover {
         return siblings;
     }
 
-    List<InstanceKey> pausedReplicas() {
+    public List<InstanceKey> pausedReplicas() {
         return pausedReplicas;
     }
 

@@ -18,7 +18,9 @@ import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.SetSemiSync.Side;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Completes an {@link InterruptedTakeover}. The target stays the primary, the old primary is set read-only, and the old
@@ -119,6 +121,16 @@ public final class RollForward {
                                 ? moveWithoutTarget(remainingReplicas)
                                 : takeover.move(target, remainingReplicas, RollForward::asAfterSwitch))
                 .then(takeover.enableEvents(target));
+    }
+
+    /** The replicas that {@link #plan} leaves out and that can be moved by GTID later, each with the reason. */
+    public Map<InstanceKey, String> unreachableReplicas() {
+        Map<InstanceKey, String> reasons = new TreeMap<>();
+        takeover.pausedReplicas().stream()
+                .filter(key ->
+                        allReplicasUseGtid() && takeover.reachableInstance(key).isEmpty())
+                .forEach(key -> reasons.put(key, "it is unreachable"));
+        return reasons;
     }
 
     /** The target may fail during the move. */

@@ -20,7 +20,7 @@ public final class TakeoverEvidence {
         return List.of(primary.isReadOnly() ? READ_ONLY : WRITABLE);
     }
 
-    static boolean wasPrimaryReadOnly(FailureSummary takeover) {
+    public static boolean wasPrimaryReadOnly(FailureSummary takeover) {
         return takeover.evidence().contains(READ_ONLY);
     }
 

@@ -133,6 +133,9 @@ public final class RecoveryRunner {
             // nothing was attempted, so the recovery must not be resumed later.
             if (outcome instanceof NotAttempted && isOperatorCommand(request)) {
                 notResumableUids.add(request.uid());
+            } else if (outcome instanceof NotAttempted) {
+                // A resumption that never began has not used up its one attempt.
+                notResumableUids.remove(request.uid());
             }
             return outcome;
         } catch (RuntimeException e) {

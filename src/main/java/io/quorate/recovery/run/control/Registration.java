@@ -67,7 +67,7 @@ final class Registration {
 
     /**
      * Registers the recovery. Returns the refusal, or empty if the recovery is now running. A resumed recovery replaces
-     * its predecessor atomically.
+     * its predecessor atomically, unless that has ended.
      */
     Optional<NotAttempted> register() {
         if (request.kind().isEmpty()) {
@@ -96,6 +96,7 @@ final class Registration {
                 now,
                 context.policy().scope().recoveryBlockPeriod());
         Change change = request.predecessor()
+                .filter(RecoveryRecord::isRunning)
                 .<Change>map(interrupted -> new ReplaceRecovery(Abandonment.of(interrupted, now), registration))
                 .orElse(registration);
         RefusalCode code = request.isTakeover() ? RefusalCode.RECOVERY_RUNNING : RefusalCode.WRONG_STATE;

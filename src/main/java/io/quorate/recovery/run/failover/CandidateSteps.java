@@ -65,6 +65,7 @@ final class CandidateSteps {
      */
     void fencePossiblyWritableCandidate(InstanceKey candidate, String reason) {
         state.lostCandidates.add(candidate);
+        state.fencedCandidates.add(candidate);
         state.progress.addLostReplica(candidate, reason);
         context.services()
                 .activity()

@@ -51,6 +51,15 @@ final class FailoverState {
     /** The candidates that were abandoned and may have had their replication reset. */
     final Set<InstanceKey> lostCandidates = new TreeSet<>();
 
+    /** The candidates whose replication may have been reset. */
+    final Set<InstanceKey> resetCandidates = new TreeSet<>();
+
+    /** The candidates that were abandoned and may have been made writable. */
+    final Set<InstanceKey> fencedCandidates = new TreeSet<>();
+
+    /** Whether the old primary came back after a candidate was reset, and may have been set read-only. */
+    boolean hasPrimaryReturnedLate;
+
     FailoverState(RecoveryContext context) {
         this.context = context;
         this.catchUpUndo = new CatchUpUndo(context.request().topology());

@@ -2,12 +2,18 @@ package io.quorate.recovery.run.failover;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.Topology;
 import io.quorate.operations.executor.PlanReport;
+import io.quorate.operations.plan.Plan;
+import io.quorate.operations.plan.PlanContext;
 import io.quorate.recovery.plan.ReplicaPosition;
+import io.quorate.recovery.plan.adjustment.ReadOnlyUndo;
 import io.quorate.recovery.run.Procedure;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryRequest;
+import io.quorate.recovery.run.UndoStore;
 import io.quorate.recovery.run.failover.Aborted.Undo;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -18,11 +24,14 @@ final class FailoverUndo {
 
     private static final Logger LOG = LoggerFactory.getLogger(PrimaryFailover.class);
 
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+
     private final RecoveryContext context;
     private final RecoveryRequest request;
     private final FailoverState state;
     private final LivePrimary livePrimary;
     private final PhaseTimer phaseTimer;
+    private final UndoStore undoStore;
 
     FailoverUndo(RecoveryContext context, FailoverState state, LivePrimary livePrimary, PhaseTimer phaseTimer) {
         this.context = context;
@@ -30,6 +39,7 @@ final class FailoverUndo {
         this.state = state;
         this.livePrimary = livePrimary;
         this.phaseTimer = phaseTimer;
+        this.undoStore = new UndoStore(context);
     }
 
     /**
@@ -62,9 +72,99 @@ final class FailoverUndo {
             }
         }
         if (aborted.undo().restoresWrites() && interruption.isEmpty()) {
-            interruption = livePrimary.restoreWrites(state.failure);
+            interruption = livePrimary
+                    .restoreWrites(state.failure)
+                    .or(this::recordLateReturn)
+                    .or(this::undoReadOnly);
+        } else if (interruption.isEmpty() && isLeftToOperator()) {
+            undoStore.removeFromPrimary();
+        }
+        if (interruption.isEmpty()) {
+            state.resetCandidates.forEach(candidate -> undoStore
+                    .commit(candidate, context.startedAt(), /* needsSemiSync= */ false)
+                    .ifPresent(context::record));
         }
         return new Procedure.ProcedureResult(state.progress.failureResult(), interruption);
+    }
+
+    /** A failover that ends in these phases without restoring writes tells the operator to use its candidate. */
+    private boolean isLeftToOperator() {
+        return switch (phaseTimer.current()) {
+            case RESUME, PROMOTE, MAKE_WRITABLE, REPOINT -> true;
+            case INSPECT, FREEZE, SELECT, CATCH_UP, FENCE -> false;
+        };
+    }
+
+    /** Setting a returned primary read-only also disables its semi-sync if commits are waiting. */
+    private Optional<String> recordLateReturn() {
+        return request.topology()
+                .member(state.failure.failed())
+                .filter(primary -> state.hasPrimaryReturnedLate)
+                .flatMap(primary -> primary.instance()
+                        .filter(server -> !server.isReadOnly())
+                        .flatMap(server -> primary.observation()
+                                .lastSeen()
+                                .flatMap(seenAt -> undoStore.commit(
+                                        primary.key(), seenAt, server.semiSync().sourceEnabled()))));
+    }
+
+    /**
+     * Makes the primary writable if this failover has set it read-only. If that is not safe yet, the primary keeps its
+     * tag, and the reconciler tries again.
+     *
+     * @return why the step was interrupted; empty if it was not
+     */
+    private Optional<String> undoReadOnly() {
+        ReadOnlyUndo operation = undoStore
+                .readOnlyUndo()
+                .filter(undo -> request.primaryMayBeRunning() || state.hasPrimaryReturnedLate)
+                .filter(undo -> !context.services()
+                        .log()
+                        .state()
+                        .recoveries()
+                        .serverStatuses()
+                        .isFenced(undo.primary()))
+                .map(undo -> undo.withFurtherCandidates(state.fencedCandidates))
+                .orElse(null);
+        if (operation == null) {
+            return Optional.empty();
+        }
+        InstanceKey primary = operation.primary();
+        Topology servers = context.refresh(
+                state.failure.topology(),
+                operation.scope(state.failure.topology()).serversToProbe(),
+                PROBE_TIMEOUT);
+        PlanContext planContext = new PlanContext(
+                servers,
+                context.policy().otherFailures().operationPolicy(),
+                context.tasks().instant());
+        if (planContext
+                .requireReachable(primary)
+                .value()
+                .filter(server -> !server.isReadOnly())
+                .isPresent()) {
+            return Optional.empty();
+        }
+        return operation.plan(planContext).fold(ready -> makeWritable(primary, ready.plan()), refusal -> {
+            reportReadOnly(primary, refusal.reason());
+            return Optional.empty();
+        });
+    }
+
+    private Optional<String> makeWritable(InstanceKey primary, Plan plan) {
+        PlanReport report = context.run(plan);
+        if (report.failures().isEmpty()) {
+            state.recordError(primary + " stays the primary, and is writable again");
+            undoStore.removeFromPrimary();
+        } else {
+            reportReadOnly(primary, report.failures().get(0).describeState());
+        }
+        return report.guardRejection();
+    }
+
+    private void reportReadOnly(InstanceKey primary, String reason) {
+        state.recordError(
+                primary + " was not made writable again: " + reason + ". " + ReadOnlyUndo.describeWait(primary));
     }
 
     /** A primary that is running could send the transactions again. */

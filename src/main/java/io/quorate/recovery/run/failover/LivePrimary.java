@@ -14,8 +14,11 @@ import io.quorate.recovery.plan.failover.PrimaryFailure;
 import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryRequest;
+import io.quorate.recovery.run.UndoStore;
 import io.quorate.recovery.run.failover.Aborted.Undo;
 import io.quorate.statemachine.Outcome;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -24,6 +27,8 @@ import java.util.Optional;
  * connections.
  */
 final class LivePrimary {
+
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
     private final RecoveryContext context;
     private final RecoveryRequest request;
@@ -35,7 +40,6 @@ final class LivePrimary {
     /** Whether this recovery, or the interrupted one that it resumes, may have enabled {@code offline_mode}. */
     private boolean mayBeOffline;
 
-    private boolean wasSetReadOnlyByForcedFailover;
     private boolean hasStoppedWrites;
 
     LivePrimary(RecoveryContext context, DeadPrimaryPlanner planner, Progress progress) {
@@ -63,6 +67,9 @@ final class LivePrimary {
         boolean cannotCommit = request.primaryCannotWrite();
         boolean refusesClients = request.primaryRefusesClients();
         mayBeReadOnly = true;
+        if (!cannotCommit && !refusesClients) {
+            recordIfWritable(failure);
+        }
         PlanReport report =
                 context.run(cannotCommit ? planner.setReadOnlyQuickly(failure) : planner.setReadOnly(failure));
         if (report.guardRejection().isPresent()) {
@@ -70,7 +77,7 @@ final class LivePrimary {
         }
         if (report.failures().isEmpty()) {
             hasStoppedWrites = true;
-            wasSetReadOnlyByForcedFailover = !cannotCommit && !refusesClients;
+
         } else if (cannotCommit) {
             stopWritesWithoutReadOnly(failure);
         } else if (refusesClients) {
@@ -84,6 +91,21 @@ final class LivePrimary {
                 progress.addError(warning + ": " + failedSteps.describeState());
                 context.record(warning);
             }
+        }
+    }
+
+    /** Probes first, because an operator may have set the primary read-only just before forcing the failover. */
+    private void recordIfWritable(PrimaryFailure failure) throws Aborted {
+        Instant now = context.tasks().instant();
+        boolean isWritable = failure.topology()
+                .member(failure.failed())
+                .filter(Member::isLastCheckValid)
+                .flatMap(member -> context.probe(member.key(), PROBE_TIMEOUT).or(member::instance))
+                .filter(server -> !server.isReadOnly())
+                .isPresent();
+        if (isWritable) {
+            Aborted.throwIfInterrupted(
+                    new UndoStore(context).commit(failure.failed(), now, /* needsSemiSync= */ false));
         }
     }
 
@@ -134,18 +156,13 @@ final class LivePrimary {
     }
 
     /**
-     * Undoes {@link #stopWrites}, because a faulty primary is better than none. After a forced failover the decision is
-     * left to the operator. A fenced primary stays as it is, because its successor may have taken writes.
+     * Undoes {@link #stopWrites}, because a faulty primary is better than none. A fenced primary stays as it is,
+     * because its successor may have taken writes. A forced failover is undone by {@link FailoverUndo}.
      *
      * @return why the step was interrupted, such as a lost lease; empty if it was not interrupted
      */
     Optional<String> restoreWrites(PrimaryFailure failure) {
-        if (wasSetReadOnlyByForcedFailover) {
-            String warning =
-                    failure.failed() + " was set read-only and stays read-only: the cluster has no writable server; run"
-                            + " set-writeable on it, or promote a replica";
-            warn(warning);
-        } else if (mayBeReadOnly && (request.primaryCannotWrite() || request.primaryRefusesClients())) {
+        if (mayBeReadOnly && (request.primaryCannotWrite() || request.primaryRefusesClients())) {
             if (context.services().log().state().recoveries().serverStatuses().isFenced(failure.failed())) {
                 warn(failure.failed() + " is fenced and is not made writable again; bring its successor back, or run"
                         + " release-fence and set-writeable on it");

@@ -398,6 +398,7 @@ public final class PrimaryFailover implements Procedure {
         }
         awaitIntent();
         Aborted.throwIfInterrupted(state.acknowledgers.commit(candidate.plan.semiSyncRoles()));
+        state.resetCandidates.add(key);
         return candidateSteps.run(candidate, candidate.plan.promotion());
     }
 
@@ -415,6 +416,7 @@ public final class PrimaryFailover implements Procedure {
         }
         if (oldPrimary.isReachable()) {
             context.record("the primary came back too late: " + state.failure.failed() + " is reachable again");
+            state.hasPrimaryReturnedLate = true;
             PlanReport report = context.run(planner.setReturnedPrimaryReadOnly(state.failure));
             Aborted.throwIfInterrupted(report.guardRejection());
             if (!report.failures().isEmpty()) {
@@ -434,9 +436,10 @@ public final class PrimaryFailover implements Procedure {
             report = context.runGuarded(candidate.plan.makeWritable(), candidate.restartGuard);
         }
         if (!report.ranToCompletion() && watch.hasAttemptedFence()) {
+            state.hasPrimaryReturnedLate = true;
             state.recordError(
                     state.failure.failed() + " came back while " + candidate.key()
-                            + " may have been writable, so Quorate tried to set it read-only. If no replica is promoted, compare the two servers and run set-writeable on one of them");
+                            + " may have been writable, so Quorate tried to set it read-only. If no server is writable in the end, compare the two servers and run set-writeable on one of them");
         }
         return candidateSteps.evaluateReport(candidate, report);
     }

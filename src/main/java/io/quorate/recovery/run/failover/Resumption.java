@@ -1,12 +1,14 @@
 package io.quorate.recovery.run.failover;
 
 import io.quorate.concurrent.Tasks;
+import io.quorate.log.ReplicatedLog;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
@@ -14,6 +16,7 @@ import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
+import io.quorate.operations.run.StatusWriter;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.Refusal;
 import io.quorate.recovery.plan.adjustment.WritabilityAdjustment;
@@ -76,6 +79,7 @@ final class Resumption {
         if (chosenSuccessor.isEmpty()) {
             return Optional.empty();
         }
+        state.resetCandidates.add(chosenSuccessor.get());
         Optional<Instance> server = probeCandidate(chosenSuccessor.get());
         if (server.isEmpty()) {
             dropUnreachableCandidate(chosenSuccessor.get(), inheritedIntent.get());
@@ -285,11 +289,25 @@ final class Resumption {
                         state.progress.addLostReplica(replica.key(), "it was left stopped");
                         context.record("lost: " + replica.key() + ": the interrupted recovery left it stopped");
                     });
+            fenceOldPrimary(candidate);
             throw new Aborted(
                     Undo.NOTHING,
                     candidate + " was promoted before the previous leader failed, and is now unreachable: acknowledge"
                             + " this recovery to allow another failover");
         }
+    }
+
+    /** The publication of the successor, which would have fenced the old primary, may have been lost with the leader. */
+    private void fenceOldPrimary(InstanceKey successor) {
+        ReplicatedLog log = context.services().log();
+        log.state()
+                .recoveries()
+                .serverStatuses()
+                .of(state.failure.failed())
+                .filter(status -> status.state() == ServerStatus.State.REPLACING
+                        && status.primary().equals(successor))
+                .ifPresent(status ->
+                        tasks.await(new StatusWriter(log, tasks).commit(status, ServerStatus.Event.FENCE, "")));
     }
 
     private List<Instance> probeStoppedReplicas(RecoveryIntent inheritedIntent) {

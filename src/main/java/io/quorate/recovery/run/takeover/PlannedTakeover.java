@@ -286,7 +286,7 @@ final class PlannedTakeover implements Procedure {
                             Aborted.Kind.TARGET_MAY_BE_WRITABLE,
                             failedSteps.get().describeState() + "; cannot determine whether " + plan.target()
                                     + " is writable, so " + plan.primary()
-                                    + " stays read-only: check both, and run set-writeable on one of them"));
+                                    + " stays read-only"));
             if (isWritable) {
                 return;
             }
@@ -333,6 +333,7 @@ final class PlannedTakeover implements Procedure {
         for (PlanReport report : tasks.inParallel(
                 List.of(plan.attachOldPrimary(cutover.targetBinlogEnd()), plan.movesAfterSwitch()), context::run)) {
             runner.add(report);
+            runner.retryFailedMoves(report, plan.pausedReplicas());
             if (plan.request().startsOldPrimary()) {
                 progress.addIfNotAttached(plan.primary(), report);
             }

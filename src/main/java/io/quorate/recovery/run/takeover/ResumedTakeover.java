@@ -5,12 +5,13 @@ import io.quorate.hooks.HookPoint;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
+import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.Topology;
 import io.quorate.operations.executor.PlanReport;
-import io.quorate.operations.executor.ServerStepsReport;
-import io.quorate.operations.plan.Plan;
+import io.quorate.operations.plan.PlanContext;
+import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.recovery.plan.takeover.InterruptedTakeover;
 import io.quorate.recovery.plan.takeover.RollForward;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
@@ -20,6 +21,7 @@ import io.quorate.recovery.run.Procedure;
 import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.PromotionChanges;
 import io.quorate.recovery.run.RecoveryContext;
+import io.quorate.recovery.run.UndoStore;
 import io.quorate.statemachine.RecoveryChange.RecordIntent;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +32,8 @@ import java.util.function.Supplier;
 
 /**
  * Ends an interrupted takeover: completes it if the target is or has been writable, and otherwise rolls it back. If
- * the target stays unreachable and was not published as the primary, both servers are left unchanged.
+ * the target stays unreachable and was not published as the primary, both servers are left unchanged, and the
+ * reconciler has the takeover resumed once more when they answer.
  */
 public final class ResumedTakeover implements Procedure {
 
@@ -48,7 +51,7 @@ public final class ResumedTakeover implements Procedure {
     private final TakeoverPolicy policy;
     private final TakeoverPreflight preflight;
     private final Function<InstanceKey, Optional<Observation>> lastObservation;
-    private final Progress progress = new Progress();
+    private final TakeoverStepRunner runner;
 
     ResumedTakeover(
             RecoveryContext context,
@@ -61,6 +64,7 @@ public final class ResumedTakeover implements Procedure {
         this.interruptedRecord = interruptedRecord;
         this.policy = policy;
         this.preflight = preflight;
+        this.runner = new TakeoverStepRunner(context);
     }
 
     /**
@@ -90,6 +94,10 @@ public final class ResumedTakeover implements Procedure {
 
     @Override
     public ProcedureResult run() {
+        Optional<String> obstacle = interruptedRecord.isRunning() ? Optional.empty() : obstacleAfterEnd();
+        if (obstacle.isPresent()) {
+            return new ProcedureResult(failed("nothing was changed: " + obstacle.get()), Optional.empty());
+        }
         return resumeIfStillLeader(
                 context,
                 attempt(),
@@ -98,9 +106,7 @@ public final class ResumedTakeover implements Procedure {
 
     @Override
     public RecoveryRecord.Result failed(String reason) {
-        progress.addError(reason);
-        context.record(reason);
-        return progress.failureResult();
+        return runner.fail(reason);
     }
 
     /**
@@ -156,6 +162,22 @@ public final class ResumedTakeover implements Procedure {
                                 : Optional.of("failed to store " + intentDescription + ": " + error.getMessage())));
     }
 
+    /** No claim has protected the servers since the takeover ended, so anything may have happened to them. */
+    private Optional<String> obstacleAfterEnd() {
+        Topology servers = preflight.probe(InterruptedTakeover.serversToProbe(
+                interruptedRecord, context.request().topology(), lastObservation));
+        PlanContext planContext =
+                new PlanContext(servers, policy.operations(), context.tasks().instant());
+        return new UndoStore(context)
+                .readOnlyUndo()
+                .map(undo -> undo.checkResumption(target(), planContext).map(Refusal::reason))
+                .orElse(Optional.of("the tag " + PendingUndo.TAG + " has been removed"));
+    }
+
+    private InstanceKey target() {
+        return interruptedRecord.intent().flatMap(RecoveryIntent::successor).orElseThrow();
+    }
+
     private ProcedureResult attempt() {
         try {
             return resume();
@@ -206,10 +228,9 @@ public final class ResumedTakeover implements Procedure {
         Deadline deadline = context.tasks().deadline(PROBE_RETRY_TIMEOUT);
         Topology servers = InterruptedTakeover.serversToProbe(
                 interruptedRecord, context.request().topology(), lastObservation);
-        InstanceKey target =
-                interruptedRecord.intent().flatMap(RecoveryIntent::successor).orElseThrow();
+
         while (true) {
-            Topology probed = new AcknowledgerStore(context).withCommittedRecord(preflight.probe(servers), target);
+            Topology probed = new AcknowledgerStore(context).withCommittedRecord(preflight.probe(servers), target());
             InterruptedTakeover takeover = InterruptedTakeover.of(interruptedRecord, probed, policy);
             if (takeover.state() != InterruptedTakeover.State.TARGET_UNREACHABLE || deadline.isExpired()) {
                 return takeover;
@@ -220,6 +241,7 @@ public final class ResumedTakeover implements Procedure {
 
     private ProcedureResult rollForward(InterruptedTakeover takeover) {
         InstanceKey target = takeover.target();
+        Progress progress = runner.progress();
         if (takeover.state() == InterruptedTakeover.State.TARGET_WRITABLE) {
             context.record(target + " is already writable; resuming the remaining steps");
         } else {
@@ -227,8 +249,7 @@ public final class ResumedTakeover implements Procedure {
                     + (takeover.state() == InterruptedTakeover.State.TARGET_READ_ONLY
                             ? "read-only now: run set-writeable on it"
                             : "unreachable now");
-            progress.addError(message);
-            context.record(message);
+            runner.recordError(message);
         }
         CompletionStage<List<String>> proxyFailures =
                 context.services().activity().proxiesOf(takeover.primary()).switchTo(target, context);
@@ -240,8 +261,10 @@ public final class ResumedTakeover implements Procedure {
                     takeover.primary() + " does not replicate: without GTIDs its position in the binary log of "
                             + target + " is unknown; attach it manually");
         }
-        PlanReport report = runAndReport(rollForward.plan()).then(restartPausedReplicas(takeover));
+        PlanReport report = runner.runAndReport(rollForward.plan()).then(restartPausedReplicas(takeover));
         progress.addIfNotAttached(takeover.primary(), report);
+        runner.retryFailedMoves(report, takeover.pausedReplicas());
+        runner.retryMoves(rollForward.unreachableReplicas());
         if (takeover.state() == InterruptedTakeover.State.TARGET_UNREACHABLE
                 || report.failures().stream().anyMatch(steps -> steps.key().equals(target))) {
             context.propose(changes.forAttachedTarget(target));
@@ -257,11 +280,16 @@ public final class ResumedTakeover implements Procedure {
         context.record(takeover.target() + " is read-only: " + takeover.primary() + " stays the primary");
         PlanReport restoreReport = WriteRestore.retry(context, () -> context.run(takeover.restoreWrites()));
         PlanReport report =
-                restoreReport.then(runAndReport(takeover.rollBack())).then(restartPausedReplicas(takeover));
+                restoreReport.then(runner.runAndReport(takeover.rollBack())).then(restartPausedReplicas(takeover));
         String primaryState = takeover.wasPrimaryReadOnly()
                 ? WriteRestore.describeReadOnly(takeover.primary())
                 : takeover.primary() + " is writable again";
         String state = report.failures().isEmpty() ? primaryState : "the rollback is incomplete";
+        if (restoreReport.failures().isEmpty()) {
+            new UndoStore(context).removeFromPrimary();
+        } else {
+            state += ". " + defer();
+        }
         return new ProcedureResult(
                 failed("the takeover was interrupted before " + takeover.target() + " became writable; " + state),
                 report.guardRejection());
@@ -271,19 +299,16 @@ public final class ResumedTakeover implements Procedure {
         PlanReport report = restartPausedReplicas(takeover);
         return new ProcedureResult(
                 failed("cannot determine whether " + takeover.target() + " is writable, so " + takeover.primary()
-                        + " is left unchanged: check both, and run set-writeable on one of them"),
+                        + " is left unchanged. " + defer()),
                 report.guardRejection());
     }
 
-    private PlanReport restartPausedReplicas(InterruptedTakeover takeover) {
-        takeover.stoppedReplicaErrors().forEach(progress::addError);
-        return runAndReport(takeover.restartPausedReplicas());
+    private String defer() {
+        return new UndoStore(context).deferTakeover(interruptedRecord.startedAt());
     }
 
-    private PlanReport runAndReport(Plan steps) {
-        PlanReport report = context.run(steps);
-        progress.addParticipantsIncludingFinalSteps(report);
-        report.failures().stream().map(ServerStepsReport::describeState).forEach(progress::addError);
-        return report;
+    private PlanReport restartPausedReplicas(InterruptedTakeover takeover) {
+        takeover.stoppedReplicaErrors().forEach(runner.progress()::addError);
+        return runner.runAndReport(takeover.restartPausedReplicas());
     }
 }

@@ -1,13 +1,17 @@
 package io.quorate.recovery.run.takeover;
 
+import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.plan.Plan;
 import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.RecoveryContext;
+import io.quorate.recovery.run.ReplicaMoves;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Runs the steps of one planned takeover, and collects what its result reports. */
 final class TakeoverStepRunner {
@@ -47,14 +51,35 @@ final class TakeoverStepRunner {
         }
     }
 
+    /** Leaves those of the replicas whose steps have failed to the reconciler, because the target's commits may need them. */
+    void retryFailedMoves(PlanReport report, List<InstanceKey> replicas) {
+        Map<InstanceKey, String> reasons = new TreeMap<>();
+        report.failures().stream()
+                .filter(steps -> replicas.contains(steps.key())
+                        && !Progress.isRepointedAndStarted(steps)
+                        && report.guardRejection().isEmpty())
+                .forEach(steps -> reasons.put(steps.key(), steps.describeState()));
+        retryMoves(reasons);
+    }
+
+    void retryMoves(Map<InstanceKey, String> reasons) {
+        if (!reasons.isEmpty()) {
+            context.tasks().await(new ReplicaMoves(context, ReplicaMoves.GraceScope.ALL_STEPS).retryLater(reasons));
+        }
+    }
+
     static List<String> failures(PlanReport report) {
         return report.failures().stream().map(ServerStepsReport::describeState).toList();
     }
 
     /** Adds the reason to the takeover's errors and to its log. */
-    RecoveryRecord.Result fail(String reason) {
+    void recordError(String reason) {
         progress.addError(reason);
         context.record(reason);
+    }
+
+    RecoveryRecord.Result fail(String reason) {
+        recordError(reason);
         return progress.failureResult();
     }
 

@@ -11,6 +11,7 @@ import io.quorate.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.recovery.run.Procedure.ProcedureResult;
 import io.quorate.recovery.run.RecoveryContext;
+import io.quorate.recovery.run.UndoStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +53,9 @@ final class TakeoverUndo {
             return interrupted(reason);
         }
         if (aborted.kind() == Aborted.Kind.TARGET_MAY_BE_WRITABLE) {
-            return new ProcedureResult(runner.fail(reason), Optional.empty());
+            return new ProcedureResult(
+                    runner.fail(reason + ". " + new UndoStore(context).deferTakeover(context.startedAt())),
+                    Optional.empty());
         }
         if (writeOutage != null) {
             reason = new WriteRestore(context, plan, runner.progress(), writeOutage)
@@ -66,7 +69,7 @@ final class TakeoverUndo {
         if (hasDisabledEvents) {
             runner.runAndReport(plan.events().restorePlan());
         }
-        runner.fail(reason);
+        runner.recordError(reason);
         moveReplicasBack();
         return new ProcedureResult(runner.progress().failureResult(), runner.interruption());
     }

@@ -10,6 +10,7 @@ import io.quorate.operations.executor.PlanReport;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.RecoveryContext;
+import io.quorate.recovery.run.UndoStore;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -112,7 +113,8 @@ final class WriteRestore {
     private String describe(String reason, PlanReport restoreReport) {
         if (!restoreReport.failures().isEmpty()) {
             return reason + "; and " + plan.primary() + " COULD NOT BE MADE WRITABLE AGAIN: "
-                    + restoreReport.failures().get(0).describeState() + ": run set-writeable on it";
+                    + restoreReport.failures().get(0).describeState() + ". "
+                    + new UndoStore(context).deferTakeover(context.startedAt());
         }
         String message = plan.pair().oldPrimary().isReadOnly()
                 ? describeReadOnly(plan.primary())

@@ -616,15 +616,14 @@ class TakeoverTest {
     }
 
     @Test
-    void aFailedForcedFailoverReportsThatThePrimaryStaysReadOnly() {
+    void aFailedForcedFailoverMakesThePrimaryWritableAgain() {
         for (String replica : List.of("db2", "db3", "db4")) {
             fixture.servers.server(replica).failOn("stop", ProbeFailure.Kind.SERVER_ERROR);
         }
         RecoveryRecord.Result result =
                 result(fixture.forceFailover("force-master-failover", Optional.empty(), /* isDryRun= */ false));
         assertThat(result.successor()).isEmpty();
-        assertThat(fixture.servers.server("db1").isWritable()).isFalse();
-        assertThat(result.errors()).last().asString().contains("db1:3306 was set read-only and stays read-only");
+        assertThat(fixture.servers.server("db1").isWritable()).isTrue();
     }
 
     @Test
