@@ -62,7 +62,7 @@ final class LinkConnection {
                     account = Optional.of(LoginPacket.account(Arrays.copyOf(buffer, count)));
                     isLoginPacket = false;
                 }
-                if (!link.awaitNotStalled(this)) {
+                if (!link.awaitNotStalled(this) || (fromClient && link.cutIfFatal(buffer, count))) {
                     return;
                 }
                 LockSupport.parkNanos(link.delay().toNanos());

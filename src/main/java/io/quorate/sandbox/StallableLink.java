@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +34,7 @@ public final class StallableLink implements AutoCloseable {
     private Thread acceptor;
     private Predicate<Optional<String>> stallFilter = user -> false;
     private Optional<String> rejectedAccount = Optional.empty();
+    private volatile Optional<String> fatalText = Optional.empty();
     private Duration delay = Duration.ZERO;
     private volatile Duration roundTrip = Duration.ZERO;
 
@@ -120,6 +122,23 @@ public final class StallableLink implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Cuts the link instead of forwarding the next unencrypted request that contains this text. */
+    public void cutBefore(String text) {
+        fatalText = Optional.of(text);
+    }
+
+    /** Returns whether the request has cut the link. */
+    boolean cutIfFatal(byte[] request, int length) {
+        if (fatalText
+                .filter(text -> new String(request, 0, length, StandardCharsets.ISO_8859_1).contains(text))
+                .isEmpty()) {
+            return false;
+        }
+        fatalText = Optional.empty();
+        cut();
+        return true;
     }
 
     /** Listens again after {@link #cut}, and ends any stall and latency. */

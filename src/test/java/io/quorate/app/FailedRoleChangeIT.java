@@ -1,0 +1,164 @@
+package io.quorate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sim.RecommendedConfiguration;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** With the recommended settings, the link to a new primary breaks while Quorate makes that server writable. */
+class FailedRoleChangeIT {
+
+    private static final String TAKEOVER = "graceful-master-takeover-auto";
+    private static final String FORCED_FAILOVER = "force-master-takeover";
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
+    void aForcedFailoverIsUndoneWhenItsCandidateReturns(ServerDistribution version) {
+        try (DurabilityFixture fixture = start(version, Map.of())) {
+            loseTarget(fixture, FORCED_FAILOVER).link().orElseThrow().restore();
+
+            assertWholeCluster(fixture, fixture.cluster.primary());
+            assertThat(fixture.timeline())
+                    .as(fixture::describe)
+                    .anyMatch(entry -> entry.path("summary").asText().contains("recovery 1"));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
+    @Tag("long")
+    void aTakeoverIsRolledBackWhenItsTargetReturnsReadOnly(ServerDistribution version) {
+        try (DurabilityFixture fixture = start(version, Map.of())) {
+            loseTarget(fixture, TAKEOVER).link().orElseThrow().restore();
+
+            assertWholeCluster(fixture, fixture.cluster.primary());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
+    @Tag("long")
+    void aTakeoverIsCompletedWhenItsTargetReturnsWritable(ServerDistribution version) {
+        try (DurabilityFixture fixture = start(version, Map.of())) {
+            SandboxServer target = loseTarget(fixture, TAKEOVER);
+            target.execute("SET GLOBAL read_only = 0");
+
+            target.link().orElseThrow().restore();
+
+            assertThat(fixture.cluster.awaitRecovery(2).successor()).contains(target.key());
+            assertWholeCluster(fixture, target);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
+    @Tag("long")
+    void aVetoedForcedFailoverRestoresWritesAtOnce(ServerDistribution version) {
+        try (DurabilityFixture fixture = start(version, Map.of("FencingProcesses", List.of("false")))) {
+            runAndFail(fixture, FORCED_FAILOVER);
+
+            assertThat(fixture.cluster.writableServers()).containsExactly(fixture.cluster.primary());
+            assertWholeCluster(fixture, fixture.cluster.primary());
+        }
+    }
+
+    /** The target's last probe lacks the old primary's last commits. */
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
+    @Tag("long")
+    void theOldPrimaryMaySucceedATargetThatFailsRightAfterTheSwitch(ServerDistribution version) {
+        try (DurabilityFixture fixture = start(version, Map.of())) {
+            FailoverFixture cluster = fixture.cluster;
+            cluster.operator().setPromotionRule(cluster.primary().key(), "prefer");
+            awaitSteadyState(fixture);
+            cluster.server("replica1").link().orElseThrow().cutBefore("STOP ");
+
+            run(cluster, TAKEOVER);
+
+            assertThat(cluster.awaitRecovery(2).successor())
+                    .as(fixture::describe)
+                    .contains(cluster.primary().key());
+            fixture.writers.close();
+            fixture.writers.assertAcknowledgedRowsAreOn(cluster.primary());
+        }
+    }
+
+    private static DurabilityFixture start(ServerDistribution version, Map<String, ?> furtherSettings) {
+        Map<String, Object> settings = RecommendedConfiguration.values();
+        settings.remove("FailureAgreement");
+        settings.putAll(Map.of("ReplicationUser", "repl", "ReplicationPassword", "repl"));
+        settings.putAll(furtherSettings);
+        return new DurabilityFixture(FailoverFixture.start(
+                version, builder -> builder.behindStallableLinks().replicas(2), settings));
+    }
+
+    private static SandboxServer loseTarget(DurabilityFixture fixture, String command) {
+        SandboxServer target = fixture.cluster.server("replica1");
+        target.link().orElseThrow().cutBefore("SET GLOBAL read_only");
+        runAndFail(fixture, command);
+        fixture.cluster.awaitFailingFor(target, Duration.ofSeconds(2));
+        assertThat(fixture.cluster.writableServers()).isEmpty();
+        fixture.awaitAsserted("the outage is reported without the advice to make a server writable", () -> {
+            JsonNode findings = fixture.findings();
+            assertThat(findings.findValuesAsText("code")).contains("primary_read_only");
+            assertThat(findings.findValuesAsText("command")).noneMatch(advice -> advice.contains("set-writeable"));
+        });
+        return target;
+    }
+
+    private static void awaitSteadyState(DurabilityFixture fixture) {
+        FailoverFixture cluster = fixture.cluster;
+        fixture.allowLoadingPlugins();
+        fixture.awaitGuarantee(cluster.primary(), cluster.servers().replicas(), 1);
+        fixture.awaitMoreRows();
+        // Quorate cannot tell a server that has only just started from one that has restarted.
+        FailoverFixture.awaitThat("the servers have run for a while")
+                .until(() -> cluster.servers().servers().stream()
+                        .allMatch(server -> cluster.member(server)
+                                        .instance()
+                                        .orElseThrow()
+                                        .uptime()
+                                        .toSeconds()
+                                > 3));
+    }
+
+    private static void run(FailoverFixture cluster, String command) {
+        cluster.operator().read(command + path(cluster.primary()) + path(cluster.server("replica1")));
+    }
+
+    private static void runAndFail(DurabilityFixture fixture, String command) {
+        awaitSteadyState(fixture);
+        run(fixture.cluster, command);
+        RecoveryRecord recovery = fixture.cluster.awaitRecovery();
+        assertThat(recovery.successor()).as(fixture::describe).isEmpty();
+        fixture.writers.close();
+    }
+
+    private static String path(SandboxServer server) {
+        return "/" + server.key().host() + "/" + server.key().port();
+    }
+
+    private static void assertWholeCluster(DurabilityFixture fixture, SandboxServer primary) {
+        FailoverFixture cluster = fixture.cluster;
+        List<SandboxServer> replicas = cluster.servers().servers().stream()
+                .filter(server -> !server.equals(primary))
+                .toList();
+        fixture.awaitAsserted(
+                primary + " is writable",
+                () -> assertThat(cluster.writableServers()).containsExactly(primary));
+        fixture.awaitGuarantee(primary, replicas, 1);
+        primary.execute("CREATE TABLE app.afterwards (id INT PRIMARY KEY)", "DROP TABLE app.afterwards");
+        replicas.forEach(replica -> SandboxTopology.awaitCaughtUp(replica, primary, Duration.ofSeconds(30)));
+        fixture.writers.assertAcknowledgedRowsAreOn(primary);
+    }
+}
