@@ -121,6 +121,22 @@ class RollingRestartAvailabilityTest {
         });
     }
 
+    /** The old primary's option file enables source-side semi-sync, which blocks its applier after the restart. */
+    @Test
+    void theOldPrimaryCatchesUpInAClusterWithoutAutomaticFailover() {
+        Simulation.run(sim -> {
+            sim.configure(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS, List.of());
+            addCluster(sim, "unmanaged", "block", "db2", "db3");
+            sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
+            sim.servers().forEach(SimServer::enableSemiSyncReplica);
+            addHook(sim);
+            JobRequest request = start(sim, Map.of("back", "true"));
+            SimJobs jobs = new SimJobs(sim);
+
+            assertEachRestartedOnce(sim, jobs.awaitRest(jobs.start(request).id()), "db1");
+        });
+    }
+
     @ParameterizedTest
     @CsvSource({"MYSQL,unmanaged,false,1", "MYSQL,lossless,false,2", "MYSQL,async,true,1", "MARIADB,lossless,false,2"})
     void aPairIsRestartedWithTheRisksThatItsPreviewNames(

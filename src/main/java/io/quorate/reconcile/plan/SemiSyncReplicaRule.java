@@ -4,6 +4,7 @@ import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
+import io.quorate.model.PendingRestart;
 import io.quorate.model.Topology;
 import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.operations.plan.OperationScope;
@@ -20,7 +21,7 @@ import java.util.Optional;
 
 /**
  * Disables source-side semi-sync on a replica whose applier would wait for acknowledgements that no server can send.
- * Applies only to clusters with automatic failover.
+ * Applies only to clusters with automatic failover, and to servers that a job has just restarted.
  */
 final class SemiSyncReplicaRule {
 
@@ -38,10 +39,11 @@ final class SemiSyncReplicaRule {
 
     private static boolean isAllowed(ServerFacts facts, Topology cluster) {
         RecoveryPolicy.Scope scope = facts.policy(cluster).scope();
+        boolean hasAutomaticFailover =
+                scope.primaryFilter().matches(cluster.name(), facts.clusters().aliasOf(facts.key()))
+                        && !facts.areRecoveriesDisabled();
         return !scope.isObserveOnly()
-                && scope.primaryFilter()
-                        .matches(cluster.name(), facts.clusters().aliasOf(facts.key()))
-                && !facts.areRecoveriesDisabled()
+                && (hasAutomaticFailover || facts.tag(PendingRestart.TAG).isPresent())
                 // Skip a fenced server. Client commits may still be waiting there, and disabling semi-sync would report
                 // them as successful.
                 && !facts.statuses().isFenced(facts.key())
