@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A change that must be undone if a failover or takeover promotes no server. On the primary, the change is
+ * A change that must be undone if a promotion fails. On the primary, the change is
  * {@code read_only}. On a candidate, it is the reset of its replication. Stored as a tag of that server.
  *
  * @param recoveryId the recovery that made the change

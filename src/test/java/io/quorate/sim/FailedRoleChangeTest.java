@@ -2,7 +2,9 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.hooks.HookPoint;
 import io.quorate.model.PendingUndo;
+import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.server.ResetReplica;
@@ -32,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A failover or takeover from db1 to db2 promotes no server, after it has set db1 read-only or has reset db2. */
 class FailedRoleChangeTest {
@@ -344,6 +347,61 @@ class FailedRoleChangeTest {
 
             assertThat(sim.recoveries()).hasSize(4);
             assertThat(sim.tags("db1")).doesNotContainKey(PendingUndo.TAG);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"attach", "never"})
+    void aResetCandidateRejoinsBelowAnotherSuccessorIfThePolicySaysSo(String onReturn) {
+        Simulation.run(sim -> {
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, onReturn);
+            sim.start();
+            sim.setPromotionRule("db2", PromotionRule.PREFER);
+            sim.faults().onStatement(on("db2", Kind.RESET_REPLICATION), StatementOutcome.LOSE_REPLY);
+
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db3"));
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(sim.server("db2").isReplicating()).isEqualTo(onReturn.equals("attach"));
+            assertThat(sim.tags("db2")).doesNotContainKey(PendingUndo.TAG);
+        });
+    }
+
+    @Test
+    void aResumedFailoverUndoesTheCatchUpOfTheInterruptedOne() {
+        Simulation.run(sim -> {
+            sim.addCluster("db1", "db2", "db3");
+            sim.start();
+            sim.setPromotionRule("db2", PromotionRule.PREFER);
+            sim.hooks().set(HookPoint.FENCING, Duration.ofSeconds(5), values -> true);
+            sim.faults().delayReceiver("db2", Duration.ofMillis(300));
+            Write write = write(sim, "db1");
+            sim.await("the row on db3", () -> sim.server("db3").hasRowOf(write));
+            sim.faults().kill("db1");
+            sim.await("the catch-up", () -> sim.server("db2").source().equals(Optional.of(sim.key("db3"))));
+            sim.faults().crashLeader(Duration.ofSeconds(5));
+            sim.await("the resumption", () -> sim.recoveries().size() == 2);
+
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+
+            assertWholeCluster(sim, Setup.ASYNCHRONOUS, "db1");
+            assertThat(sim.server("db2").source()).contains(sim.key("db1"));
+        });
+    }
+
+    /** No background repair disables source-side semi-sync in a cluster without automatic failover. */
+    @Test
+    void aResumedRollbackUnblocksTheApplierOfItsTarget() {
+        Simulation.run(sim -> {
+            sim.configure(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS, List.of());
+            start(sim, Setup.UNMANAGED_SEMI_SYNC);
+            loseTarget(sim, RoleChange.TAKEOVER, StatementOutcome.LOSE_REQUEST);
+
+            sim.faults().endOutage("db2");
+
+            assertWholeCluster(sim, Setup.UNMANAGED_SEMI_SYNC, "db1");
         });
     }
 

@@ -11,9 +11,13 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Restarts;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.Operation;
+import io.quorate.operations.plan.OperationScope;
 import io.quorate.operations.plan.PlanContext;
+import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.move.Compatibility;
 import io.quorate.operations.plan.move.Rejoin;
+import io.quorate.operations.plan.server.SwitchReadOnly;
+import io.quorate.recovery.plan.RecoveryPolicy.RejoinMode;
 import io.quorate.recovery.plan.adjustment.ReadOnlyUndo;
 import io.quorate.statemachine.Claims;
 import java.time.Duration;
@@ -64,17 +68,39 @@ final class UndoRules {
         if (Claims.recoveryOn(facts.state(), primary).isPresent()) {
             return Optional.empty();
         }
-        if (attempts.isEmpty()
-                || attempts.stream().anyMatch(attempt -> attempt.successor().isPresent())
-                || facts.statuses().isFenced(primary)
-                || attempts.stream()
-                                .filter(attempt -> attempt.isPlanned() && !attempt.wasAbandoned())
-                                .count()
-                        > MAX_RESUMPTIONS
-                || !facts.now().isBefore(attempts.get(0).ended().orElseThrow().plus(PendingUndo.TIME_LIMIT))) {
+        if (attempts.isEmpty() || isSuperseded() || isGivenUp()) {
             return Optional.of(removeTag);
         }
         return probedSinceLastAttempt(facts.key()).flatMap(this::nextRepair);
+    }
+
+    /** Once the primary has been replaced, a reset candidate is a lost replica, and rejoins only if the policy says so. */
+    private boolean isSuperseded() {
+        InstanceKey current = currentPrimary();
+        return facts.statuses().isFenced(current)
+                || (!current.equals(primary)
+                        && (List.of(primary, current).contains(facts.key())
+                                || facts.policies()
+                                                .of(current.toString())
+                                                .recovery()
+                                                .lostServers()
+                                                .rejoinMode()
+                                        == RejoinMode.NEVER));
+    }
+
+    private boolean isGivenUp() {
+        long takeovers = attempts.stream()
+                .filter(attempt -> attempt.isPlanned() && !attempt.wasAbandoned())
+                .count();
+        return takeovers > MAX_RESUMPTIONS
+                || !facts.now().isBefore(attempts.get(0).ended().orElseThrow().plus(PendingUndo.TIME_LIMIT));
+    }
+
+    private InstanceKey currentPrimary() {
+        return attempts.stream()
+                .flatMap(attempt -> attempt.successor().stream())
+                .findFirst()
+                .orElse(primary);
     }
 
     private Optional<ServerRepair> nextRepair(Instance server) {
@@ -92,13 +118,13 @@ final class UndoRules {
     }
 
     private Optional<ServerRepair> restoreWrites() {
-        ReadOnlyUndo operation =
+        ReadOnlyUndo planner =
                 ReadOnlyUndo.of(primary, undo, attempts, facts.statuses().findByPrimary(primary));
-        if (!isAvailable(primary) || !operation.candidates().stream().allMatch(this::isAvailable)) {
+        if (!isAvailable(primary) || !planner.candidates().stream().allMatch(this::isAvailable)) {
             return Optional.empty();
         }
         Topology servers =
-                Compatibility.merge(ClusterScope.clustersOf(operation.namedServers(), facts.clusters()::topologyOf));
+                Compatibility.merge(ClusterScope.clustersOf(planner.namedServers(), facts.clusters()::topologyOf));
         PlanContext planContext =
                 new PlanContext(servers, facts.policy(servers).otherFailures().operationPolicy(), facts.now());
         List<RecoveryRecord> promotions = attempts.stream()
@@ -106,30 +132,28 @@ final class UndoRules {
                 .toList();
         if (!promotions.isEmpty()
                 && promotions.stream().allMatch(RecoveryRecord::isPlanned)
-                && operation.candidates().size() == 1) {
+                && planner.candidates().size() == 1) {
             // Unlike a failover, a takeover has also moved replicas and scheduled events, and its target may be in use.
-            return operation
-                            .checkResumption(operation.candidates().get(0), planContext)
+            return planner.checkResumption(planner.candidates().get(0), planContext)
                             .isEmpty()
                     ? Optional.of(new ServerRepair.ResumeTakeover(promotions.get(0), RETRY_DELAY))
                     : Optional.empty();
         }
-        return operation
-                .plan(planContext)
+        return planner.plan(planContext)
                 .fold(
-                        ready -> Optional.of(run(operation, "Made " + primary + " writable again")),
+                        ready -> Optional.of(run(new RestoreWrites(planner), "Made " + primary + " writable again")),
                         refusal -> Optional.empty());
     }
 
     private Optional<ServerRepair> attachCandidate() {
-        return probedSinceLastAttempt(primary)
+        InstanceKey source = currentPrimary();
+        return probedSinceLastAttempt(source)
                 .filter(server -> !server.isReadOnly() && isAvailable(facts.key()))
-                .map(server ->
-                        run(new Rejoin(facts.key(), primary), "Attached " + facts.key() + " to " + primary + " again"));
+                .map(server -> run(new Rejoin(facts.key(), source), "Attached " + facts.key() + " to " + source));
     }
 
     private ServerRepair run(Operation operation, String result) {
-        String message = result + ", because recovery " + undo.recoveryId() + " promoted no server";
+        String message = result + " after a failed promotion in recovery " + undo.recoveryId();
         return new ServerRepair.RunOperation(
                 operation,
                 PendingUndo.TAG,
@@ -151,7 +175,11 @@ final class UndoRules {
                         .flatMap(cluster -> cluster.member(server))
                         .map(Member::annotations)
                         .filter(annotations -> Stream.concat(
-                                        annotations.ownDowntimeAt(facts.now()).map(Downtime::begins).stream(),
+                                        annotations
+                                                .ownDowntimeAt(facts.now())
+                                                .filter(downtime -> !downtime.isLostInRecovery())
+                                                .map(Downtime::begins)
+                                                .stream(),
                                         annotations
                                                 .clusterDowntimeAt(facts.now())
                                                 .map(ClusterDowntime::begins)
@@ -167,5 +195,33 @@ final class UndoRules {
 
     private static Optional<InstanceKey> candidateOf(RecoveryRecord attempt) {
         return attempt.intent().flatMap(RecoveryRecord.RecoveryIntent::successor);
+    }
+
+    private record RestoreWrites(ReadOnlyUndo planner) implements Operation {
+
+        @Override
+        public String name() {
+            return new SwitchReadOnly(planner.primary(), /* readOnly= */ false).name();
+        }
+
+        @Override
+        public String describe() {
+            return "make " + planner.primary() + " writable again";
+        }
+
+        @Override
+        public List<InstanceKey> namedServers() {
+            return planner.namedServers();
+        }
+
+        @Override
+        public OperationScope scope(Topology knownTopology) {
+            return planner.scope(knownTopology);
+        }
+
+        @Override
+        public PlanningResult plan(PlanContext planContext) {
+            return planner.plan(planContext);
+        }
     }
 }

@@ -58,7 +58,7 @@ public record UndoStore(RecoveryContext context) {
         }
     }
 
-    /** The operation for the old primary's tag. It knows only the candidates of the recoveries that have ended. */
+    /** The planner for the old primary's tag. It knows only the candidates of the recoveries that have ended. */
     public Optional<ReadOnlyUndo> readOnlyUndo() {
         RecoveryHistory history = history();
         return ofPrimary()

@@ -164,9 +164,7 @@ public final class Mutants {
                     43,
                     new Patch("operations/plan/move/Rejoin", ".check(Rejoin::checkNotAhead)", ""),
                     new Patch(
-                            "operations/plan/move/Rejoin",
-                            "new Step.AwaitSourceCatchUp(server, below, planContext.policy().replicaTimeout())",
-                            "new Step.ReadPositions(server)")),
+                            "operations/plan/move/Rejoin", "isCloned || !isStoppedWithWaitingCommits(pair)", "false")),
             withoutGateCheck(
                     "The gate erases a server for another server at its source's address",
                     Invariant.COPY_CAN_FINISH,

@@ -13,7 +13,6 @@ import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.operations.plan.Checked;
-import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.OperationScope;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.PlanContext;
@@ -23,7 +22,6 @@ import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
-import io.quorate.operations.plan.server.SwitchReadOnly;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -37,8 +35,7 @@ import java.util.stream.Stream;
  * @param formerReplicas an operator may have promoted one of these, which is then no longer in the primary's topology
  */
 public record ReadOnlyUndo(
-        InstanceKey primary, PendingUndo undo, List<InstanceKey> candidates, List<InstanceKey> formerReplicas)
-        implements Operation {
+        InstanceKey primary, PendingUndo undo, List<InstanceKey> candidates, List<InstanceKey> formerReplicas) {
 
     /**
      * @param attempts the ended failovers and takeovers of the primary since it was set read-only
@@ -77,17 +74,6 @@ public record ReadOnlyUndo(
                 + primary + " to end these checks, compare the servers, and run set-writeable on one of them";
     }
 
-    @Override
-    public String name() {
-        return new SwitchReadOnly(primary, /* readOnly= */ false).name();
-    }
-
-    @Override
-    public String describe() {
-        return "make " + primary + " writable again after recovery " + undo.recoveryId();
-    }
-
-    @Override
     public List<InstanceKey> namedServers() {
         return Stream.of(List.of(primary), candidates, formerReplicas)
                 .flatMap(List::stream)
@@ -96,7 +82,6 @@ public record ReadOnlyUndo(
     }
 
     /** Locks the candidates too, so that no other operation makes one of them writable meanwhile. */
-    @Override
     public OperationScope scope(Topology knownTopology) {
         return OperationScope.changing(
                         Stream.concat(Stream.of(primary), candidates.stream()).toList())
@@ -106,7 +91,6 @@ public record ReadOnlyUndo(
                         .toList());
     }
 
-    @Override
     public PlanningResult plan(PlanContext planContext) {
         return requireUnchangedPrimary(planContext)
                 .check(server -> Stream.concat(candidates.stream(), otherRoots(planContext))

@@ -229,7 +229,24 @@ public final class InterruptedTakeover {
                 .map(Member::key)
                 .filter(siblings::contains)
                 .toList();
-        return plan.then(move(primary, movedReplicas, UnaryOperator.identity())).then(enableEvents(primary));
+        return disableSemiSyncSourceOnTarget()
+                .then(plan)
+                .then(move(primary, movedReplicas, UnaryOperator.identity()))
+                .then(enableEvents(primary));
+    }
+
+    /** The takeover may have enabled it, and the target's applier would wait unless it has semi-sync replicas of its own. */
+    private Plan disableSemiSyncSourceOnTarget() {
+        boolean hasOwnAcknowledger = freshTopology.replicasOf(target).stream()
+                .filter(replica -> !siblings.contains(replica.key()))
+                .flatMap(replica -> replica.instance().stream())
+                .anyMatch(replica -> replica.semiSync().replicaEnabled());
+        return reachableInstance(target)
+                .filter(server -> server.semiSync().sourceEnabled() && !hasOwnAcknowledger)
+                .map(server -> singleStepPlan(
+                        "Disable source-side semi-sync on " + target,
+                        new Step.SetSemiSync(target, Step.SetSemiSync.Side.SOURCE, false)))
+                .orElse(Plan.EMPTY);
     }
 
     /** Must run after {@link #rollForward} or {@link #rollBack}, because they do not start a stopped replica. */

@@ -1,6 +1,8 @@
 package io.quorate.recovery.run.failover;
 
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.executor.ServerStepsReport;
@@ -10,6 +12,7 @@ import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
 import io.quorate.recovery.run.Progress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,6 +25,7 @@ final class CatchUpUndo {
 
     private final Topology originalTopology;
     private final Map<InstanceKey, ServerSteps> undoStepsByServer = new TreeMap<>();
+    private final List<ServerSteps> inheritedSteps = new ArrayList<>();
     private boolean coversAllChanges = true;
 
     CatchUpUndo(Topology originalTopology) {
@@ -42,6 +46,26 @@ final class CatchUpUndo {
     void recordAbandoned(PlanReport report) {
         planUndoSteps(report);
         coversAllChanges &= undoStepsByServer.keySet().containsAll(Progress.changedServers(report));
+    }
+
+    /** Records a candidate that an interrupted failover has moved. No freeze covers it, so its undo also starts it. */
+    void recordInherited(Instance candidate, InstanceKey formerSource) {
+        InstanceKey key = candidate.key();
+        ReplicationChannel channel = candidate.channel().orElseThrow();
+        inheritedSteps.add(ServerSteps.of(
+                key,
+                ServerSteps.FailurePolicy.REPORT_ONLY,
+                new Step.StopReplication(key, channel.name(), Step.Threads.BOTH),
+                Step.ChangeSource.byGtid(key, channel.name(), formerSource, channel.gtidMode()),
+                new Step.StartReplication(key, channel.name(), Step.Threads.BOTH)));
+    }
+
+    /** Discards relay logs, so the former source must be running. */
+    Plan planForInherited() {
+        return inheritedSteps.isEmpty()
+                ? Plan.EMPTY
+                : Plan.of(
+                        new Stage("Return the earlier candidates to their former source", List.copyOf(inheritedSteps)));
     }
 
     /** Whether {@link #plan()} undoes all the recorded changes. */

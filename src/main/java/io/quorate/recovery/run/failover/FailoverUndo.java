@@ -55,8 +55,11 @@ final class FailoverUndo {
             List<InstanceKey> keptStopped = aborted.undo().restoresWrites() ? replicasThatWouldPurge() : List.of();
             keptStopped.forEach(replica -> state.recordError(replica + " stays stopped: its SQL thread has stopped too,"
                     + " so starting replication would discard relay logs that may hold the only copy of a commit"));
+            // Only a primary that has come back needs no writes restored.
+            boolean isPrimaryBack = !aborted.undo().restoresWrites();
             PlanReport report = context.run(state.catchUpUndo
                     .plan()
+                    .then(isPrimaryBack ? state.catchUpUndo.planForInherited() : Plan.EMPTY)
                     .then(state.freeze.undoPlan().restrictTo(key -> !keptStopped.contains(key))));
             interruption = report.guardRejection();
             // During INSPECT, the replicas were stopped by the interrupted recovery that is being resumed. They are
@@ -80,11 +83,16 @@ final class FailoverUndo {
             undoStore.removeFromPrimary();
         }
         if (interruption.isEmpty()) {
-            state.resetCandidates.forEach(candidate -> undoStore
-                    .commit(candidate, context.startedAt(), /* needsSemiSync= */ false)
-                    .ifPresent(context::record));
+            tagResetCandidates();
         }
         return new Procedure.ProcedureResult(state.progress.failureResult(), interruption);
+    }
+
+    /** Leaves it to the reconciler to attach the candidates that were given up. */
+    void tagResetCandidates() {
+        state.resetCandidates.forEach(candidate -> undoStore
+                .commit(candidate, context.startedAt(), /* needsSemiSync= */ false)
+                .ifPresent(context::record));
     }
 
     /** A failover that ends in these phases without restoring writes tells the operator to use its candidate. */
@@ -115,7 +123,7 @@ final class FailoverUndo {
      * @return why the step was interrupted; empty if it was not
      */
     private Optional<String> undoReadOnly() {
-        ReadOnlyUndo operation = undoStore
+        ReadOnlyUndo planner = undoStore
                 .readOnlyUndo()
                 .filter(undo -> request.primaryMayBeRunning() || state.hasPrimaryReturnedLate)
                 .filter(undo -> !context.services()
@@ -126,13 +134,13 @@ final class FailoverUndo {
                         .isFenced(undo.primary()))
                 .map(undo -> undo.withFurtherCandidates(state.fencedCandidates))
                 .orElse(null);
-        if (operation == null) {
+        if (planner == null) {
             return Optional.empty();
         }
-        InstanceKey primary = operation.primary();
+        InstanceKey primary = planner.primary();
         Topology servers = context.refresh(
                 state.failure.topology(),
-                operation.scope(state.failure.topology()).serversToProbe(),
+                planner.scope(state.failure.topology()).serversToProbe(),
                 PROBE_TIMEOUT);
         PlanContext planContext = new PlanContext(
                 servers,
@@ -145,7 +153,7 @@ final class FailoverUndo {
                 .isPresent()) {
             return Optional.empty();
         }
-        return operation.plan(planContext).fold(ready -> makeWritable(primary, ready.plan()), refusal -> {
+        return planner.plan(planContext).fold(ready -> makeWritable(primary, ready.plan()), refusal -> {
             reportReadOnly(primary, refusal.reason());
             return Optional.empty();
         });

@@ -454,6 +454,8 @@ public final class PrimaryFailover implements Procedure {
         ProcedureResult repointResult = new Repointing(
                         context, planner, state.progress, state.failure, candidate.plan, state.measurement)
                 .run();
+        state.resetCandidates.remove(candidate.key());
+        undo.tagResetCandidates();
         List<String> lossMessages = new ArrayList<>(tasks.await(unmeasuredServerCheck));
         candidate.restartLoss.ifPresent(lossMessages::add);
         if (candidate.lossDescription.isPresent()) {

@@ -140,7 +140,11 @@ final class Resumption {
         if (copying.isEmpty()) {
             return;
         }
-        Stage stage = planner.prepare(state.failure) instanceof Refusal
+        boolean areNeededAsCandidates = planner.prepare(state.failure) instanceof Refusal;
+        if (!areNeededAsCandidates) {
+            copying.forEach(replica -> state.catchUpUndo.recordInherited(replica, state.failure.failed()));
+        }
+        Stage stage = areNeededAsCandidates
                 ? new Stage(
                         "Return the candidates to their former source",
                         copying.stream().map(this::returnSteps).toList())
