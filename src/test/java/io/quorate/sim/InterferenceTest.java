@@ -8,6 +8,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.mysql.ReplicationThreads;
@@ -369,6 +370,35 @@ class InterferenceTest {
             Write write = sim.network().addClient("tester").write(sim.server("db1"));
 
             sim.await("the row on db3", () -> sim.server("db3").hasRowOf(write));
+        });
+    }
+
+    /** db3 is connecting when its position is read, and then receives commits from the primary that is being replaced. */
+    @Test
+    void aReplicaThatConnectsAfterTheFreezeOfAForcedFailoverIsNotRepointedBlindly() {
+        Simulation.run(sim -> {
+            sim.addCluster("db1", "db2", "db3");
+            sim.addLoad(Duration.ofMillis(100)).useServer(sim.server("db1"));
+            sim.hooks().set(HookPoint.FENCING, Duration.ofSeconds(1), values -> true);
+            sim.start();
+            sim.faults().beforeStatement(statement -> statement.server() == sim.server("db3"), () -> {
+                sim.faults().beginOutage("db3", Faults.Outage.POWER_OFF);
+                sim.faults()
+                        .runAfter(Duration.ofSeconds(4), () -> sim.faults().restart("db3", /* isWritable= */ false, 0));
+            });
+            sim.faults().beginOutage("db1", Faults.Outage.CUT_FROM_NODES);
+
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
+            sim.sleep(Duration.ofSeconds(5));
+            assertThat(sim.server("db3").source()).contains(sim.key("db1"));
+            assertThat(sim.state()
+                            .recoveries()
+                            .serverStatuses()
+                            .of(sim.key("db3"))
+                            .map(ServerStatus::state))
+                    .contains(ServerStatus.State.LOST);
         });
     }
 }

@@ -100,7 +100,7 @@ final class Repointing {
         context.propose(changes.forFailover(successor, context.services()));
         CompletionStage<BinlogCoordinates> binlogEnd = context.readBinlogEnd(successor);
 
-        deferReplicasThatStillReceive();
+        deferReplicasThatMayStillReceive();
         ReplicaMoves.MoveOutcome moveOutcome = moves.run(
                 plan.repointing().restrictTo(replica -> !pendingRetries.containsKey(replica)), measurement.positions());
         progress.addParticipants(moveOutcome.report());
@@ -125,11 +125,8 @@ final class Repointing {
     }
 
     /** Such a replica may be ahead of the successor by now. The retry stops it first, and then compares the two. */
-    private void deferReplicasThatStillReceive() {
+    private void deferReplicasThatMayStillReceive() {
         measurement.connectingReplicas().stream()
-                .filter(replica -> Stream.ofNullable(measurement.positions().get(replica))
-                        .flatMap(position -> position.channels().stream())
-                        .anyMatch(channel -> channel.ioThread().isRunning()))
                 .filter(replica -> context.request().primaryMayBeRunning())
                 .forEach(replica -> pendingRetries.put(replica, "its I/O thread could not be stopped"));
     }
