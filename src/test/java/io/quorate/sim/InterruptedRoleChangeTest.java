@@ -61,7 +61,8 @@ class InterruptedRoleChangeTest {
     @Test
     void theOldPrimaryIsFencedIfItsSuccessorIsLostTogetherWithTheLeader() {
         Simulation.run(sim -> {
-            start(sim, Flavor.MYSQL, "db2", "db3");
+            LosslessChecks checks = start(sim, Flavor.MYSQL, "db2", "db3");
+            String firstLeader = sim.raft().leader().orElseThrow();
             sim.setPromotionRule("db2", PromotionRule.PREFER);
             sim.faults()
                     .beforeStatement(
@@ -69,8 +70,10 @@ class InterruptedRoleChangeTest {
                             () -> sim.faults().isolateLeader(SEVERAL_PROBES));
             sim.faults()
                     .beforeStatement(
-                            statement -> sim.server("db3").source().equals(Optional.of(sim.key("db2"))),
-                            () -> sim.faults().beginOutage("db2", Faults.Outage.CUT_FROM_NODES));
+                            statement -> sim.server("db3").source().equals(Optional.of(sim.key("db2"))), () -> {
+                                sim.faults().beginOutage("db2", Faults.Outage.CUT_FROM_NODES);
+                                sim.faults().crash(firstLeader, SEVERAL_PROBES);
+                            });
             sim.faults().beginOutage("db1", Faults.Outage.HANG);
             sim.await(
                     "the end of the resumed failover",
@@ -85,6 +88,7 @@ class InterruptedRoleChangeTest {
             sim.sleep(SEVERAL_PROBES);
 
             assertThat(sim.servers()).filteredOn(SimServer::isWritable).containsExactly(sim.server("db2"));
+            assertCommitsResume(sim, checks);
         });
     }
 

@@ -119,7 +119,9 @@ public final class FenceRules {
 
     private Optional<ServerRepair> resolveUnfinishedFailover(Instance server) {
         boolean mayBeReplaced = hasCandidateTakenOverReplicas(server) && !hasCandidateStayedReadOnly();
+        // Fencing both servers would keep the failover from being undone when the candidate returns.
         boolean isWaitingForCandidate = server.isReadOnly()
+                && facts.statuses().isFenced(status.primary())
                 && facts.tag(PendingUndo.TAG).flatMap(PendingUndo::parse).isPresent();
         return mayBeReplaced && isWaitingForCandidate
                 ? Optional.empty()

@@ -27,11 +27,14 @@ import io.quorate.recovery.run.FenceAttempts;
 import io.quorate.recovery.run.IntentWriter;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryRequest;
+import io.quorate.recovery.run.ReplicaMoves;
 import io.quorate.recovery.run.failover.Aborted.Undo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
@@ -294,6 +297,7 @@ final class Resumption {
                         context.record("lost: " + replica.key() + ": the interrupted recovery left it stopped");
                     });
             fenceOldPrimary(candidate);
+            startLater(replicas, candidate, inheritedIntent);
             throw new Aborted(
                     Undo.NOTHING,
                     candidate + " was promoted before the previous leader failed, and is now unreachable: acknowledge"
@@ -312,6 +316,27 @@ final class Resumption {
                         && status.primary().equals(successor))
                 .ifPresent(status ->
                         tasks.await(new StatusWriter(log, tasks).commit(status, ServerStatus.Event.FENCE, "")));
+    }
+
+    /** The successor may still be running, and its commits then wait for the replicas that were repointed but not started. */
+    private void startLater(List<Instance> replicas, InstanceKey successor, RecoveryIntent inheritedIntent) {
+        Map<InstanceKey, String> stopped = new TreeMap<>(state.progress.lostReplicas());
+        if (stopped.containsKey(successor)
+                || context.services()
+                        .log()
+                        .state()
+                        .recoveries()
+                        .serverStatuses()
+                        .isFenced(successor)) {
+            return;
+        }
+        stopped.keySet()
+                .retainAll(replicas.stream()
+                        .filter(replica -> replica.upstream().equals(Optional.of(successor)))
+                        .map(Instance::key)
+                        .toList());
+        intent.proposeInherited(inheritedIntent);
+        tasks.await(new ReplicaMoves(context, ReplicaMoves.GraceScope.ALL_STEPS).retryLater(stopped));
     }
 
     private List<Instance> probeStoppedReplicas(RecoveryIntent inheritedIntent) {

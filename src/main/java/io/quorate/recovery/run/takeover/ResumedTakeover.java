@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 /**
  * Ends an interrupted takeover: completes it if the target is or has been writable, and otherwise rolls it back. If
  * the target stays unreachable and was not published as the primary, both servers are left unchanged, and the
- * reconciler has the takeover resumed once more when they answer.
+ * takeover is resumed again when they answer.
  */
 public final class ResumedTakeover implements Procedure {
 
