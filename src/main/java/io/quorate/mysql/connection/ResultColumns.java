@@ -149,6 +149,10 @@ final class ResultColumns {
     Row readRow(NativePacketPayload packet) {
         @Nullable String[] values = new String[lastValues.length];
         for (int i = 0; i < values.length; i++) {
+            // In SHOW SLAVE HOSTS, MySQL 5.7 omits the last value if the replica's session has no UUID.
+            if (packet.getPosition() == packet.getPayloadLength() && indexByName.getOrDefault("slave_uuid", -1) == i) {
+                break;
+            }
             int length = Math.toIntExact(packet.readInteger(IntegerDataType.INT_LENENC));
             if (length != NativePacketPayload.NULL_LENGTH) {
                 int start = Objects.checkFromIndexSize(packet.getPosition(), length, packet.getPayloadLength());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mysql.cj.NativeSession;
 import com.mysql.cj.jdbc.JdbcConnection;
+import com.mysql.cj.protocol.a.NativePacketPayload;
 import io.quorate.mysql.MySqlFixture;
 import io.quorate.mysql.sql.Row;
 import io.quorate.sandbox.SandboxServer;
@@ -18,6 +19,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -64,6 +66,32 @@ class TextProtocolIT {
 
                 TextProtocol.run(session, "BEGIN; SELECT * FROM d.t");
                 assertThat(session.getServerSession().inTransactionOnServer()).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void readsTheShortRowOfAReplicaWithoutUuid() throws Exception {
+        // COM_REGISTER_SLAVE: server ID 7, host "h", no user or password, port 9, rank 0 and source ID 0.
+        byte[] register = {0x15, 7, 0, 0, 0, 1, 'h', 0, 0, 9, 0, 0, 0, 0, 0, 0, 0, 0, 0};
+        try (MySqlFixture fixture = new MySqlFixture()) {
+            fixture.assumeAvailable(ServerDistribution.MYSQL_5_7);
+            try (SandboxTopology topology = fixture.sandbox()
+                            .topology(ServerDistribution.MYSQL_5_7)
+                            .replicas(0)
+                            .start();
+                    JdbcConnection connection = connect(topology.primary()).unwrap(JdbcConnection.class)) {
+                NativeSession session = (NativeSession) connection.getSession();
+                NativePacketPayload request = new NativePacketPayload(register);
+                request.setPosition(register.length);
+                session.getProtocol().sendCommand(request, false, 0);
+
+                Row replica =
+                        TextProtocol.run(session, "SHOW SLAVE HOSTS").get(0).get(0);
+
+                assertThat(replica.text("host")).contains("h");
+                assertThat(replica.text("port")).contains("9");
+                assertThat(replica.text("slave_uuid")).isEmpty();
             }
         }
     }
