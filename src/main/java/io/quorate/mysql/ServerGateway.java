@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Access to one server over a single connection, which is opened on first use and reopened after a failure.
@@ -100,9 +101,10 @@ public interface ServerGateway extends AutoCloseable {
      * or dead one.
      *
      * @param timeout how long the source may take to respond; whole seconds, at least one
-     * @return whether the thread is connected at the end
+     * @param mayStart asked after each stop of the thread, which can take a minute. If false, the thread stays stopped
+     * @return whether the thread has connected
      */
-    boolean reconnectReplication(String channel, Duration timeout) throws ServerException;
+    boolean reconnectReplication(String channel, Duration timeout, BooleanSupplier mayStart) throws ServerException;
 
     /**
      * Throws if the channel's I/O thread could not log in again after a stop. That is the case if its account was only

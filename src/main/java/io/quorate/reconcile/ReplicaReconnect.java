@@ -21,6 +21,7 @@ import io.quorate.statemachine.MetadataChange;
 import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -183,7 +184,18 @@ final class ReplicaReconnect {
             isUnfinished = false;
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
-        boolean isConnected = replica.reconnectReplication(channel.name(), CONNECT_TIMEOUT);
+        return startIoThread();
+    }
+
+    private ForcedReconnect.Result startIoThread() throws ServerException {
+        AtomicBoolean isPermitted = new AtomicBoolean(true);
+        boolean isConnected = replica.reconnectReplication(channel.name(), CONNECT_TIMEOUT, () -> {
+            isPermitted.set(permission.get() == Permission.GRANTED);
+            return isPermitted.get();
+        });
+        if (!isPermitted.get()) {
+            return ForcedReconnect.Result.INCONCLUSIVE;
+        }
         isUnfinished = false;
         LOG.info("{} {} its source", replica.key(), isConnected ? "reconnected to" : "could not connect to");
         return isConnected

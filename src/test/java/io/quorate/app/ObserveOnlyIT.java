@@ -150,7 +150,7 @@ class ObserveOnlyIT {
         try (ServerGateway gateway =
                 singleAccountGateways(settings, InstantSource.system()).forOperations(replica.key())) {
             assertThatThrownBy(() -> gateway.setReadOnly(false, false)).hasMessageContaining("ObserveOnly");
-            assertThatThrownBy(() -> gateway.reconnectReplication("", Duration.ofSeconds(1)))
+            assertThatThrownBy(() -> gateway.reconnectReplication("", Duration.ofSeconds(1), () -> true))
                     .hasMessageContaining("ObserveOnly");
         }
         replica.execute("SET GLOBAL read_only = 0");

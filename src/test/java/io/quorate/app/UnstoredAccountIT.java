@@ -86,7 +86,7 @@ class UnstoredAccountIT {
             SandboxServer replica1 = fixture.server("replica1");
             for (SandboxServer replica : fixture.servers().replicas()) {
                 try (ServerGateway gateway = MySqlFixture.operationsGateway(replica.key())) {
-                    assertThatThrownBy(() -> gateway.reconnectReplication("", Duration.ofSeconds(1)))
+                    assertThatThrownBy(() -> gateway.reconnectReplication("", Duration.ofSeconds(1), () -> true))
                             .hasMessageContaining("ReplicationCredentialsQuery");
                 }
                 SandboxServer otherReplica = fixture.server(replica.equals(replica1) ? "replica2" : "replica1");

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /** A fake gateway that counts its calls. The test controls whether they succeed or fail. */
 final class ScriptedGateway implements ServerGateway {
@@ -168,7 +169,7 @@ final class ScriptedGateway implements ServerGateway {
     }
 
     @Override
-    public boolean reconnectReplication(String channel, Duration timeout) {
+    public boolean reconnectReplication(String channel, Duration timeout, BooleanSupplier mayStart) {
         throw new UnsupportedOperationException();
     }
 

@@ -244,11 +244,12 @@ final class JdbcServerGateway implements ServerGateway {
     }
 
     @Override
-    public boolean reconnectReplication(String channel, Duration timeout) throws ServerException {
+    public boolean reconnectReplication(String channel, Duration timeout, BooleanSupplier mayStart)
+            throws ServerException {
         Reconnection reconnection = new Reconnection(this::readStatus, commands, channel, netTimeoutOverride);
         return call(callTimeout, connection -> {
             commands.unstoredAccounts().requireRestartable(connection, channel);
-            return reconnection.attempt(connection, timeout);
+            return reconnection.attempt(connection, timeout, mayStart);
         });
     }
 

@@ -8,6 +8,7 @@ import io.quorate.mysql.sql.Deadline;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Makes a replica's I/O thread connect to its source, without getting stuck on a hung source.
@@ -75,27 +76,32 @@ final class Reconnection {
     /**
      * Reconnects the I/O thread to learn whether the source still responds.
      *
-     * @return whether the thread is connected at the end
+     * @return whether the thread has connected
      */
-    boolean attempt(ServerConnection connection, Duration requestedTimeout) throws SQLException {
+    boolean attempt(ServerConnection connection, Duration requestedTimeout, BooleanSupplier mayStart)
+            throws SQLException {
         long seconds = Math.max(1, requestedTimeout.toSeconds());
         Duration timeout = Duration.ofSeconds(seconds).plus(TIMEOUT_MARGIN);
         boolean isLowered = netTimeout.lower(connection, seconds);
         boolean isConnected;
         try {
-            isConnected = restart(connection, timeout);
+            isConnected = restart(connection, timeout, mayStart);
         } finally {
             netTimeout.restore(connection);
         }
         boolean hadLowTimeout = isLowered || resetLeftoverTimeout(connection, seconds, timeout.plus(TIMEOUT_MARGIN));
         if (isConnected && hadLowTimeout) {
-            restart(connection, timeout);
+            restart(connection, timeout, mayStart);
         }
         return isConnected;
     }
 
-    private boolean restart(ServerConnection connection, Duration timeout) throws SQLException {
+    private boolean restart(ServerConnection connection, Duration timeout, BooleanSupplier mayStart)
+            throws SQLException {
         commands.stop(connection, channel, ReplicationThreads.IO);
+        if (!mayStart.getAsBoolean()) {
+            return false;
+        }
         commands.start(connection, channel, ReplicationThreads.IO);
         return awaitConnected(connection, Deadline.in(timeout));
     }

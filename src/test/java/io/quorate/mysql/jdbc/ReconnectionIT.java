@@ -71,7 +71,8 @@ class ReconnectionIT {
                             ? "GRANT REPLICATION SLAVE ADMIN, SLAVE MONITOR ON *.* TO 'restricted'@'%'"
                             : "GRANT REPLICATION_SLAVE_ADMIN, REPLICATION CLIENT ON *.* TO 'restricted'@'%'");
             try (ServerGateway gateway = gatewayAs("restricted", replica.key())) {
-                assertThat(gateway.reconnectReplication("", CONNECT_TIMEOUT)).isTrue();
+                assertThat(gateway.reconnectReplication("", CONNECT_TIMEOUT, () -> true))
+                        .isTrue();
             }
             Awaitility.await().atMost(TIMEOUT).until(() -> replica.replication().isRunning());
         }
@@ -93,7 +94,8 @@ class ReconnectionIT {
             crashedNodeConnection.query(NetTimeoutOverride.assignment("1"));
             crashedNodeConnection.close();
             try (ServerGateway gateway = MySqlFixture.operationsGateway(replica.key())) {
-                assertThat(gateway.reconnectReplication("", CONNECT_TIMEOUT)).isTrue();
+                assertThat(gateway.reconnectReplication("", CONNECT_TIMEOUT, () -> true))
+                        .isTrue();
             }
             assertThat(replica.queryOne("SELECT @@global.slave_net_timeout")).contains("60");
         }
@@ -107,7 +109,7 @@ class ReconnectionIT {
             for (String seconds : List.of("47", "4", "9", "1")) {
                 replica.execute("SET GLOBAL slave_net_timeout = " + seconds);
                 try (ServerGateway gateway = MySqlFixture.operationsGateway(replica.key())) {
-                    assertThat(gateway.reconnectReplication("", CONNECT_TIMEOUT))
+                    assertThat(gateway.reconnectReplication("", CONNECT_TIMEOUT, () -> true))
                             .isTrue();
                 }
                 assertThat(replica.queryOne("SELECT @@global.slave_net_timeout"))
@@ -155,7 +157,7 @@ class ReconnectionIT {
             servers.primary().pause();
             FutureTask<Boolean> call;
             try (ServerGateway gateway = gateways.forOperations(replica.key())) {
-                call = new FutureTask<>(() -> gateway.reconnectReplication("", Duration.ofSeconds(30)));
+                call = new FutureTask<>(() -> gateway.reconnectReplication("", Duration.ofSeconds(30), () -> true));
                 new Thread(call).start();
                 Awaitility.await()
                         .atMost(TIMEOUT)

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /** Holds one fake server for each member of a topology. Members that are marked unreachable are down. */
 public final class FakeServers implements ServerGateways {
@@ -219,7 +220,8 @@ public final class FakeServers implements ServerGateways {
         }
 
         @Override
-        public boolean reconnectReplication(String channel, Duration timeout) throws ServerException {
+        public boolean reconnectReplication(String channel, Duration timeout, BooleanSupplier mayStart)
+                throws ServerException {
             server.allowReconnect();
             startReplication(channel, ReplicationThreads.IO);
             return server.status()

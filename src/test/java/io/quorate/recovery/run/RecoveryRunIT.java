@@ -187,7 +187,7 @@ class RecoveryRunIT {
     private void restartIoThreads(List<SandboxServer> replicas) throws ServerException {
         for (SandboxServer replica : replicas) {
             try (ServerGateway gateway = gateways.forOperations(replica.key())) {
-                assertThat(gateway.reconnectReplication("", Duration.ofSeconds(1)))
+                assertThat(gateway.reconnectReplication("", Duration.ofSeconds(1), () -> true))
                         .isFalse();
             }
         }

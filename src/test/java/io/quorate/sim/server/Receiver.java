@@ -140,9 +140,14 @@ final class Receiver {
         });
     }
 
+    /** The thread reads {@code replica_net_timeout} once, and uses that value for all its attempts. */
     private void connect() {
-        enterPhase(Phase.CONNECTING);
         timeoutNanos = TimeUnit.SECONDS.toNanos(server.netTimeout);
+        attemptConnection();
+    }
+
+    private void attemptConnection() {
+        enterPhase(Phase.CONNECTING);
         checkConnection();
         scheduleUnlessPhaseChanges(timeoutNanos, () -> {
             if (source().filter(source -> source.isHung() && canReach(source)).isPresent()) {
@@ -192,6 +197,9 @@ final class Receiver {
 
     private void reconnect() {
         server.trace("the I/O thread lost its connection to " + channel.source());
+        if (server.isMariaDb()) {
+            isSemiSyncActive = isSemiSyncEnabled;
+        }
         isReconnecting = true;
         failedAttempts = 0;
         connect();
@@ -276,7 +284,7 @@ final class Receiver {
                         + describeAttempts() + " message: " + reason);
         enterPhase(failedAttempts == retryLimit ? Phase.STOPPED : Phase.SLEEPING);
         if (phase == Phase.SLEEPING) {
-            scheduleUnlessPhaseChanges(connectRetry.toNanos(), this::connect);
+            scheduleUnlessPhaseChanges(connectRetry.toNanos(), this::attemptConnection);
         }
     }
 

@@ -4,6 +4,7 @@ import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,14 +43,14 @@ final class ReconnectCalls {
         });
     }
 
-    boolean reconnect(Duration requestedTimeout) throws ServerException {
+    boolean reconnect(Duration requestedTimeout, BooleanSupplier mayStart) throws ServerException {
         long seconds = Math.max(1, requestedTimeout.toSeconds());
         Duration timeout = Duration.ofSeconds(seconds).plus(TIMEOUT_MARGIN);
         boolean isTimeoutLowered = lowerNetTimeout(seconds);
-        boolean isConnected = runAndRestoreTimeout(() -> restartIoThread(timeout));
+        boolean isConnected = runAndRestoreTimeout(() -> restartIoThread(timeout, mayStart));
         boolean hadLowTimeout = isTimeoutLowered || resetTimeoutIfStillLowered(seconds, timeout.plus(TIMEOUT_MARGIN));
         if (isConnected && hadLowTimeout) {
-            restartIoThread(timeout);
+            restartIoThread(timeout, mayStart);
         }
         return isConnected;
     }
@@ -77,8 +78,11 @@ final class ReconnectCalls {
         return result;
     }
 
-    private boolean restartIoThread(Duration timeout) throws ServerException {
+    private boolean restartIoThread(Duration timeout, BooleanSupplier mayStart) throws ServerException {
         stop(ReplicationThreads.IO);
+        if (!mayStart.getAsBoolean()) {
+            return false;
+        }
         start(ReplicationThreads.IO);
         return awaitConnectionOrError(timeout);
     }

@@ -24,6 +24,7 @@ import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.mysql.BinlogEvent;
+import io.quorate.mysql.ChannelOption;
 import io.quorate.mysql.FailingTransaction;
 import io.quorate.mysql.ReplicationCredentials;
 import io.quorate.mysql.ReplicationStatus;
@@ -34,6 +35,7 @@ import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -510,7 +512,7 @@ abstract class ServerContract {
         softly.assertThat(channel(replicaA).ioThread()).isEqualTo(ThreadState.CONNECTING);
         await("an unknown lag", () -> !channel(replicaA).lag().isKnown());
         softly.assertThat(replicaA.ioErrorAge("").isPresent()).isEqualTo(!isMariaDb());
-        softly.assertThat(replicaA.reconnectReplication("", SECOND)).isFalse();
+        softly.assertThat(replicaA.reconnectReplication("", SECOND, () -> true)).isFalse();
         softly.assertThat(channel(replicaA).ioError().number()).isEqualTo(2003);
         softly.assertThat(channel(replicaA).ioError().message()).containsPattern("[( ]111[ )]");
         replicaB.stopReplication("", BOTH);
@@ -531,7 +533,8 @@ abstract class ServerContract {
         softly.assertThat(after.binaryLog().coordinates().fileNumber())
                 .isEqualTo(before.binaryLog().coordinates().fileNumber() + 1);
         softly.assertThat(channel(replicaA).isFailingToConnect()).isTrue();
-        softly.assertThat(replicaA.reconnectReplication("", LONG_TIMEOUT)).isTrue();
+        softly.assertThat(replicaA.reconnectReplication("", LONG_TIMEOUT, () -> true))
+                .isTrue();
     }
 
     @Test
@@ -558,12 +561,36 @@ abstract class ServerContract {
         softly.assertThat(channel(replicaA).isReplicating()).isTrue();
         // MySQL reports the progress of its workers only every 300 ms.
         await("a lag of zero", () -> channel(replicaA).lag().equals(ReplicationLag.ofSeconds(0)));
-        softly.assertThat(replicaA.reconnectReplication("", SECOND)).isFalse();
+        softly.assertThat(replicaA.reconnectReplication("", SECOND, () -> true)).isFalse();
         await("a connection error", () -> channel(replicaA).isFailingToConnect());
         softly.assertThat(channel(replicaA).ioError().number()).isEqualTo(2013);
         softly.assertThat(replicaA.netTimeout()).isEqualTo(60);
         softly.assertThat(errorNumberOf(() -> replicaB.stopReplication("", BOTH)))
                 .isZero();
+    }
+
+    @Test
+    void laterConnectionAttemptsKeepTheTimeoutOfAForcedReconnect() throws ServerException {
+        replicaA.stopReplication("", BOTH);
+        replicaA.channelSettings().copyOptions("", Map.of(ChannelOption.CONNECT_RETRY, "1"));
+        servers.hang(PRIMARY_INDEX);
+        softly.assertThat(replicaA.reconnectReplication("", SECOND, () -> true)).isFalse();
+        // No status shows that the second attempt has begun.
+        servers.tasks().sleep(SECOND.multipliedBy(2));
+
+        var stop = servers.fork(() -> failureOf(() -> replicaA.stopReplication("", IO)));
+
+        softly.assertThat(servers.tasks().await(stop, LONG_TIMEOUT)).contains(Optional.empty());
+        replicaA.channelSettings().copyOptions("", Map.of(ChannelOption.CONNECT_RETRY, "60"));
+    }
+
+    @Test
+    void aReconnectLeavesTheThreadStoppedIfItMayNotStart() throws ServerException {
+        softly.assertThat(replicaA.reconnectReplication("", SECOND, () -> false))
+                .isFalse();
+
+        softly.assertThat(channel(replicaA).ioThread()).isEqualTo(ThreadState.STOPPED);
+        softly.assertThat(replicaA.netTimeout()).isEqualTo(60);
     }
 
     @Test

@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * A Quorate node's gateway to a {@link SimServer}. Calls block through the node's {@link io.quorate.concurrent.Tasks}.
@@ -125,9 +126,10 @@ public final class SimGateway implements ServerGateway {
     }
 
     @Override
-    public boolean reconnectReplication(String channel, Duration timeout) throws ServerException {
+    public boolean reconnectReplication(String channel, Duration timeout, BooleanSupplier mayStart)
+            throws ServerException {
         connection.requireDefaultChannel(channel);
-        return connection.call(connection.callTimeout, () -> reconnectCalls.reconnect(timeout));
+        return connection.call(connection.callTimeout, () -> reconnectCalls.reconnect(timeout, mayStart));
     }
 
     /** Never refuses, because every simulated channel has a stored replication account. */

@@ -197,7 +197,7 @@ class SimNetworkTest {
         });
 
         nodeTasks.execute(() -> new StatementExecution()
-                .complete(() -> gateways.forOperations(replica.key()).reconnectReplication("", SECOND)));
+                .complete(() -> gateways.forOperations(replica.key()).reconnectReplication("", SECOND, () -> true)));
         environmentTasks.sleep(Duration.ofMinutes(1));
 
         assertThat(channel(replica).ioThread()).isEqualTo(ThreadState.STOPPED);

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -120,11 +121,12 @@ final class ConnectionRecheck {
 
     /** Returns false without a reconnect if the lease has ended meanwhile. The failover then stops at its next step. */
     private boolean reconnect(ServerGateway server, Replica replica) throws ServerException {
+        BooleanSupplier hasLease = () -> context.lease().rejectionReason().isEmpty();
         return new LoweredTimeouts(context.services().log(), context.tasks())
                 .runWithSavedTimeout(
                         server,
-                        () -> context.lease().rejectionReason().isEmpty()
-                                && server.reconnectReplication(replica.channel().name(), CONNECT_TIMEOUT));
+                        () -> hasLease.getAsBoolean()
+                                && server.reconnectReplication(replica.channel().name(), CONNECT_TIMEOUT, hasLease));
     }
 
     private interface ServerCheck {
