@@ -162,9 +162,11 @@ public final class Mutants {
                     "A server rejoins despite errant transactions",
                     Invariant.TABLES_AGREE,
                     43,
-                    new Patch("operations/plan/move/Rejoin", ".check(Rejoin::checkNotAhead)", ""),
+                    new Patch("operations/plan/move/Rejoin", ".check(RejoinChecks::checkNotAhead)", ""),
                     new Patch(
-                            "operations/plan/move/Rejoin", "isCloned || !isStoppedWithWaitingCommits(pair)", "false")),
+                            "operations/plan/move/Rejoin",
+                            "isCloned || !RejoinChecks.isStoppedWithWaitingCommits(pair)",
+                            "false")),
             withoutGateCheck(
                     "The gate erases a server for another server at its source's address",
                     Invariant.COPY_CAN_FINISH,

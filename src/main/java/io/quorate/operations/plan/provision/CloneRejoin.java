@@ -19,6 +19,7 @@ import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.move.Rejoin;
 import io.quorate.operations.plan.move.Rejoin.RejoinServers;
+import io.quorate.operations.plan.move.RejoinChecks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +90,7 @@ record CloneRejoin(Rejoin rejoin) {
                 // A running replica can be ahead of its source's probe. The plan compares the two once it has stopped.
                 .check(servers -> isReceivingFromSuccessor(servers)
                         ? Optional.empty()
-                        : Rejoin.checkNoErrantTransactions(servers))
+                        : RejoinChecks.checkNoErrantTransactions(servers))
                 .check(servers -> checkReplicationAccountKnown(servers, planContext))
                 .plan(servers -> new PlanningResult.Ready(
                         new Plan(attachStages(servers, servers.rejoiningServer(), planContext)),
