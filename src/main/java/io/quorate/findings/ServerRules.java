@@ -281,8 +281,10 @@ final class ServerRules {
                         () -> PendingUndo.inTags(server.annotations().tags())
                                 .map(
                                         undo -> Actions.showServer(
-                                                "Recovery " + undo.recoveryId()
-                                                        + " may have made its candidate writable. Quorate restores writes once that server answers and has taken none. Before you run set-writeable yourself, make sure that the candidate is read-only or stopped.")))
+                                                "The replica that recovery " + undo.recoveryId()
+                                                        + " was promoting may be writable. Quorate restores writes if that replica answers within "
+                                                        + PendingUndo.TIME_LIMIT.toMinutes()
+                                                        + " minutes and has no commits of its own. Before you run set-writeable yourself, make sure that it is read-only or stopped.")))
                 .orElseGet(() -> Actions.command(
                         Kind.SHOW_SERVER,
                         "Check that the server has all the data, then make it writable.",

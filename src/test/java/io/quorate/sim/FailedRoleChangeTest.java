@@ -405,6 +405,27 @@ class FailedRoleChangeTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void recoverNonWriteableMasterWaitsForTheTargetEvenAfterTheUndoIsGivenUp(boolean primaryRestarts) {
+        Simulation.run(sim -> {
+            start(sim, Setup.RECOVERS_READ_ONLY_PRIMARY);
+            loseTarget(sim, RoleChange.TAKEOVER, StatementOutcome.LOSE_REPLY);
+
+            if (primaryRestarts) {
+                sim.faults().kill("db1");
+                sim.faults().restart("db1", /* isWritable= */ false, 0);
+            } else {
+                sim.sleep(PendingUndo.TIME_LIMIT);
+            }
+
+            assertStaysReadOnly(sim);
+            sim.faults().endOutage("db2");
+            assertStaysReadOnly(sim);
+            assertThat(sim.tags("db1")).doesNotContainKey(PendingUndo.TAG);
+        });
+    }
+
     enum Obstacle {
         TARGET_HAS_A_COMMIT,
         PRIMARY_RESTARTED,

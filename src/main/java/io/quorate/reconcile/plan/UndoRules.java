@@ -68,7 +68,7 @@ final class UndoRules {
         if (Claims.recoveryOn(facts.state(), primary).isPresent()) {
             return Optional.empty();
         }
-        if (attempts.isEmpty() || isSuperseded() || isGivenUp()) {
+        if (attempts.isEmpty() || isSuperseded() || (isGivenUp() && !isTargetInDoubt())) {
             return Optional.of(removeTag);
         }
         return probedSinceLastAttempt(facts.key()).flatMap(this::nextRepair);
@@ -96,6 +96,19 @@ final class UndoRules {
                 || !facts.now().isBefore(attempts.get(0).ended().orElseThrow().plus(PendingUndo.TIME_LIMIT));
     }
 
+    /**
+     * Whether the target of a takeover has not answered since. The tag then outlasts the undo, because it keeps
+     * {@code RecoverNonWriteableMaster} from making a second server writable.
+     */
+    private boolean isTargetInDoubt() {
+        return facts.key().equals(primary)
+                && attempts.stream()
+                        .filter(RecoveryRecord::isPlanned)
+                        .flatMap(takeover -> candidateOf(takeover).stream())
+                        .filter(facts.state().fleet().known()::contains)
+                        .anyMatch(target -> probedSinceLastAttempt(target).isEmpty());
+    }
+
     private InstanceKey currentPrimary() {
         return attempts.stream()
                 .flatMap(attempt -> attempt.successor().stream())
@@ -104,14 +117,15 @@ final class UndoRules {
     }
 
     private Optional<ServerRepair> nextRepair(Instance server) {
-        if (facts.key().equals(primary)
-                && Restarts.mayHaveStartedAfter(facts.latestValidObservation().orElseThrow(), undo.since())) {
+        boolean hasPrimaryRestarted = facts.key().equals(primary)
+                && Restarts.mayHaveStartedAfter(facts.latestValidObservation().orElseThrow(), undo.since());
+        if (hasPrimaryRestarted && !isTargetInDoubt()) {
             return Optional.of(removeTag);
         }
         if (server.isReplica() || (!server.isReadOnly() && !facts.statuses().isFenced(facts.key()))) {
             return Optional.of(new ServerRepair.AfterGracePeriod(undo.toTag(), LATE_STATEMENT_PERIOD, removeTag));
         }
-        if (facts.areRecoveriesDisabled() || !server.isReadOnly()) {
+        if (hasPrimaryRestarted || isGivenUp() || facts.areRecoveriesDisabled() || !server.isReadOnly()) {
             return Optional.empty();
         }
         return facts.key().equals(primary) ? restoreWrites() : attachCandidate();

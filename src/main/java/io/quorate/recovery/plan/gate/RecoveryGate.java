@@ -303,7 +303,8 @@ public final class RecoveryGate {
                         .filter(target -> r.id() >= firstUndecidedId || isWritable(target))
                         .map(target -> Check.fail(
                                 Gate.REPLACED,
-                                "takeover " + r.id() + " is unfinished, and its target " + target + " may be writable",
+                                "takeover " + r.id() + " did not complete, and its target " + target
+                                        + " may be writable",
                                 "",
                                 "make sure that " + target
                                         + " is read-only or stopped, then run: quorate-client set-writeable "
