@@ -5,9 +5,12 @@ import io.quorate.concurrent.Tasks;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.Topology;
+import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.run.StatusWriter;
+import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.failover.AcknowledgerQuorum;
 import io.quorate.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.recovery.plan.failover.PrimaryFailure;
@@ -19,6 +22,7 @@ import io.quorate.recovery.run.failover.Aborted.Undo;
 import io.quorate.statemachine.Outcome;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -54,6 +58,21 @@ final class LivePrimary {
     /** Whether the primary has confirmed that it takes no writes. If it has not, it may still accept writes. */
     boolean hasStoppedWrites() {
         return hasStoppedWrites;
+    }
+
+    /** The semi-sync replicas that the freeze could not stop, if the primary may still be taking writes. */
+    List<InstanceKey> unstoppedAcknowledgers(PrimaryFailure failure, Measurement measurement) {
+        Topology topology = failure.topology();
+        boolean mayAwaitAcknowledgements = request.primaryMayBeRunning()
+                && !hasStoppedWrites
+                && topology.member(failure.failed())
+                        .filter(primary -> SemiSyncCluster.semiSync(primary).sourceEnabled())
+                        .isPresent();
+        return topology.replicasOf(failure.failed()).stream()
+                .filter(replica -> mayAwaitAcknowledgements && SemiSyncCluster.isAcknowledging(replica))
+                .map(Member::key)
+                .filter(measurement.connectingReplicas()::contains)
+                .toList();
     }
 
     /**

@@ -246,7 +246,12 @@ public final class PrimaryFailover implements Procedure {
 
     /** Returns false if the plan should be carried out now. */
     private boolean waitForBetterCandidate(RecoveryPlan plan) throws Aborted {
-        Optional<String> reason = blockedCandidates.reasonToAwaitIoThreads(state.failure, plan, state.measurement);
+        Optional<String> reason = blockedCandidates
+                .reasonToAwaitIoThreads(state.failure, plan, state.measurement)
+                .or(() -> livePrimary.unstoppedAcknowledgers(state.failure, state.measurement).stream()
+                        .filter(replica -> !state.blockedReplicas.containsKey(replica))
+                        .findFirst()
+                        .map(replica -> replica + " could acknowledge further commits"));
         if (reason.isPresent() && canAwaitIoThreads()) {
             awaitIoThreadsInNextFreeze(reason.get());
             return true;
@@ -458,6 +463,11 @@ public final class PrimaryFailover implements Procedure {
         undo.tagResetCandidates();
         List<String> lossMessages = new ArrayList<>(tasks.await(unmeasuredServerCheck));
         candidate.restartLoss.ifPresent(lossMessages::add);
+        livePrimary
+                .unstoppedAcknowledgers(state.failure, state.measurement)
+                .forEach(replica -> lossMessages.add("neither " + state.failure.failed() + " nor its semi-sync replica "
+                        + replica + " could be stopped, so " + candidate.key()
+                        + " may lack acknowledged commits. Stop the old primary, and compare the servers' GTIDs"));
         if (candidate.lossDescription.isPresent()) {
             lossMessages.addAll(unavailableTransactions.describePossibleHolders(state.failure, state.measurement));
         }
