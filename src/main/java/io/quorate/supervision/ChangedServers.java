@@ -1,5 +1,6 @@
 package io.quorate.supervision;
 
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
 import io.quorate.model.RecoveryRecord;
@@ -8,13 +9,14 @@ import io.quorate.statemachine.MapDifference;
 import io.quorate.statemachine.ReplicatedState;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 
 /**
- * Finds the servers that took part in an operation or recovery that has just ended, or that have just become a primary.
- * Every node probes them immediately, so that all nodes soon show the same topology.
+ * Finds the servers that took part in an operation or recovery that has just ended, that have just become a primary,
+ * or whose commits now have fewer acknowledging replicas. Every node probes them immediately, so that all nodes soon show the same topology.
  */
 final class ChangedServers {
 
@@ -27,6 +29,7 @@ final class ChangedServers {
                 keys, before.metadata().maintenances(), after.metadata().maintenances());
         addServersOfEndedRecoveries(keys, before.recoveries().recoveries(), after);
         addNewPrimaries(keys, before.clusters(), after.clusters());
+        addPrimariesWithFewerAcknowledgers(keys, before, after);
         return keys;
     }
 
@@ -57,6 +60,27 @@ final class ChangedServers {
                 .filter(name -> before.findByName(name).isEmpty())
                 .flatMap(name -> InstanceKey.parse(name).stream())
                 .forEach(keys::add);
+    }
+
+    /** A failover is refused if the primary's last probe shows more semi-sync clients than its record lists. */
+    private static void addPrimariesWithFewerAcknowledgers(
+            Set<InstanceKey> keys, ReplicatedState before, ReplicatedState after) {
+        Set<InstanceKey> retagged = new HashSet<>();
+        MapDifference.collectChangedKeys(
+                retagged, before.metadata().tags(), after.metadata().tags());
+        for (InstanceKey key : retagged) {
+            int count = acknowledgerCount(after, key);
+            if (count > 0 && count < acknowledgerCount(before, key)) {
+                keys.add(key);
+            }
+        }
+    }
+
+    private static int acknowledgerCount(ReplicatedState state, InstanceKey primary) {
+        return Optional.ofNullable(state.metadata().tags().get(primary))
+                .flatMap(Acknowledgers::inTags)
+                .map(record -> record.servers().size())
+                .orElse(0);
     }
 
     private static void addServersOf(RecoveryRecord endedRecovery, Set<InstanceKey> keys) {

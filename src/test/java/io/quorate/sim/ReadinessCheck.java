@@ -140,11 +140,7 @@ final class ReadinessCheck {
                     .map(promotedServer -> promotedServer + " was promoted");
         }
         if (successor.isEmpty()) {
-            // A new leader's last probe of the primary may be older than the record of the acknowledging replicas.
-            boolean mayDistrustRecord = cluster.checked().isLossless()
-                    && simulation.faults().nodeFaultCount(forecastAtNanos) > 0
-                    && failovers().findAny().isPresent();
-            return mayDistrustRecord ? Optional.empty() : Optional.of("no replica was promoted");
+            return Optional.of("no replica was promoted");
         }
         String successorName = successor.get().toString();
         boolean isUndisturbed = !hasLag
