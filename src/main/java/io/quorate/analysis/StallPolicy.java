@@ -163,8 +163,7 @@ public record StallPolicy(Kind kind, Duration delay) {
     private static long uncontrolledReplicaCount(
             SemiSync primarySemiSync, Acknowledgers record, List<Member> replicas, Predicate<Member> canBeStopped) {
         List<Member> semiSyncReplicas = replicas.stream()
-                .filter(replica ->
-                        semiSync(replica).replicaEnabled() || semiSync(replica).replicaActive())
+                .filter(replica -> semiSync(replica).mayAcknowledge())
                 // An unreachable replica leaves the record only after it has left the primary.
                 .filter(replica -> replica.isLastCheckValid()
                         || !record.isGuaranteed()

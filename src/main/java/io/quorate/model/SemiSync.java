@@ -45,6 +45,11 @@ public record SemiSync(
         return isWaitingForReplicas() && sourceClients < waitForReplicas;
     }
 
+    /** Whether this replica acknowledges, or will once it connects. Disabling semi-sync does not affect an open connection. */
+    public boolean mayAcknowledge() {
+        return replicaEnabled || replicaActive;
+    }
+
     /** Whether commits are waiting for acknowledgements, or a new commit would block. */
     public boolean isBlockingCommits() {
         return hasTooFewReplicas() || (isWaitingForReplicas() && waitingCommits > 0);

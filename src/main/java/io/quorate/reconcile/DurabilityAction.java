@@ -123,7 +123,7 @@ final class DurabilityAction {
                 mayContinue = commit(new MetadataChange.PutTag(
                         store.primary(), PrimaryRole.TAG, store.role().toTag()));
             } else if (step instanceof DurabilityStep.Disconnect disconnect) {
-                disconnect(disconnect.replica());
+                disconnect(disconnect.replica(), disconnect.reason());
                 earlier = Optional.empty();
                 mayContinue = probe();
             } else if (step instanceof ServerChange change) {
@@ -213,14 +213,14 @@ final class DurabilityAction {
     }
 
     /** A failure does not postpone the primary's other changes, on which commits can depend. */
-    private void disconnect(Instance replica) {
+    private void disconnect(Instance replica, String reason) {
         schedule.recordDisconnect(replica.key(), services.tasks().instant());
         if (execute(
                 List.of(new ClientStep.DisconnectReplica(primary, replica)),
                 failure -> RepairAudit.recordFailure(services, AUDIT_TYPE, primary, failure))) {
             report(
                     replica.key(),
-                    "Disconnected " + replica.key() + " from " + primary + ", because it is unreachable",
+                    "Disconnected " + replica.key() + " from " + primary + ", because " + reason,
                     /* isWarning= */ true);
         }
     }

@@ -207,6 +207,49 @@ class DurabilityIT {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
+    @Tag("long") // Also covered in the simulation by sim.AcknowledgingReplicaTest
+    void aReplicaWhoseApplierHasFailedStopsAcknowledging(ServerDistribution distribution) {
+        try (DurabilityFixture fixture = new DurabilityFixture(distribution, 3, servers -> SETTINGS)) {
+            SandboxServer primary = fixture.cluster.primary();
+            fixture.allowLoadingPlugins();
+            fixture.setPolicy(LOSSLESS);
+            fixture.awaitAsserted(
+                    "the guarantee is in force",
+                    () -> assertThat(fixture.record(primary).isGuaranteed()).isTrue());
+            SandboxServer broken =
+                    fixture.cluster.server(fixture.record(primary).servers().first());
+
+            primary.execute("SET sql_log_bin = 0", "CREATE TABLE app.partial (id INT PRIMARY KEY)");
+            List<SandboxServer> healthy = fixture.cluster.servers().replicas().stream()
+                    .filter(replica -> !replica.equals(broken))
+                    .toList();
+            healthy.forEach(replica -> replica.execute(
+                    "SET sql_log_bin = 0",
+                    "SET GLOBAL read_only = 0",
+                    "CREATE TABLE app.partial (id INT PRIMARY KEY)",
+                    "SET GLOBAL read_only = 1"));
+            primary.execute("SET sql_log_bin = 1", "INSERT INTO app.partial VALUES (1)");
+
+            fixture.awaitGuarantee(primary, healthy, 1);
+            fixture.awaitMoreRows();
+            assertThat(fixture.cluster
+                            .member(broken)
+                            .channel()
+                            .orElseThrow()
+                            .ioThread()
+                            .isRunning())
+                    .isTrue();
+            assertThat(statusOf(primary, "no_times")).isZero();
+            primary.kill();
+            SandboxServer successor = fixture.cluster.server(
+                    fixture.cluster.awaitRecovery().successor().orElseThrow());
+            fixture.writers.close();
+            fixture.writers.assertAcknowledgedRowsAreOn(successor);
+        }
+    }
+
     @Test
     @Tag("long")
     void theCountFollowsTheNumberOfReplicasIfWritesContinue() {

@@ -37,9 +37,8 @@ public record SemiSyncCluster(Topology topology, Instance primary, DurabilityPol
     /** The reachable direct replicas that acknowledge now, or will once their I/O thread has connected. */
     public List<Member> mayAcknowledge() {
         return directReplicas().stream()
-                .filter(replica -> replica.isLastCheckValid()
-                        && (semiSync(replica).replicaEnabled()
-                                || semiSync(replica).replicaActive()))
+                .filter(replica ->
+                        replica.isLastCheckValid() && semiSync(replica).mayAcknowledge())
                 .toList();
     }
 

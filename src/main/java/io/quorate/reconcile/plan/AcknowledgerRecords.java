@@ -89,7 +89,7 @@ record AcknowledgerRecords(
                 .filter(replica -> !wasDisconnectedInThisOutage(replica) && hasBeenUnreachableForLong(replica))
                 .flatMap(replica -> replica.instance().stream())
                 .findFirst()
-                .map(DurabilityStep.Disconnect::new);
+                .map(replica -> new DurabilityStep.Disconnect(replica, "it is unreachable"));
     }
 
     private SortedSet<InstanceKey> serversToKeep(SemiSyncCluster probed, Acknowledgers record) {

@@ -4,7 +4,6 @@ import static io.quorate.model.health.SemiSyncCluster.isConnected;
 import static io.quorate.model.health.SemiSyncCluster.semiSync;
 
 import io.quorate.model.Acknowledgers;
-import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -16,7 +15,7 @@ import io.quorate.model.Restarts;
 import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.health.SemiSyncCluster;
-import io.quorate.operations.plan.ClientStep;
+import io.quorate.operations.plan.server.CommitRelease;
 import io.quorate.reconcile.plan.DurabilityStep.ProbeAgain;
 import io.quorate.reconcile.plan.DurabilityStep.RemoveRecord;
 import io.quorate.reconcile.plan.DurabilityStep.StoreRecord;
@@ -150,6 +149,7 @@ public final class DurabilityPlanner {
                 .or(this::releaseCommits)
                 .or(() -> reconnectAfterRestart(record))
                 .or(() -> disableReplicaSide(server -> isSurplus(server, chosen)))
+                .or(() -> disconnectBrokenReplica(chosen))
                 .or(() -> records.disconnectUnreachable(record).filter(step -> mayChange(primary.key())))
                 .or(() -> records.strengthen(record, earlier))
                 .or(this::prepareForPromotion);
@@ -245,44 +245,16 @@ public final class DurabilityPlanner {
                 && primary.hasNoCommitSince(before);
     }
 
-    /** A replica never acknowledges a commit that it had received before it connected with semi-sync. */
     private Optional<DurabilityStep> releaseCommits() {
-        if (primary.semiSync().waitingCommits() == 0
-                || primary.semiSync().hasTooFewReplicas()
-                || !mayChange(primary.key())) {
-            return Optional.empty();
-        }
-        return releaseIfReceived().flatMap(release -> {
-            if (earlier.isEmpty()) {
-                return Optional.of(new ProbeAgain());
-            }
-            return isStalledSince(earlier.get().primary()) ? Optional.of(release) : Optional.empty();
-        });
-    }
-
-    /** Empty unless enough acknowledging replicas have received the whole binary log. */
-    private Optional<DurabilityStep> releaseIfReceived() {
-        List<ReplicationChannel> channels = cluster.acknowledging().stream()
-                .flatMap(replica -> replica.channel().stream())
-                .toList();
-        BinlogCoordinates end = primary.binaryLog().coordinates();
-        if (end.isEmpty()) {
-            // The probe could not read the position, because the binary log is locked.
-            return primary.gtid()
-                    .executed()
-                    .filter(logged -> primary.version().isMariaDb())
-                    .flatMap(logged -> channels.stream()
-                            .flatMap(channel -> channel.retrievedGtids().stream())
-                            .filter(received -> received.contains(logged))
-                            .findFirst())
-                    .map(received -> DurabilityStep.release(new ClientStep.EndSemiSyncWait(primary.key(), received)));
-        }
-        long replicasAtEnd = channels.stream()
-                .filter(channel -> channel.readCoordinates().equals(end))
-                .count();
-        return replicasAtEnd >= cluster.awaitedCount()
-                ? Optional.of(DurabilityStep.release(new ClientStep.ReleaseCommits(primary.key())))
-                : Optional.empty();
+        return CommitRelease.plan(primary, cluster.directReplicas())
+                .filter(step -> mayChange(primary.key()))
+                .map(DurabilityStep::release)
+                .flatMap(release -> {
+                    if (earlier.isEmpty()) {
+                        return Optional.of(new ProbeAgain());
+                    }
+                    return isStalledSince(earlier.get().primary()) ? Optional.of(release) : Optional.empty();
+                });
     }
 
     /** Counts only replicas that keep up with the binary log, because the first commit waits until they have. */
@@ -327,10 +299,25 @@ public final class DurabilityPlanner {
                 .map(server -> DurabilityStep.disableReplica(server.key(), channelToReconnect(server)));
     }
 
+    /** A replica whose applier has failed must reconnect too, because no successor could get what only it acknowledges. */
     private static Optional<ReplicationChannel> channelToReconnect(Member server) {
-        return server.instance()
-                .filter(instance -> instance.semiSync().replicaActive() && instance.isReplicating())
-                .flatMap(Instance::channel);
+        return server.channel()
+                .filter(channel -> SemiSyncCluster.isAcknowledging(server))
+                .filter(channel ->
+                        channel.isReplicating() || (channel.sqlError().isPresent() && !channel.wouldPurgeRelayLogs()));
+    }
+
+    /** MariaDB keeps its relay logs, and reads its semi-sync setting again, if the source ends the connection. */
+    private Optional<DurabilityStep> disconnectBrokenReplica(List<Member> chosen) {
+        return cluster.acknowledging().stream()
+                .filter(replica -> !semiSync(replica).replicaEnabled() && !disconnectTimes.containsKey(replica.key()))
+                .filter(replica -> replica.channel()
+                        .filter(channel -> channel.sqlError().isPresent() && channel.wouldPurgeRelayLogs())
+                        .isPresent())
+                .filter(replica -> isSurplus(replica, chosen) && mayChange(replica.key()) && mayChange(primary.key()))
+                .flatMap(replica -> replica.instance().stream())
+                .findFirst()
+                .map(replica -> new DurabilityStep.Disconnect(replica, "it acknowledges commits that it cannot apply"));
     }
 
     /** A writable replica is skipped, because clients' commits may be waiting there. */

@@ -29,8 +29,12 @@ public sealed interface DurabilityStep {
     /** Waits briefly and probes again, because the next decision compares two probes. */
     record ProbeAgain() implements DurabilityStep {}
 
-    /** Ends the primary's connection to an unreachable replica, so that the replica can leave the record. */
-    record Disconnect(Instance replica) implements DurabilityStep {}
+    /**
+     * Ends the primary's connection to a replica, so that the replica can leave the record.
+     *
+     * @param reason a clause for the audit log
+     */
+    record Disconnect(Instance replica, String reason) implements DurabilityStep {}
 
     /**
      * Changes one server.

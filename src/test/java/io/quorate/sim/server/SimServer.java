@@ -270,6 +270,10 @@ public final class SimServer {
         }
     }
 
+    public void disableSemiSyncReplicaWithoutReconnect() {
+        network.eventQueue.applyChange(() -> channel.receiver.isSemiSyncEnabled = false);
+    }
+
     /** Sets how long the SQL thread takes per transaction, starting with the next transaction. */
     public void setApplyTime(Duration perTransaction) {
         network.eventQueue.applyChange(() -> channel.applier.applyTime = perTransaction);

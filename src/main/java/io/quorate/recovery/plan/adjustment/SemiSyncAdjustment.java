@@ -19,6 +19,7 @@ import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.SetSemiSync.Side;
+import io.quorate.operations.plan.server.CommitRelease;
 import io.quorate.operations.plan.server.SemiSyncBalance;
 import io.quorate.operations.plan.server.SwitchSemiSync;
 import io.quorate.text.Plurals;
@@ -58,7 +59,10 @@ public record SemiSyncAdjustment(InstanceKey key, SemiSyncRule rule) implements 
         SemiSync semiSync = primary.semiSync();
         List<SemiSyncBalance.SemiSyncChange> requiredChanges = requiredChanges(semiSync, planContext);
         if (!semiSync.sourceEnabled() || semiSync.waitForReplicas() == 0 || requiredChanges.isEmpty()) {
-            return Refusal.of(RefusalCode.NO_SUITABLE_SERVER, describeNoChange(semiSync, planContext));
+            return CommitRelease.plan(primary, planContext.replicasOf(key))
+                    .<PlanningResult>map(step -> new Ready(Plan.of(releaseStage(step)), Prediction.UNCHANGED))
+                    .orElseGet(
+                            () -> Refusal.of(RefusalCode.NO_SUITABLE_SERVER, describeNoChange(semiSync, planContext)));
         }
         // Commits could hang if a replica were disabled although its replacement cannot be enabled.
         List<InstanceKey> missingReplicas = requiredChanges.stream()
@@ -78,10 +82,7 @@ public record SemiSyncAdjustment(InstanceKey key, SemiSyncRule rule) implements 
                 "Enable semi-sync on replicas",
                 stepsForChanges(requiredChanges, /* isEnabling= */ true, planContext));
         if (balance(planContext).countSemiSyncReplicas(semiSync) < semiSync.waitForReplicas()) {
-            Step releaseStep = new ClientStep.ReleaseCommits(key);
-            stages.add(Stage.of(
-                    "Release waiting commits",
-                    ServerSteps.of(key, ServerSteps.FailurePolicy.REPORT_ONLY, releaseStep)));
+            stages.add(releaseStage(new ClientStep.ReleaseCommits(key)));
         }
         addStageIfNotEmpty(
                 stages,
@@ -90,6 +91,10 @@ public record SemiSyncAdjustment(InstanceKey key, SemiSyncRule rule) implements 
                         ? stepsForChanges(requiredChanges, /* isEnabling= */ false, planContext)
                         : List.of());
         return new Ready(new Plan(stages), Prediction.UNCHANGED);
+    }
+
+    private Stage releaseStage(Step release) {
+        return Stage.of("Release waiting commits", ServerSteps.of(key, ServerSteps.FailurePolicy.REPORT_ONLY, release));
     }
 
     private List<SemiSyncBalance.SemiSyncChange> requiredChanges(SemiSync semiSync, PlanContext planContext) {

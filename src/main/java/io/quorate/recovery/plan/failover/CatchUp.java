@@ -116,7 +116,7 @@ record CatchUp(List<Candidate> donors, Optional<ReplicationProgress> reachedProg
                 || policy.constraints().ignoredHosts().stream()
                         .anyMatch(host -> host.mayBeFoundIn(donor.key().toString()));
         return !policy.constraints().lastResort().isPromotionPrevented()
-                && (!isExcluded || donor.instance().semiSync().replicaEnabled())
+                && (!isExcluded || donor.instance().semiSync().mayAcknowledge())
                 && !hasAmbiguousPosition(donor);
     }
 

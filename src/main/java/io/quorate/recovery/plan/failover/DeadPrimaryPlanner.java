@@ -3,6 +3,7 @@ package io.quorate.recovery.plan.failover;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord.Loss;
+import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.Stage;
@@ -260,7 +261,7 @@ public final class DeadPrimaryPlanner {
                 unmeasuredReplicas(failure, candidateSet, measurement),
                 policy);
         List<Member> attached = failure.topology().replicasOf(successor.key()).stream()
-                .filter(FailoverRoles::isAcknowledging)
+                .filter(SemiSyncCluster::isAcknowledging)
                 .toList();
         Optional<SemiSyncRoles> roles =
                 FailoverRoles.assign(failure, policy, successor.instance(), repointPlan.moves(), attached);

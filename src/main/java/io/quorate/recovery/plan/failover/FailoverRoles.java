@@ -2,7 +2,6 @@ package io.quorate.recovery.plan.failover;
 
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
-import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.SemiSyncRoles;
 import io.quorate.recovery.plan.failover.RepointPlan.Move;
@@ -46,8 +45,4 @@ final class FailoverRoles {
     }
 
     /** Whether a replica of the successor acknowledges without a restart of its I/O thread. */
-    static boolean isAcknowledging(Member replica) {
-        return SemiSyncCluster.isConnected(replica)
-                && SemiSyncCluster.semiSync(replica).replicaActive();
-    }
 }

@@ -89,7 +89,7 @@ public record RestartedReplicas(
     private static boolean isSemiSyncReplica(Member replica) {
         return replica.instance()
                 .map(Instance::semiSync)
-                .filter(semiSync -> semiSync.replicaEnabled() || semiSync.replicaActive())
+                .filter(SemiSync::mayAcknowledge)
                 .isPresent();
     }
 

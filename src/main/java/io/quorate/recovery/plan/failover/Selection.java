@@ -132,7 +132,7 @@ final class Selection {
         SemiSync primarySemiSync =
                 failure.failedMember().instance().map(Instance::semiSync).orElse(SemiSync.NONE);
         long semiSyncReplicaCount = replicas.stream()
-                .filter(replica -> replica.instance().semiSync().replicaEnabled())
+                .filter(replica -> replica.instance().semiSync().mayAcknowledge())
                 .count();
         return primarySemiSync.sourceEnabled()
                 && semiSyncReplicaCount >= Math.max(1, primarySemiSync.waitForReplicas());

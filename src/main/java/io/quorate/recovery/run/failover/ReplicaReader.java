@@ -32,7 +32,7 @@ final class ReplicaReader {
         boolean usesSemiSync = semiSyncOf(failure, failure.failed()).sourceEnabled();
         List<ServerGateway> asyncReplicas = readPlan.servers().stream()
                 .filter(replica ->
-                        !usesSemiSync || !semiSyncOf(failure, replica).replicaEnabled())
+                        !usesSemiSync || !semiSyncOf(failure, replica).mayAcknowledge())
                 .sorted()
                 .map(context.connections()::to)
                 .toList();

@@ -1,0 +1,162 @@
+package io.quorate.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.RecoveryRecord;
+import io.quorate.recovery.plan.readiness.Readiness;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.sim.Faults.Outage;
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.StatementOutcome;
+import io.quorate.sim.server.Write;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A semi-sync replica acknowledges when it should not, or does not when it should. */
+class AcknowledgingReplicaTest {
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aForcedFailoverSucceedsOnlyIfItStopsThePrimaryOrItsAcknowledgingReplicas(int failedStops) {
+        Simulation.run(sim -> {
+            sim.addCluster("db1", "db2", "db3", "db4");
+            sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
+            List.of("db2", "db3", "db4").forEach(host -> sim.server(host).enableSemiSyncReplica());
+            sim.start();
+            for (int i = 0; i < failedStops; i++) {
+                sim.faults()
+                        .onStatement(
+                                statement -> statement.server() == sim.server("db3")
+                                        && statement.kind() == Statement.Kind.STOP_REPLICATION,
+                                StatementOutcome.FAIL);
+            }
+            List<Write> lateWrites = new ArrayList<>();
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.kind() == Statement.Kind.MAKE_WRITABLE,
+                            () -> lateWrites.add(
+                                    sim.network().addClient("tester").write(sim.server("db1"))));
+            sim.faults().beginOutage("db1", Outage.CUT_FROM_NODES);
+
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            RecoveryRecord failover = sim.awaitRecovery();
+
+            assertThat(failover.successor()).contains(sim.key("db2"));
+            assertThat(lateWrites.get(0).isAcknowledged()).isEqualTo(failedStops > 1);
+            assertThat(failover.result().orElseThrow().isSuccessful()).isEqualTo(failedStops == 1);
+        });
+    }
+
+    /** The replica has received the commits without semi-sync, so it never acknowledges them. */
+    @ParameterizedTest
+    @CsvSource({"MYSQL, 1", "MYSQL, 2", "MARIADB, 1", "MARIADB, 2"})
+    void commitsAreReleasedOnceAnOperatorHasEnabledSemiSyncOnAReplica(Flavor flavor, int commitCount) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            sim.addCluster("db1", "db2", "db3");
+            sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
+            sim.server("db3").enableSemiSyncReplica();
+            sim.configure(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER, true);
+            sim.start();
+            sim.faults().stopReplica("db3");
+            sim.sleep(Duration.ofSeconds(1));
+            List<Write> writes = new ArrayList<>();
+            for (int i = 0; i < commitCount; i++) {
+                writes.add(sim.network().addClient("client" + i).write(sim.server("db1")));
+            }
+            sim.sleep(Duration.ofSeconds(40));
+            assertThat(writes).noneMatch(Write::isAcknowledged);
+
+            sim.server("db2").enableSemiSyncReplica();
+
+            sim.await("the commits", () -> writes.stream().allMatch(Write::isAcknowledged));
+            assertThat(writes).allMatch(sim.server("db2")::hasReceived);
+            assertThat(sim.server("db1").isSemiSyncActive()).isTrue();
+        });
+    }
+
+    /** An older probe shows more semi-sync clients than the record lists, which would make the next leader refuse. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void theNextLeaderFailsOverSoonAfterAReplicaHasStoppedAcknowledging(long seed) {
+        Simulation.run(seed, sim -> {
+            sim.addCluster("db1", "db2", "db3", "db4");
+            sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
+            List.of("db2", "db3", "db4").forEach(host -> sim.server(host).enableSemiSyncReplica());
+            RecommendedConfiguration.applyTo(sim);
+            sim.start();
+            sim.sleep(Duration.ofSeconds(20));
+            assertThat(LosslessChecks.recordOf(sim, sim.key("db1")).servers()).hasSize(2);
+            sim.server("db4").enableSemiSyncReplica();
+            sim.await(
+                    "a third acknowledging replica",
+                    () -> LosslessChecks.recordOf(sim, sim.key("db1")).servers().size() == 3);
+            sim.await(
+                    "its removal",
+                    () -> LosslessChecks.recordOf(sim, sim.key("db1")).servers().size() == 2);
+            sim.sleep(Duration.ofMillis(200));
+
+            sim.faults().crashLeader(Duration.ofSeconds(5));
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().successor()).isPresent();
+        });
+    }
+
+    /** No successor could get a commit that only this replica had acknowledged. */
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReplicaWhoseApplierHasFailedCannotPreventAFailover(Flavor flavor) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            sim.addCluster("db1", "db2", "db3", "db4");
+            RecommendedConfiguration.applyTo(sim);
+            sim.addLoad(Duration.ofMillis(100));
+            sim.start();
+            sim.sleep(Duration.ofSeconds(20));
+            assertThat(LosslessChecks.recordOf(sim, sim.key("db1")).servers()).contains(sim.key("db2"));
+            sim.server("db2").setLockWaitTimeouts(Integer.MAX_VALUE);
+            sim.sleep(Duration.ofMinutes(2));
+            assertThat(sim.server("db2").isApplierBroken()).isTrue();
+
+            List.of("db3", "db4").forEach(host -> sim.faults().delayReceiver(host, Duration.ofMillis(600)));
+            sim.sleep(Duration.ofMillis(400));
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().successor()).isPresent();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReplicaStillCountsAsAcknowledgingUntilItReconnects(Flavor flavor) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            sim.addCluster("db1", "db2", "db3", "db4");
+            sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
+            List.of("db2", "db3", "db4").forEach(host -> sim.server(host).enableSemiSyncReplica());
+            sim.addLoad(Duration.ofMillis(100));
+            sim.start();
+            sim.server("db2").setLockWaitTimeouts(Integer.MAX_VALUE);
+            sim.server("db2").disableSemiSyncReplicaWithoutReconnect();
+            sim.sleep(Duration.ofMinutes(2));
+            assertThat(sim.readiness("db1").state()).isEqualTo(Readiness.State.NOT_READY);
+
+            List.of("db3", "db4").forEach(host -> sim.faults().delayReceiver(host, Duration.ofMillis(600)));
+            sim.sleep(Duration.ofMillis(400));
+            sim.faults().kill("db1");
+
+            RecoveryRecord.Result result = sim.awaitRecovery().result().orElseThrow();
+            assertThat(result.isSuccessful()).isFalse();
+            // MariaDB no longer shows the semi-sync status once it tries to reconnect.
+            assertThat(result.successor().isPresent()).isEqualTo(flavor == Flavor.MARIADB);
+        });
+    }
+}
