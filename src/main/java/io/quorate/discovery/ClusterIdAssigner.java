@@ -6,6 +6,7 @@ import io.quorate.log.ReplicatedLog;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,22 +72,35 @@ public final class ClusterIdAssigner {
         }
         lastCheckAt = now;
         ReplicatedState state = log.state();
-        Set<InstanceKey> failingOverPrimaries = state.recoveries().recoveries().stream()
-                .filter(recovery -> recovery.isRunning() && recovery.kind().replacesPrimary())
-                .map(recovery -> recovery.failure().key())
-                .collect(Collectors.toSet());
+
         List<ClusterView> clusters = List.copyOf(readModel.view().clusters());
         ServerStatuses statuses = state.recoveries().serverStatuses();
         List<Change> changes = new ArrayList<>(matcher.changes(
                 clusters.stream().map(cluster -> observe(cluster, statuses)).toList(),
                 state.clusters(),
                 state.fleet().known(),
-                failingOverPrimaries,
+                primariesInRecovery(state, clusters),
                 now));
         changes.addAll(endDowntimeChanges(clusters, statuses));
         pendingProposals =
                 CompletableFuture.allOf(changes.stream().map(this::propose).toArray(CompletableFuture[]::new));
         clusters.forEach(this::reportConflict);
+    }
+
+    /**
+     * Includes the unreachable target of a takeover that still has its old source. Its last probe shows a read-only
+     * replica, so the old primary would seem to have its role back.
+     */
+    private static Set<InstanceKey> primariesInRecovery(ReplicatedState state, List<ClusterView> clusters) {
+        Stream<InstanceKey> beingReplaced = state.recoveries().running().stream()
+                .filter(recovery -> recovery.kind().replacesPrimary())
+                .map(recovery -> recovery.failure().key());
+        Stream<InstanceKey> attachedTargets = clusters.stream()
+                .flatMap(cluster -> cluster.topology().members().stream())
+                .filter(member -> !member.isLastCheckValid()
+                        && member.annotations().tags().containsKey(ReservedTags.REPLACED_SOURCE_TAG))
+                .map(Member::key);
+        return Stream.concat(beingReplaced, attachedTargets).collect(Collectors.toSet());
     }
 
     /**

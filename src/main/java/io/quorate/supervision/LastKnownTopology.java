@@ -6,6 +6,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.Observation;
 import io.quorate.model.PrimaryRole;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Restarts;
 import io.quorate.model.ServerStatus;
 import io.quorate.statemachine.FleetChange;
@@ -84,7 +85,8 @@ public final class LastKnownTopology {
                     toRecord.apply(server, observation.lastSeen().orElseThrow());
             boolean isRecordOutdated = storedRecord == null
                     || currentRecord.differsFrom(storedRecord)
-                    || predatesRestart(storedRecord, observation);
+                    || predatesRestart(storedRecord, observation)
+                    || (!server.isReplica() && predatesTakeover(storedRecord, currentRecord));
             boolean mustKeepRecord = storedRecord != null && updateRoleTag(storedRecord, isRecordOutdated, observation);
             if (isRecordOutdated
                     && !mustKeepRecord
@@ -130,6 +132,15 @@ public final class LastKnownTopology {
                         .instance()
                         .filter(storedRecord.identity()::matches)
                         .isPresent();
+    }
+
+    /** A restarted node would take such a record to mean that the primary failed right after the takeover. */
+    private boolean predatesTakeover(LastKnownServer storedRecord, LastKnownServer currentRecord) {
+        return log.state().recoveries().involving(storedRecord.key()).stream()
+                .filter(RecoveryRecord::isPlanned)
+                .flatMap(takeover -> takeover.ended().stream())
+                .anyMatch(end -> storedRecord.seenAt().isBefore(end)
+                        && !currentRecord.seenAt().isBefore(end));
     }
 
     /**

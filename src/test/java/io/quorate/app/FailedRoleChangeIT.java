@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
@@ -93,13 +94,41 @@ class FailedRoleChangeIT {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
+    @Tag("long")
+    void theOldPrimaryOfAPairGetsTheAccountOfATargetThatIsLostAfterTheSwitch(ServerDistribution version) {
+        try (DurabilityFixture fixture = start(version, 1, Map.of("FailureConfirmationSeconds", 60))) {
+            FailoverFixture cluster = fixture.cluster;
+            SandboxServer target = cluster.server("replica1");
+            awaitSteadyState(fixture);
+            target.link().orElseThrow().cutBefore("STOP ");
+
+            run(cluster, TAKEOVER);
+
+            assertThat(cluster.awaitRecovery().successor()).contains(target.key());
+            fixture.writers.close();
+            fixture.awaitAsserted(
+                    "the old primary has the account",
+                    () -> assertThat(cluster.member(cluster.primary()).channel().map(ReplicationChannel::user))
+                            .contains("repl"));
+            target.link().orElseThrow().restore();
+            assertWholeCluster(fixture, target);
+        }
+    }
+
     private static DurabilityFixture start(ServerDistribution version, Map<String, ?> furtherSettings) {
+        return start(version, 2, furtherSettings);
+    }
+
+    private static DurabilityFixture start(
+            ServerDistribution version, int replicaCount, Map<String, ?> furtherSettings) {
         Map<String, Object> settings = RecommendedConfiguration.values();
         settings.remove("FailureAgreement");
         settings.putAll(Map.of("ReplicationUser", "repl", "ReplicationPassword", "repl"));
         settings.putAll(furtherSettings);
         return new DurabilityFixture(FailoverFixture.start(
-                version, builder -> builder.behindStallableLinks().replicas(2), settings));
+                version, builder -> builder.behindStallableLinks().replicas(replicaCount), settings));
     }
 
     private static SandboxServer loseTarget(DurabilityFixture fixture, String command) {

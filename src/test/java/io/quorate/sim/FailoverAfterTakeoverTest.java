@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerLocation;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.settings.DurabilityKeys;
@@ -120,6 +121,86 @@ class FailoverAfterTakeoverTest {
             sim.faults().restart("db1", /* isWritable= */ false, 0);
             sim.await("a new primary", () -> sim.servers().stream().anyMatch(SimServer::isWritable));
             assertNoCommitIsLost(sim);
+        });
+    }
+
+    /** The target's record lists db3, which has never connected to it. */
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReplicaThatMissedItsMoveDoesNotPreventTheFailover(Flavor flavor) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            sim.addCluster("db1", "db2", "db3");
+            RecommendedConfiguration.applyTo(sim);
+            sim.addLoad(Duration.ofMillis(100));
+            sim.start();
+            sim.sleep(Duration.ofSeconds(15));
+            sim.faults()
+                    .beforeStatement(
+                            statement -> sim.server("db2").isWritable(),
+                            () -> List.of("db2", "db3").forEach(sim.faults()::kill));
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            sim.sleep(Duration.ofSeconds(20));
+            assertThat(sim.servers()).noneMatch(SimServer::isWritable);
+
+            sim.faults().restart("db3", /* isWritable= */ false, 0);
+
+            sim.await("a new primary", sim.server("db1")::isWritable);
+            Write write = sim.network().addClient("tester").write(sim.server("db1"));
+            sim.await("a commit", write::isAcknowledged);
+            assertNoCommitIsLost(sim);
+        });
+    }
+
+    /** A MariaDB replica cannot be stopped before its attempt to connect has timed out. */
+    @ParameterizedTest
+    @EnumSource(names = {"STOP_REPLICATION", "START_REPLICATION"})
+    void aTargetThatHangsAfterTheSwitchIsReplacedInLessThanAMinute(Statement.Kind step) {
+        Simulation.run(sim -> {
+            sim.setFlavor(Flavor.MARIADB);
+            sim.addCluster("db1", "db2", "db3");
+            RecommendedConfiguration.applyTo(sim);
+            sim.start();
+            sim.sleep(Duration.ofSeconds(15));
+            sim.faults()
+                    .beforeStatement(
+                            statement -> sim.server("db2").isWritable() && statement.kind() == step,
+                            () -> sim.faults().beginOutage("db2", Faults.Outage.HANG));
+
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            sim.sleep(Duration.ofSeconds(30));
+
+            assertThat(sim.recoveries())
+                    .anyMatch(recovery -> recovery.kind() == RecoveryKind.PRIMARY
+                            && recovery.successor().isPresent());
+        });
+    }
+
+    /** The restarted nodes know the target only from its stored record, which was first written during the takeover. */
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void restartedNodesDoNotWaitForThePrimaryOfAnOldTakeover(Flavor flavor) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            sim.addCluster("db1", "db2", "db3", "db4");
+            RecommendedConfiguration.applyTo(sim);
+            sim.start();
+            sim.sleep(Duration.ofSeconds(15));
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.server() == sim.server("db1")
+                                    && statement.kind() == Statement.Kind.START_REPLICATION,
+                            () -> sim.faults().beginOutage("db1", Faults.Outage.POWER_OFF));
+            var unused = sim.takeOver("db1", Optional.of("db4"));
+            RecoveryRecord takeover = sim.awaitRecovery();
+            sim.sleep(Duration.ofMinutes(2));
+
+            sim.nodeNames().forEach(node -> sim.faults().crash(node, Duration.ofSeconds(5)));
+            sim.faults().kill("db4");
+
+            sim.await("a new primary", () -> sim.servers().stream().anyMatch(SimServer::isWritable));
+            assertThat(sim.state().fleet().lastKnown().get(sim.key("db4")).seenAt())
+                    .isAfter(takeover.ended().orElseThrow());
         });
     }
 

@@ -6,7 +6,6 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.settings.DurabilityKeys;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Faults.OutagePeriod;
-import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;
 import java.util.List;
@@ -69,18 +68,12 @@ final class RecoveryCheck {
     private long deadlineNanos() {
         boolean isDisturbed = faults.nodeFaultCount(steadySince) > 0
                 || faults.wasLagInjected(checked, steadySince)
-                || faults.hadFailedStatement(failure.server, steadySince)
-                || mayBlockStopOfReplicas();
+                || faults.hadFailedStatement(failure.server, steadySince);
         int waitSeconds = checked.setting(RecoveryKeys.FAILURE_CONFIRMATION_SECONDS)
                 + (failure.outage == Faults.Outage.KILL ? 0 : checked.setting(RecoveryKeys.PRIMARY_STALL_SECONDS));
         return Math.max(failure.startNanos, faults.lastNodeFaultEnd())
                 + Duration.ofSeconds(waitSeconds).toNanos()
                 + (isDisturbed ? sim.invariants().settleTimeoutNanos() : FAILOVER_TIME.toNanos());
-    }
-
-    /** A MariaDB replica that is connecting to a hung primary cannot be stopped for up to a minute. */
-    private boolean mayBlockStopOfReplicas() {
-        return failure.server.flavor() == Flavor.MARIADB && failure.outage == Faults.Outage.HANG;
     }
 
     /** A replica that Quorate can prove complete, and may promote; empty if the invariant does not apply. */

@@ -114,4 +114,33 @@ class UnfinishedTakeoverTest {
             sim.settle();
         });
     }
+
+    /** No other replica can supply the replication account, and the two servers look like co-primaries. */
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aPairKeepsItsNewPrimaryIfTheNodesLoseItAfterTheSwitch(Flavor flavor) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            sim.addCluster("db1", "db2");
+            RecommendedConfiguration.applyTo(sim);
+            sim.start();
+            sim.sleep(Duration.ofSeconds(20));
+            sim.faults()
+                    .beforeStatement(
+                            statement -> sim.server("db2").isWritable(),
+                            () -> sim.faults().beginOutage("db2", Outage.CUT_FROM_NODES));
+
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            sim.awaitRecovery();
+            sim.sleep(Duration.ofSeconds(20));
+
+            assertThat(sim.state().clusters().byName())
+                    .containsOnlyKeys(sim.key("db2").toString());
+            Write write = sim.network().addClient("tester").write(sim.server("db2"));
+            sim.await("a commit", write::wasAcknowledgedByReplicas);
+            sim.faults().endOutage("db2");
+            sim.await("the reset of db2", () -> sim.server("db2").source().isEmpty());
+            sim.settle();
+        });
+    }
 }

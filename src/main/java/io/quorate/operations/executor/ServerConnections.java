@@ -1,10 +1,15 @@
 package io.quorate.operations.executor;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.mysql.ChannelOption;
+import io.quorate.mysql.ChannelSettings;
+import io.quorate.mysql.ReplicationCredentials;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.ServerGateways;
 import io.quorate.mysql.sql.ServerException;
 import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
@@ -18,24 +23,32 @@ public final class ServerConnections implements AutoCloseable {
 
     private final ServerGateways gateways;
     private final ConcurrentMap<InstanceKey, ServerGateway> openConnections;
+    private final ConcurrentMap<Channel, Account> preloadedAccounts;
     private final BiConsumer<InstanceKey, ServerGateway> onUse;
 
+    private record Channel(InstanceKey server, String name) {}
+
+    /** What a replication channel needs to log in to its source. */
+    record Account(Optional<ReplicationCredentials> credentials, Map<ChannelOption, String> options) {}
+
     public ServerConnections(ServerGateways gateways) {
-        this(gateways, new ConcurrentHashMap<>(), (key, connection) -> {});
+        this(gateways, new ConcurrentHashMap<>(), new ConcurrentHashMap<>(), (key, connection) -> {});
     }
 
     private ServerConnections(
             ServerGateways gateways,
             ConcurrentMap<InstanceKey, ServerGateway> openConnections,
+            ConcurrentMap<Channel, Account> preloadedAccounts,
             BiConsumer<InstanceKey, ServerGateway> onUse) {
         this.gateways = gateways;
         this.openConnections = openConnections;
+        this.preloadedAccounts = preloadedAccounts;
         this.onUse = onUse;
     }
 
     /** The same connections, for one step. The listener is called for each use of {@link #to}. */
     ServerConnections withListener(BiConsumer<InstanceKey, ServerGateway> listener) {
-        return new ServerConnections(gateways, openConnections, listener);
+        return new ServerConnections(gateways, openConnections, preloadedAccounts, listener);
     }
 
     /** The shared connection to the server; it connects on first use. */
@@ -43,6 +56,20 @@ public final class ServerConnections implements AutoCloseable {
         ServerGateway connection = openConnections.computeIfAbsent(key, gateways::forOperations);
         onUse.accept(key, connection);
         return connection;
+    }
+
+    /** Reads the channel's replication account now, so that a later step can copy it even if the server has failed. */
+    public void preloadAccount(InstanceKey server, String channel) throws ServerException {
+        preloadedAccounts.put(new Channel(server, channel), accountOf(server, channel));
+    }
+
+    Account accountOf(InstanceKey server, String channel) throws ServerException {
+        Account preloaded = preloadedAccounts.get(new Channel(server, channel));
+        if (preloaded != null) {
+            return preloaded;
+        }
+        ChannelSettings settings = to(server).channelSettings();
+        return new Account(settings.readCredentials(channel), settings.readOptions(channel));
     }
 
     /** A separate connection with probe timeouts. The caller closes it. */
@@ -75,5 +102,6 @@ public final class ServerConnections implements AutoCloseable {
     public void close() {
         openConnections.values().forEach(ServerGateway::close);
         openConnections.clear();
+        preloadedAccounts.clear();
     }
 }

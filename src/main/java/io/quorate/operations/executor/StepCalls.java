@@ -8,7 +8,6 @@ import io.quorate.model.Instance;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.ChannelSettings;
-import io.quorate.mysql.ReplicationCredentials;
 import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
@@ -290,12 +289,12 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     @Override
     public Call copyAccount(Step.CopyAccount step) {
         return () -> {
-            ChannelSettings accountSource = connections.to(step.accountSource()).channelSettings();
-            Optional<ReplicationCredentials> account = accountSource.readCredentials(step.accountChannel());
+            ServerConnections.Account account = connections.accountOf(step.accountSource(), step.accountChannel());
             ChannelSettings channelSettings = connection.channelSettings();
-            channelSettings.copyOptions(step.channel(), accountSource.readOptions(step.accountChannel()));
-            if (account.isPresent()) {
-                channelSettings.setCredentials(step.channel(), account.get());
+            channelSettings.copyOptions(step.channel(), account.options());
+            if (account.credentials().isPresent()) {
+                channelSettings.setCredentials(
+                        step.channel(), account.credentials().get());
             }
 
             return Optional.empty();

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * A sequence of stages that run one after another. {@link #toString} gives the text for a dry run.
@@ -50,15 +51,26 @@ public record Plan(List<Stage> stages, List<ServerSteps> finallySteps) {
      * watching the first transactions. For use where time is critical.
      */
     public Plan withoutSettleTimes() {
-        return new Plan(stages.stream().map(Plan::withoutSettleTimes).toList(), finallySteps);
+        return mapSteps(Plan::withoutSettleTime);
     }
 
-    private static Stage withoutSettleTimes(Stage stage) {
+    /** Returns a copy that starts replication {@linkplain Step.StartReplication#withShortNetTimeout with a lowered timeout}. */
+    public Plan withShortNetTimeouts() {
+        return mapSteps(step -> step instanceof Step.StartReplication start && start.threads() == Step.Threads.BOTH
+                ? Step.StartReplication.withShortNetTimeout(start.key(), start.channel())
+                : step);
+    }
+
+    private Plan mapSteps(UnaryOperator<Step> change) {
+        return new Plan(stages.stream().map(stage -> mapSteps(stage, change)).toList(), finallySteps);
+    }
+
+    private static Stage mapSteps(Stage stage, UnaryOperator<Step> change) {
         List<ServerSteps> stepsPerServer = stage.stepsPerServer().stream()
                 .map(s -> new ServerSteps(
                         s.key(),
                         s.failurePolicy(),
-                        s.steps().stream().map(Plan::withoutSettleTime).toList(),
+                        s.steps().stream().map(change).toList(),
                         s.rollback()))
                 .toList();
         return new Stage(stage.purpose(), stepsPerServer, stage.maxConcurrency());

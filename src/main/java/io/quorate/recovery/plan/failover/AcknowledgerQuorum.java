@@ -40,10 +40,10 @@ public final class AcknowledgerQuorum {
         this.failure = failure;
         this.primarySemiSync = SemiSyncCluster.semiSync(failure.failedMember());
         this.members = new TreeSet<>(record.servers());
+        members.removeAll(failure.takeovers().unmovedReplicas());
         failure.topology().replicasOf(failure.failed()).stream()
                 .filter(replica -> replica.isLastCheckValid()
-                        && (SemiSyncCluster.semiSync(replica).replicaEnabled()
-                                || SemiSyncCluster.semiSync(replica).replicaActive()))
+                        && SemiSyncCluster.semiSync(replica).mayAcknowledge())
                 .forEach(replica -> members.add(replica.key()));
         // The last probe can be newer than the record. A read-only server took no commits with its weaker settings.
         int enforcedCount = failure.failedMember()
@@ -104,7 +104,7 @@ public final class AcknowledgerQuorum {
                 .or(() -> doubtFromMeasurement(key, measurement))
                 .or(() -> doubtFromPosition(key, candidateSet, catchUp))));
         // The members vouch only for the failed primary's own commits: their move to it discarded their relay logs.
-        failure.demotedPrimaries().stream()
+        failure.takeovers().demotedPrimaries().stream()
                 .filter(key -> !measurement.positions().containsKey(key)
                         || doubtFromPosition(key, candidateSet, catchUp).isPresent())
                 .sorted()

@@ -5,11 +5,11 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.ReplicaPosition;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,8 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * The input of a failover plan.
@@ -31,8 +29,6 @@ import java.util.stream.Collectors;
  * @param otherCoPrimary empty if the failed server has no source
  * @param finalWrites everything that the failed server wrote, read after it stopped taking writes; empty if only its
  *     last probe is known
- * @param demotedPrimaries the servers that a takeover has demoted since the failed server's last probe. That probe lacks
- *     their last commits, which must not be taken for errant transactions
  */
 public record PrimaryFailure(
         Topology topology,
@@ -42,12 +38,12 @@ public record PrimaryFailure(
         Set<InstanceKey> stoppedByRecovery,
         Optional<InstanceKey> otherCoPrimary,
         Optional<LastWrites> finalWrites,
-        Set<InstanceKey> demotedPrimaries) {
+        RecentTakeovers takeovers) {
 
     public PrimaryFailure {
         reprobedPositions = Map.copyOf(reprobedPositions);
         stoppedByRecovery = Set.copyOf(stoppedByRecovery);
-        demotedPrimaries = Set.copyOf(demotedPrimaries);
+
         if (topology.member(failed).isEmpty()) {
             throw new IllegalArgumentException(failed + " is not in the cluster " + topology.name());
         }
@@ -55,7 +51,15 @@ public record PrimaryFailure(
 
     /** Creates a failure whose replicas have not been probed again since the diagnosis. */
     public PrimaryFailure(Topology topology, InstanceKey failed, Optional<InstanceKey> designatedSuccessor) {
-        this(topology, failed, designatedSuccessor, Map.of(), Set.of(), Optional.empty(), Optional.empty(), Set.of());
+        this(
+                topology,
+                failed,
+                designatedSuccessor,
+                Map.of(),
+                Set.of(),
+                Optional.empty(),
+                Optional.empty(),
+                RecentTakeovers.NONE);
     }
 
     public PrimaryFailure withStoppedByRecovery(Collection<InstanceKey> replicas) {
@@ -67,20 +71,12 @@ public record PrimaryFailure(
                 Set.copyOf(replicas),
                 otherCoPrimary,
                 finalWrites,
-                demotedPrimaries);
+                takeovers);
     }
 
-    /** @param recoveries gives the recoveries and takeovers that involve a server */
-    public PrimaryFailure withDemotedPrimaries(Function<InstanceKey, List<RecoveryRecord>> recoveries) {
-        Instant probedAt = failedMember().observation().lastSeen().orElse(Instant.MIN);
-        Set<InstanceKey> demoted = topology.members().stream()
-                .flatMap(member -> recoveries.apply(member.key()).stream())
-                .filter(recovery -> recovery.isPlanned()
-                        && recovery.intent().isPresent()
-                        && recovery.ended().filter(probedAt::isBefore).isPresent())
-                .map(takeover -> takeover.failure().key())
-                .filter(key -> !key.equals(failed))
-                .collect(Collectors.toSet());
+    /** @param recoveries the whole recovery history */
+    public PrimaryFailure withRecentTakeovers(
+            List<RecoveryRecord> recoveries, Map<InstanceKey, ServerStatus> statuses) {
         return new PrimaryFailure(
                 topology,
                 failed,
@@ -89,7 +85,7 @@ public record PrimaryFailure(
                 stoppedByRecovery,
                 otherCoPrimary,
                 finalWrites,
-                demoted);
+                RecentTakeovers.of(topology, failedMember(), recoveries, statuses));
     }
 
     public PrimaryFailure withTopology(Topology newTopology) {
@@ -101,7 +97,7 @@ public record PrimaryFailure(
                 stoppedByRecovery,
                 otherCoPrimary,
                 finalWrites,
-                demotedPrimaries);
+                takeovers);
     }
 
     public PrimaryFailure withReprobedPositions(Map<InstanceKey, ReplicaPosition> positions) {
@@ -113,7 +109,7 @@ public record PrimaryFailure(
                 stoppedByRecovery,
                 otherCoPrimary,
                 finalWrites,
-                demotedPrimaries);
+                takeovers);
     }
 
     /**
@@ -137,7 +133,7 @@ public record PrimaryFailure(
                 stoppedByRecovery,
                 otherCoPrimary,
                 Optional.of(lastWrites),
-                demotedPrimaries);
+                takeovers);
     }
 
     /**
@@ -161,14 +157,7 @@ public record PrimaryFailure(
         Optional<InstanceKey> key = coPrimaryMember.map(Member::key);
         Optional<InstanceKey> requiredSuccessor = designatedSuccessor.or(() -> mustTakeOver ? key : Optional.empty());
         return new PrimaryFailure(
-                topology,
-                failed,
-                requiredSuccessor,
-                reprobedPositions,
-                stoppedByRecovery,
-                key,
-                finalWrites,
-                demotedPrimaries);
+                topology, failed, requiredSuccessor, reprobedPositions, stoppedByRecovery, key, finalWrites, takeovers);
     }
 
     /** The other co-primary, if it is writable and a different server is to be promoted. */
@@ -184,7 +173,7 @@ public record PrimaryFailure(
 
     /** Whether the replica may rightly have written transactions that the failed server's last probe lacks. */
     boolean wasWriterSinceLastProbe(InstanceKey replica) {
-        return isOtherCoPrimary(replica) || demotedPrimaries.contains(replica);
+        return isOtherCoPrimary(replica) || takeovers.demotedPrimaries().contains(replica);
     }
 
     boolean isOtherCoPrimary(InstanceKey key) {

@@ -194,7 +194,12 @@ public final class ReadinessEvaluator {
     private PrimaryFailure plannerInput(RecoveryKind kind, InstanceKey failed, Topology topology, boolean isSimulated) {
         PrimaryFailure failure =
                 new PrimaryFailure(topologyForRecovery(kind, failed, topology), failed, Optional.empty());
-        return isSimulated ? failure : failure.withReprobedPositionsFromTopology();
+        return isSimulated
+                ? failure
+                : failure.withReprobedPositionsFromTopology()
+                        .withRecentTakeovers(
+                                snapshot.gateState().recoveries(),
+                                snapshot.gateState().serverStatuses());
     }
 
     private Topology topologyForRecovery(RecoveryKind kind, InstanceKey failed, Topology topology) {

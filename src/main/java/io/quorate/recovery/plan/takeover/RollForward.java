@@ -92,6 +92,13 @@ public final class RollForward {
     }
 
     public Plan plan() {
+        Plan plan = remainingSteps();
+        return lastKnownTarget()
+                .map(server -> TakeoverSteps.withStoppableStarts(plan, server))
+                .orElse(plan);
+    }
+
+    private Plan remainingSteps() {
         Plan plan = InterruptedTakeover.singleStepPlan(
                 "Set " + primary + " read-only",
                 new Step.SetReadOnly(

@@ -1,9 +1,7 @@
 package io.quorate.recovery.plan.takeover;
 
 import io.quorate.model.BinlogCoordinates;
-import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.operations.plan.EventHandover;
 import io.quorate.operations.plan.Plan;
@@ -137,22 +135,6 @@ public record TakeoverPlan(
         return steps.stopTargetReplication()
                 .then(steps.copyReplicationAccount())
                 .then(steps.resetTargetReplication());
-    }
-
-    /** Copies the replication account of another replica to the old primary. Empty if no other replica has one. */
-    public Plan copyAccountFromSibling(Topology topology) {
-        return topology.replicasOf(primary()).stream()
-                .filter(sibling -> !sibling.key().equals(target()) && sibling.isLastCheckValid())
-                .filter(sibling -> sibling.instance()
-                        .filter(Instance::replicationCredentialsAvailable)
-                        .isPresent())
-                .flatMap(sibling ->
-                        sibling
-                                .channel()
-                                .map(channel -> steps.copyReplicationAccount(sibling.key(), channel.name()))
-                                .stream())
-                .findFirst()
-                .orElse(Plan.EMPTY);
     }
 
     /**

@@ -206,7 +206,7 @@ public final class TakeoverPlanner {
                 new TakeoverSteps(pair, policy, roleHandover),
                 siblingMoves.movesBeforeSwitch(),
                 siblingMoves.replicasMovedBeforeSwitch(),
-                siblingMoves.movesAfterSwitch(),
+                TakeoverSteps.withStoppableStarts(siblingMoves.movesAfterSwitch(), pair.newPrimary()),
                 siblingMoves.pausedReplicas(),
                 siblingMoves.replicasLeftBehind(),
                 notes,

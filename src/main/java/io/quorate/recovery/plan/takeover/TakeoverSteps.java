@@ -163,10 +163,7 @@ public final class TakeoverSteps {
      * which deletes the account.
      */
     Plan copyReplicationAccount() {
-        return copyReplicationAccount(target.key(), targetChannel.name());
-    }
 
-    Plan copyReplicationAccount(InstanceKey from, String fromChannel) {
         InstanceKey key = primary.key();
         return Plan.of(Stage.of(
                 "Prepare " + key + " to replicate",
@@ -174,7 +171,7 @@ public final class TakeoverSteps {
                         key,
                         FailurePolicy.REPORT_ONLY,
                         new Step.StopReplication(key, targetChannel.name(), Step.Threads.BOTH),
-                        new Step.CopyAccount(key, targetChannel.name(), from, fromChannel))));
+                        new Step.CopyAccount(key, targetChannel.name(), target.key(), targetChannel.name()))));
     }
 
     /**
@@ -218,8 +215,16 @@ public final class TakeoverSteps {
             steps.add(
                     new Step.AwaitReplicating(key, channel, policy.operations().replicaTimeout()));
         }
-        return Plan.of(Stage.of(
-                "Place " + key + " below " + target.key(), new ServerSteps(key, FailurePolicy.REPORT_ONLY, steps)));
+        return withStoppableStarts(
+                Plan.of(Stage.of(
+                        "Place " + key + " below " + target.key(),
+                        new ServerSteps(key, FailurePolicy.REPORT_ONLY, steps))),
+                target);
+    }
+
+    /** If the target hangs, a MariaDB replica that is connecting to it would hold up the failover for a minute. */
+    static Plan withStoppableStarts(Plan plan, Instance target) {
+        return target.version().isMariaDb() ? plan.withShortNetTimeouts() : plan;
     }
 
     /**

@@ -13,6 +13,7 @@ import io.quorate.recovery.run.AcknowledgerStore;
 import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryRequest;
+import io.quorate.statemachine.RecoveryHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,9 @@ final class FailoverState {
      */
     boolean hasAbandonedPromotion;
 
+    /** The server that an interrupted recovery has promoted, if it no longer answers. */
+    Optional<InstanceKey> unreachableSuccessor = Optional.empty();
+
     /** The candidates that were abandoned and may have had their replication reset. */
     final Set<InstanceKey> lostCandidates = new TreeSet<>();
 
@@ -70,16 +74,16 @@ final class FailoverState {
     private static PrimaryFailure diagnosedFailure(RecoveryContext context, AcknowledgerStore acknowledgers) {
         RecoveryRequest request = context.request();
         InstanceKey failed = request.failure().key();
+        RecoveryHistory history = context.services().log().state().recoveries();
         PrimaryFailure failure = new PrimaryFailure(
                         acknowledgers.withCommittedRecord(request.topology(), failed),
                         failed,
                         request.designatedSuccessor())
                 .withStoppedByRecovery(stoppedByQuorate(context))
-                .withDemotedPrimaries(context.services().log().state().recoveries()::involving);
+                .withRecentTakeovers(
+                        history.recoveries(), history.serverStatuses().byKey());
         return request.kind().equals(Optional.of(RecoveryKind.CO_PRIMARY))
-                ? failure.asCoPrimaryFailure(
-                        context.policy(),
-                        context.services().log().state().recoveries().recoveries())
+                ? failure.asCoPrimaryFailure(context.policy(), history.recoveries())
                 : failure;
     }
 

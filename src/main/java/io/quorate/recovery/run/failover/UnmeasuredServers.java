@@ -118,7 +118,7 @@ final class UnmeasuredServers {
                 .map(received -> received.subtract(successorGtids))
                 .map(extraGtids -> oldPrimary()
                         .map(primary -> writtenBy(
-                                failure.demotedPrimaries().contains(server.key())
+                                failure.takeovers().demotedPrimaries().contains(server.key())
                                         ? List.of(primary, server)
                                         : List.of(primary),
                                 extraGtids))

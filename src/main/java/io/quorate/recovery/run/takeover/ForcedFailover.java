@@ -105,9 +105,11 @@ final class ForcedFailover {
     }
 
     /** The preview, or a refusal if no replica can be promoted. */
-    RecoveryOutcome dryRun() {
-        PrimaryFailure failure =
-                new PrimaryFailure(topology, primary(), command.designated()).withReprobedPositionsFromTopology();
+    RecoveryOutcome dryRun(RecoveryHistory history) {
+        PrimaryFailure failure = new PrimaryFailure(topology, primary(), command.designated())
+                .withReprobedPositionsFromTopology()
+                .withRecentTakeovers(
+                        history.recoveries(), history.serverStatuses().byKey());
         return new DeadPrimaryPlanner(policy)
                 .preview(failure)
                 .fold(

@@ -131,6 +131,7 @@ final class PlannedTakeover implements Procedure {
     private ProcedureResult takeOver() {
         Cutover cutover;
         try {
+            preloadReplicationAccount();
             storeIntent();
             moveReplicasBelowTarget();
             recheckBeforeWriteOutage();
@@ -160,6 +161,21 @@ final class PlannedTakeover implements Procedure {
     private record Cutover(Optional<GtidSet> executed, Optional<BinlogCoordinates> targetBinlogEnd) {}
 
     // Preparation: the primary still accepts writes.
+
+    /** The target's commits may wait for the old primary, which needs this account even if Quorate loses the target. */
+    private void preloadReplicationAccount() {
+        try {
+            TimedQuery.run(context, plan.target(), QUERY_TIMEOUT, target -> {
+                context.connections()
+                        .preloadAccount(
+                                target.key(), plan.pair().targetChannel().name());
+                return true;
+            });
+        } catch (ServerException | TimeoutException e) {
+            context.record("the replication account of " + plan.target() + " is read again after the switch: "
+                    + e.getMessage());
+        }
+    }
 
     /**
      * Stores the target and the replicas to be moved in the Raft log, so that the next leader can finish or roll back
@@ -346,10 +362,7 @@ final class PlannedTakeover implements Procedure {
                 runner.interruption());
     }
 
-    /**
-     * Tries twice, because a target that keeps its source forms a ring with the old primary. The old primary needs an
-     * account even if the target no longer answers, because the target's commits may wait for its acknowledgements.
-     */
+    /** Tries twice, because a target that keeps its source forms a ring with the old primary. */
     private void detachTarget() {
         PlanReport report = context.run(plan.detachTarget());
         if (hasFailedOn(plan.target(), report)) {
@@ -358,10 +371,6 @@ final class PlannedTakeover implements Procedure {
         runner.add(report);
         if (hasFailedOn(plan.target(), report)) {
             context.propose(new PromotionChanges(context.request(), context.policy()).forAttachedTarget(plan.target()));
-            if (hasFailedOn(plan.primary(), report)) {
-                runner.runAndReport(
-                        plan.copyAccountFromSibling(context.request().topology()));
-            }
         }
     }
 

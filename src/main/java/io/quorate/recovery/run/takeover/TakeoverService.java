@@ -179,7 +179,7 @@ public final class TakeoverService {
         if (objection.isPresent()) {
             return Optional.of(notAttempted(objection.get()));
         }
-        RecoveryOutcome dryRun = failover.dryRun();
+        RecoveryOutcome dryRun = failover.dryRun(services.log().state().recoveries());
         return dryRun instanceof Previewed previewed
                 ? outcomeFromPreview(command, previewed.preview())
                 : Optional.of(dryRun);
