@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReservedTags;
+import io.quorate.model.findings.Finding;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,7 +82,8 @@ class InterruptedRoleChangeTest {
                     () -> sim.recoveries().size() == 2
                             && !sim.recoveries().get(1).isRunning());
             assertThat(sim.recoveries())
-                    .allMatch(recovery -> recovery.successor().isEmpty());
+                    .map(RecoveryRecord::successor)
+                    .containsExactly(Optional.empty(), Optional.of(sim.key("db2")));
             sim.faults().endOutage("db1");
             sim.sleep(SEVERAL_PROBES);
 
@@ -88,6 +91,40 @@ class InterruptedRoleChangeTest {
             sim.sleep(SEVERAL_PROBES);
 
             assertThat(sim.servers()).filteredOn(SimServer::isWritable).containsExactly(sim.server("db2"));
+            assertCommitsResume(sim, checks);
+        });
+    }
+
+    /** The next leader's last probe of db2 shows a replica of db1. */
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aSuccessorThatDiesWithTheLeaderIsReplacedOnceTheRecoveryIsAcknowledged(Flavor flavor) {
+        Simulation.run(sim -> {
+            LosslessChecks checks = start(sim, flavor, "db2", "db3", "db4");
+            String firstLeader = sim.raft().leader().orElseThrow();
+            sim.setPromotionRule("db2", PromotionRule.PREFER);
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.kind() == Statement.Kind.MAKE_WRITABLE,
+                            () -> sim.faults().isolateLeader(SEVERAL_PROBES));
+            sim.faults()
+                    .beforeStatement(
+                            statement -> sim.server("db2").isWritable(),
+                            () -> sim.faults().kill("db2"));
+            sim.faults()
+                    .beforeStatement(
+                            statement -> Stream.of("db3", "db4")
+                                    .allMatch(host -> sim.server(host).source().equals(Optional.of(sim.key("db2")))),
+                            () -> sim.faults().crash(firstLeader, SEVERAL_PROBES));
+            sim.faults().kill("db1");
+            sim.sleep(SEVERAL_PROBES.multipliedBy(2));
+            assertThat(sim.servers()).noneMatch(SimServer::isWritable);
+            assertThat(sim.awaitLeader().services().ports().findings().ofCluster(sim.cluster("db2")))
+                    .map(Finding::code)
+                    .contains("failover_blocked");
+
+            new SimOperator(sim, sim.checkedClusters().get(0)).acknowledgeRecoveries();
+
             assertCommitsResume(sim, checks);
         });
     }

@@ -73,6 +73,11 @@ public final class Progress {
         return result(false, Optional.empty(), "", "", BinlogCoordinates.NONE);
     }
 
+    /** The result of a failover whose successor has failed after its promotion. */
+    public RecoveryRecord.Result failureResult(InstanceKey successor, String alias) {
+        return result(false, Optional.of(successor), alias, "", BinlogCoordinates.NONE);
+    }
+
     /**
      * @param successor the server that replaced the failed server, or that server itself if the recovery only changed
      *     settings

@@ -2,13 +2,16 @@ package io.quorate.recovery.run.failover;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.recovery.plan.ReplicaPosition;
 import io.quorate.recovery.plan.adjustment.ReadOnlyUndo;
+import io.quorate.recovery.run.HookContexts;
 import io.quorate.recovery.run.Procedure;
+import io.quorate.recovery.run.PromotionChanges;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryRequest;
 import io.quorate.recovery.run.UndoStore;
@@ -85,7 +88,16 @@ final class FailoverUndo {
         if (interruption.isEmpty()) {
             tagResetCandidates();
         }
-        return new Procedure.ProcedureResult(state.progress.failureResult(), interruption);
+        return new Procedure.ProcedureResult(
+                state.unreachableSuccessor.map(this::recordSuccessor).orElseGet(state.progress::failureResult),
+                interruption);
+    }
+
+    /** Without this record, the successor's last probe would make it a replica, which no failover replaces. */
+    private RecoveryRecord.Result recordSuccessor(InstanceKey successor) {
+        context.propose(new PromotionChanges(request, context.policy()).forFailover(successor, context.services()));
+        return state.progress.failureResult(
+                successor, HookContexts.aliasOf(request.topology().member(successor)));
     }
 
     /** Leaves it to the reconciler to attach the candidates that were given up. */

@@ -297,7 +297,11 @@ final class Resumption {
                         context.record("lost: " + replica.key() + ": the interrupted recovery left it stopped");
                     });
             fenceOldPrimary(candidate);
-            startLater(replicas, candidate, inheritedIntent);
+            if (!isBeingFenced(candidate)) {
+                startLater(replicas, candidate, inheritedIntent);
+                state.unreachableSuccessor = Optional.of(candidate);
+                state.resetCandidates.remove(candidate);
+            }
             throw new Aborted(
                     Undo.NOTHING,
                     candidate + " was promoted before the previous leader failed, and is now unreachable: acknowledge"
@@ -318,18 +322,20 @@ final class Resumption {
                         tasks.await(new StatusWriter(log, tasks).commit(status, ServerStatus.Event.FENCE, "")));
     }
 
-    /** The successor may still be running, and its commits then wait for the replicas that were repointed but not started. */
-    private void startLater(List<Instance> replicas, InstanceKey successor, RecoveryIntent inheritedIntent) {
-        Map<InstanceKey, String> stopped = new TreeMap<>(state.progress.lostReplicas());
-        if (stopped.containsKey(successor)
+    private boolean isBeingFenced(InstanceKey candidate) {
+        return state.progress.lostReplicas().containsKey(candidate)
                 || context.services()
                         .log()
                         .state()
                         .recoveries()
                         .serverStatuses()
-                        .isFenced(successor)) {
-            return;
-        }
+                        .isFenced(candidate);
+    }
+
+    /** The successor may still be running, and its commits then wait for the replicas that were repointed but not started. */
+    private void startLater(List<Instance> replicas, InstanceKey successor, RecoveryIntent inheritedIntent) {
+        Map<InstanceKey, String> stopped = new TreeMap<>(state.progress.lostReplicas());
+
         stopped.keySet()
                 .retainAll(replicas.stream()
                         .filter(replica -> replica.upstream().equals(Optional.of(successor)))
