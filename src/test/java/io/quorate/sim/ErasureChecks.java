@@ -179,6 +179,9 @@ final class ErasureChecks implements Erasure.Listener, SimRaft.Listener {
         boolean isDiverged = donor.source()
                 .flatMap(sim.network()::find)
                 .filter(source -> !source.isNewAtAddress())
+                // No probe shows which rows a reused GTID stands for.
+                .filter(source ->
+                        !(sim.faults().hasLostData(source) && sim.faults().mayReuseGtids(sim.checkedCluster(source))))
                 .filter(source -> !forgottenWrites.containsAll(donor.skippedWritesOf(source)))
                 .isPresent();
         if (isDiverged || donor.hasDeletedRows() || incompleteCopies.containsKey(donor)) {

@@ -104,6 +104,7 @@ public final class Faults {
     private final List<StatementTrigger> statementTriggers = new ArrayList<>();
     private final List<SimServer> slowAppliers = new ArrayList<>();
     private final Set<SimServer> stoppedReplicas = new HashSet<>();
+    private final Set<SimServer> lateStoppedReplicas = new HashSet<>();
     private final List<ReplicaFault> replicaFaults = new ArrayList<>();
     private final Map<SimServer, Long> isolationFenceNanos = new HashMap<>();
     private final Set<SimServer> errantServers = new HashSet<>();
@@ -515,6 +516,16 @@ public final class Faults {
      */
     void recordLeftStopped(SimServer server) {
         stoppedReplicas.add(server);
+    }
+
+    void recordLateStop(SimServer server) {
+        recordLeftStopped(server);
+        lateStoppedReplicas.add(server);
+    }
+
+    /** Whether a paused leader has sent {@code STOP REPLICA} to the server after another node became the leader. */
+    boolean wasStoppedLate(SimServer server) {
+        return lateStoppedReplicas.contains(server);
     }
 
     void recordIsolationFence(SimServer server) {

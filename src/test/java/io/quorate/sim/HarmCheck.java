@@ -47,6 +47,7 @@ final class HarmCheck {
         while (!cluster.canCommit()
                 && !isForbiddenByDurability()
                 && !isLeftAloneAndReported()
+                && !isLateStopReported()
                 && !isUndoUnsafe()
                 && !isIsolationFenceWaiting()
                 && !checked.isTamperedWith()) {
@@ -153,6 +154,17 @@ final class HarmCheck {
     private boolean isLeftAloneAndReported() {
         return cluster.primary().isWritable()
                 && (cluster.hasLeftoverSemiSync() || (cluster.operator().hasMaintenance() && hasCriticalFinding()));
+    }
+
+    /** The leader cannot tell a deposed leader's late {@code STOP REPLICA} from an operator's. */
+    private boolean isLateStopReported() {
+        return cluster.primary().isWritable()
+                && checked.servers().stream()
+                        .anyMatch(server -> faults.wasStoppedLate(server)
+                                && !server.isReplicating()
+                                && server.source()
+                                        .equals(Optional.of(cluster.primary().key())))
+                && hasCriticalFinding();
     }
 
     private boolean hasCriticalFinding() {

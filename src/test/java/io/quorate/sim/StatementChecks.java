@@ -74,7 +74,7 @@ final class StatementChecks implements SimRaft.Listener {
                 .filter(runningRecovery -> runningRecovery.node().equals(statement.node()))
                 .findFirst();
         if (statement.kind() == Kind.STOP_REPLICATION && isFromLeaderDeposedWhilePaused(statement)) {
-            simulation.faults().recordLeftStopped(statement.server());
+            simulation.faults().recordLateStop(statement.server());
         }
         boolean isReplicaOfFailedServer = recovery.filter(runningRecovery -> statement
                         .server()
