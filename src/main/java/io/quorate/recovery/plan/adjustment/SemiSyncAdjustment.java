@@ -59,8 +59,12 @@ public record SemiSyncAdjustment(InstanceKey key, SemiSyncRule rule) implements 
         SemiSync semiSync = primary.semiSync();
         List<SemiSyncBalance.SemiSyncChange> requiredChanges = requiredChanges(semiSync, planContext);
         if (!semiSync.sourceEnabled() || semiSync.waitForReplicas() == 0 || requiredChanges.isEmpty()) {
+            // A release would not cure a surplus of replicas, and must not be reported as its recovery.
+            boolean hasSurplus = rule == SemiSyncRule.EXACT && semiSync.sourceClients() > semiSync.waitForReplicas();
             return CommitRelease.plan(primary, planContext.replicasOf(key))
-                    .<PlanningResult>map(step -> new Ready(Plan.of(releaseStage(step)), Prediction.UNCHANGED))
+                    .filter(step -> !hasSurplus)
+                    .<PlanningResult>map(step -> new Ready(
+                            Plan.of(releaseStage(step, ServerSteps.FailurePolicy.ABORT)), Prediction.UNCHANGED))
                     .orElseGet(
                             () -> Refusal.of(RefusalCode.NO_SUITABLE_SERVER, describeNoChange(semiSync, planContext)));
         }
@@ -82,7 +86,7 @@ public record SemiSyncAdjustment(InstanceKey key, SemiSyncRule rule) implements 
                 "Enable semi-sync on replicas",
                 stepsForChanges(requiredChanges, /* isEnabling= */ true, planContext));
         if (balance(planContext).countSemiSyncReplicas(semiSync) < semiSync.waitForReplicas()) {
-            stages.add(releaseStage(new ClientStep.ReleaseCommits(key)));
+            stages.add(releaseStage(new ClientStep.ReleaseCommits(key), ServerSteps.FailurePolicy.REPORT_ONLY));
         }
         addStageIfNotEmpty(
                 stages,
@@ -93,8 +97,8 @@ public record SemiSyncAdjustment(InstanceKey key, SemiSyncRule rule) implements 
         return new Ready(new Plan(stages), Prediction.UNCHANGED);
     }
 
-    private Stage releaseStage(Step release) {
-        return Stage.of("Release waiting commits", ServerSteps.of(key, ServerSteps.FailurePolicy.REPORT_ONLY, release));
+    private Stage releaseStage(Step release, ServerSteps.FailurePolicy failurePolicy) {
+        return Stage.of("Release waiting commits", ServerSteps.of(key, failurePolicy, release));
     }
 
     private List<SemiSyncBalance.SemiSyncChange> requiredChanges(SemiSync semiSync, PlanContext planContext) {
