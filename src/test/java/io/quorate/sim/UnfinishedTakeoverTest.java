@@ -2,19 +2,23 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.hooks.HookPoint;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.settings.DurabilityKeys;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A takeover that loses a server after the switch. */
 class UnfinishedTakeoverTest {
@@ -141,6 +145,44 @@ class UnfinishedTakeoverTest {
             sim.faults().endOutage("db2");
             sim.await("the reset of db2", () -> sim.server("db2").source().isEmpty());
             sim.settle();
+        });
+    }
+
+    /** The paused node rolls its own takeover back when it resumes, which makes db1 writable. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDeposedLeadersRollbackCannotMeetTheNextChangeOfRoles(boolean isForced) {
+        Simulation.run(sim -> {
+            sim.addCluster("db1", "db2", "db3");
+            sim.addLoad(Duration.ofMillis(100));
+            sim.hooks().set(HookPoint.FENCING, Duration.ofSeconds(4), values -> true);
+            sim.start();
+            String firstLeader = sim.raft().leader().orElseThrow();
+            List<Statement> switches = new ArrayList<>();
+            sim.watchStatements(statement -> {
+                if (statement.server() == sim.server("db1")
+                        && List.of(Statement.Kind.SET_READ_ONLY, Statement.Kind.MAKE_WRITABLE)
+                                .contains(statement.kind())) {
+                    switches.add(statement);
+                }
+            });
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.kind() == Statement.Kind.SET_READ_ONLY,
+                            () -> sim.faults().pauseLeader(Duration.ofSeconds(5)));
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            sim.await(
+                    "the rollback",
+                    () -> sim.recoveries().size() == 2
+                            && !sim.recoveries().get(1).isRunning());
+
+            switches.clear();
+
+            sim.await(
+                    isForced ? sim.forceFailover("db1", Optional.of("db2")) : sim.takeOver("db1", Optional.of("db2")));
+
+            assertThat(switches.get(0).node()).as("the rollback comes first").isEqualTo(firstLeader);
+            assertThat(sim.servers()).filteredOn(SimServer::isWritable).containsExactly(sim.server("db2"));
         });
     }
 }

@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -131,6 +132,7 @@ final class PlannedTakeover implements Procedure {
     private ProcedureResult takeOver() {
         Cutover cutover;
         try {
+            awaitFormerLeaders();
             preloadReplicationAccount();
             storeIntent();
             moveReplicasBelowTarget();
@@ -161,6 +163,16 @@ final class PlannedTakeover implements Procedure {
     private record Cutover(Optional<GtidSet> executed, Optional<BinlogCoordinates> targetBinlogEnd) {}
 
     // Preparation: the primary still accepts writes.
+
+    private void awaitFormerLeaders() throws Aborted {
+        Optional<Duration> wait = WriteRestore.remainingTimeOfFormerLeaders(context.services(), plan.primary(), policy);
+        if (wait.isPresent()) {
+            context.record("waiting " + wait.get().toMillis()
+                    + " ms, because a former leader may still roll back an interrupted takeover");
+            context.waitUnlessPreempted(new CompletableFuture<>(), wait.get());
+            abortIfPreempted();
+        }
+    }
 
     /** The target's commits may wait for the old primary, which needs this account even if Quorate loses the target. */
     private void preloadReplicationAccount() {

@@ -139,12 +139,20 @@ public final class TakeoverService {
         Instant requestedAt = services.tasks().instant();
         Supplier<Optional<String>> cancelBlockingRecoveries =
                 () -> runner.preempt(primary, command.topology().name(), RecoveryKind.PRIMARY);
-        if (cancelBlockingRecoveries.get().isPresent()) {
+        boolean isPrimaryReachable = command.topology()
+                .member(primary)
+                .filter(Member::isLastCheckValid)
+                .isPresent();
+        Supplier<Optional<Duration>> rollbackTime =
+                () -> WriteRestore.remainingTimeOfFormerLeaders(services, primary, policy.get())
+                        .filter(time -> isPrimaryReachable);
+        if (cancelBlockingRecoveries.get().isPresent() || rollbackTime.get().isPresent()) {
             Optional<String> obstacle = awaitCancellation(cancelBlockingRecoveries);
             if (obstacle.isPresent()) {
                 return notAttempted(primary + " is not recovered yet: " + obstacle.get() + ", for more than "
                         + CANCELLATION_TIMEOUT.toSeconds() + " s; retry when that recovery has finished");
             }
+            rollbackTime.get().ifPresent(services.tasks()::sleep);
             Optional<InstanceKey> successor =
                     services.log().state().recoveries().successorSince(primary, requestedAt);
             if (successor.isPresent()) {

@@ -8,10 +8,14 @@ import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
+import io.quorate.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.RecoveryContext;
+import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.recovery.run.UndoStore;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -81,6 +85,24 @@ final class WriteRestore {
             report = attempt.get();
         }
         return report;
+    }
+
+    /**
+     * How much longer a former leader may make the primary writable; empty if none may. The primary must not be demoted
+     * meanwhile, because that node could not tell the new demotion from its own.
+     */
+    static Optional<Duration> remainingTimeOfFormerLeaders(
+            RecoveryServices services, InstanceKey primary, TakeoverPolicy policy) {
+        Instant now = services.tasks().instant();
+        Duration limit = policy.maxWriteOutage().plus(GRACE_WITHOUT_LEASE);
+        return services.log().state().recoveries().endedAttemptsSince(primary, 0).stream()
+                .filter(takeover -> takeover.isPlanned()
+                        && takeover.wasAbandoned()
+                        && takeover.intent().isPresent())
+                .map(takeover -> Duration.between(takeover.ended().orElseThrow(), now))
+                .filter(age -> age.abs().compareTo(limit) < 0)
+                .map(limit::minus)
+                .max(Comparator.naturalOrder());
     }
 
     /** Returns false if a failover pre-empts the takeover. */
