@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leader's control of proxies, with faults of the proxies, the servers and the nodes. */
 class ProxyControlTest {
@@ -58,6 +59,22 @@ class ProxyControlTest {
                 sim.sleep(TWO_CHECKS);
                 assertThat(proxy.state()).isEqualTo(expected);
             }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void correctsAMissedSwitchAlthoughTheNodesCannotReachTheSuccessor(boolean isForced) {
+        Simulation.run(sim -> {
+            SimProxy proxy = start(sim).get(0);
+            sim.await(
+                    isForced ? sim.forceFailover("db1", Optional.of("db2")) : sim.takeOver("db1", Optional.of("db2")));
+            sim.faults().beginOutage("db2", Faults.Outage.CUT_FROM_NODES);
+            sim.sleep(Duration.ofSeconds(10));
+
+            proxy.overwrite(state(sim, "db1", "db2", "db3"));
+
+            sim.await("the switch", () -> proxy.state().writers().equals(keys(sim, "db2")));
         });
     }
 

@@ -20,7 +20,7 @@ import java.util.Optional;
 
 /**
  * Decides where a proxy should send a cluster's connections, without I/O. The topology may be older than the latest
- * promotion, so a proxy's writer changes only on better evidence: a fence, or a new writer that was just seen writable.
+ * promotion, so a proxy's writer changes only on better evidence: a fence, a recorded promotion, or a new writer that was just seen writable.
  */
 record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag, Instant now) {
 
@@ -134,8 +134,22 @@ record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag,
     private Optional<InstanceKey> writerToKeep(ProxyState current) {
         List<InstanceKey> writers = current.writers();
         return writers.size() == 1
-                ? Optional.of(writers.get(0)).filter(writer -> !isFenced(writer))
+                ? unreachableSuccessorOf(writers.get(0))
+                        .or(() -> Optional.of(writers.get(0)).filter(writer -> !isFenced(writer)))
                 : primary().filter(writers::contains);
+    }
+
+    /** The proxy has missed a switch, and may reach the new primary although this node cannot confirm that server. */
+    private Optional<InstanceKey> unreachableSuccessorOf(InstanceKey writer) {
+        Optional<InstanceKey> lastPromoted = recoveries.involving(writer).stream()
+                .filter(recovery -> recovery.kind().replacesPrimary())
+                .flatMap(recovery -> recovery.successor().stream())
+                .reduce((earlier, later) -> later);
+        return primaryMember()
+                .filter(primary -> primary.observation().failure().isPresent())
+                .map(Member::key)
+                .filter(primary -> lastPromoted.equals(Optional.of(primary)) && !mayBeReplaced(primary, recoveries))
+                .filter(primary -> isFenced(writer) || (cluster.isAncestor(primary, writer) && !isWritable(writer)));
     }
 
     /**
