@@ -130,7 +130,8 @@ final class ReplicaReconnect {
                     && channelBefore
                             .filter(currentChannel ->
                                     (isStopPending || currentChannel.ioThread() == ThreadState.STOPPED)
-                                            && currentChannel.sqlThread().isRunning())
+                                            && (currentChannel.sqlThread().isRunning()
+                                                    || currentChannel.sqlError().isPresent()))
                             .isPresent();
             if (!isUnfinished) {
                 return ForcedReconnect.Result.INCONCLUSIVE;

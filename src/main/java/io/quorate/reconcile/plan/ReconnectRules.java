@@ -32,21 +32,23 @@ final class ReconnectRules {
         return ReconnectIntent.of(facts.state(), facts.key())
                 .filter(intent -> !facts.activity().isReconnecting(facts.key()))
                 .filter(intent -> clusterIfChangesAllowed(facts).isPresent())
-                .flatMap(intent ->
-                        facts.latestValidObservation().flatMap(observation -> channelOf(observation, intent.source())))
+                .flatMap(intent -> facts.latestValidObservation()
+                        .flatMap(observation -> channelOf(facts, observation, intent.source())))
                 .map(channel -> new ServerRepair.FinishReconnect(facts.key(), channel));
     }
 
     /**
      * The replica's channel from the given source. If the replica has another source by now, returns its main channel,
-     * because the timeout must still be restored and the tag removed.
+     * because the timeout must still be restored and the tag removed. A probe that is older than the tag may show a former source.
      */
-    private static Optional<ReplicationChannel> channelOf(Observation observation, InstanceKey source) {
+    private static Optional<ReplicationChannel> channelOf(
+            ServerFacts facts, Observation observation, InstanceKey source) {
         return observation.fullInstance().stream()
                 .flatMap(replica -> replica.channels().stream())
                 .filter(channel -> channel.source().equals(source))
                 .findFirst()
-                .or(() -> observation.channel());
+                .or(() -> facts.probedSince(facts.key(), facts.tagFirstSeenAt(ReconnectIntent.TAG))
+                        .flatMap(replica -> observation.channel()));
     }
 
     static Optional<ServerRepair> restoreNetTimeout(ServerFacts facts) {
