@@ -62,8 +62,11 @@ public record StallPolicy(Kind kind, Duration delay) {
 
     static StallPolicy of(
             Topology topology, InstanceKey primary, AnalysisSettings settings, Predicate<Member> canBeStopped) {
-        Kind kind = classify(topology, primary, canBeStopped);
         Confirmation confirmation = settings.confirmation();
+        // The policy may have disabled semi-sync since the primary's last probe.
+        Kind kind = confirmation.durability().mode() == DurabilityPolicy.Mode.ASYNC
+                ? Kind.ASYNCHRONOUS
+                : classify(topology, primary, canBeStopped);
         if (kind == Kind.CANNOT_ACKNOWLEDGE && confirmation.isStallTimeoutBinding()) {
             kind = Kind.SET_BY_POLICY;
         } else if (kind == Kind.CANNOT_ACKNOWLEDGE
