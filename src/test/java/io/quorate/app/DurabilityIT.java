@@ -251,6 +251,41 @@ class DurabilityIT {
     }
 
     @Test
+    @Tag("long") // Also covered in the simulation by sim.AcknowledgingReplicaTest
+    void aFailoverKeepsTheRelayLogsOfAMariaDbReplicaWhoseThreadsHaveBothStopped() {
+        try (DurabilityFixture fixture = new DurabilityFixture(FailoverFixture.start(
+                ServerDistribution.MARIADB_11_4,
+                builder -> builder.with("master-retry-count=1").replicas(2),
+                Map.of()))) {
+            SandboxServer primary = fixture.cluster.primary();
+            SandboxServer holder = fixture.cluster.server("replica1");
+            SandboxServer other = fixture.cluster.server("replica2");
+            fixture.setPolicy(LOSSLESS);
+            fixture.awaitGuarantee(primary, List.of(holder, other), 1);
+            fixture.writers.close();
+            fixture.cluster.awaitProbeRounds(1);
+            holder.execute("STOP SLAVE SQL_THREAD");
+            other.execute("STOP SLAVE IO_THREAD");
+            primary.execute("CREATE DATABASE acknowledged");
+            long bytesBefore = relayLogBytes(holder);
+
+            primary.kill();
+            other.execute("START SLAVE IO_THREAD");
+
+            assertThat(fixture.cluster.awaitRecovery().successor())
+                    .as(fixture::describe)
+                    .isEmpty();
+            assertThat(relayLogBytes(holder)).isGreaterThanOrEqualTo(bytesBefore);
+        }
+    }
+
+    private static long relayLogBytes(SandboxServer replica) {
+        return replica.queryColumn("SHOW SLAVE STATUS", "Relay_Log_Space")
+                .map(Long::valueOf)
+                .orElseThrow();
+    }
+
+    @Test
     @Tag("long")
     void theCountFollowsTheNumberOfReplicasIfWritesContinue() {
         try (DurabilityFixture fixture = new DurabilityFixture(ServerDistribution.MYSQL_8_4, 2, servers -> SETTINGS)) {

@@ -3,6 +3,7 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.RecoveryRecord;
+import io.quorate.mysql.ReplicationThreads;
 import io.quorate.recovery.plan.readiness.Readiness;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Faults.Outage;
@@ -10,10 +11,14 @@ import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
+import io.quorate.statemachine.ClusterChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -157,6 +162,87 @@ class AcknowledgingReplicaTest {
             assertThat(result.isSuccessful()).isFalse();
             // MariaDB no longer shows the semi-sync status once it tries to reconnect.
             assertThat(result.successor().isPresent()).isEqualTo(flavor == Flavor.MARIADB);
+        });
+    }
+
+    /** MariaDB discards the relay logs when a thread starts while both are stopped. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFailoverIsRefusedIfTheOnlyCopyIsInTheRelayLogsOfAStoppedReplica(boolean stopsDuringFailover) {
+        Simulation.run(sim -> {
+            sim.setFlavor(Flavor.MARIADB);
+            sim.addCluster("db1", "db2", "db3");
+            RecommendedConfiguration.applyTo(sim);
+            sim.start();
+            sim.sleep(Duration.ofSeconds(21));
+            sim.faults().stopReplica("db2", ReplicationThreads.SQL);
+            sim.faults().delayReceiver("db3", Duration.ofMillis(600));
+            Write write = sim.network().addClient("tester").write(sim.server("db1"));
+            sim.await("the commit", write::isAcknowledged);
+            if (stopsDuringFailover) {
+                sim.faults()
+                        .beforeStatement(
+                                statement -> statement.text().equals("START REPLICA SQL_THREAD"),
+                                () -> sim.faults().stopReplica("db2", ReplicationThreads.IO));
+            } else {
+                sim.server("db2").setRetryLimit(1);
+            }
+
+            sim.faults().kill("db1");
+            sim.sleep(Duration.ofMinutes(2));
+
+            assertThat(sim.recoveries())
+                    .isNotEmpty()
+                    .allMatch(recovery -> recovery.successor().isEmpty());
+            assertThat(sim.server("db2").hasReceived(write)).isEqualTo(!stopsDuringFailover);
+        });
+    }
+
+    @Test
+    void theNextLeaderFinishesTheReconnectOfAReplicaWhoseApplierHasFailed() {
+        Simulation.run(sim -> {
+            sim.addCluster("db1", "db2", "db3", "db4");
+            RecommendedConfiguration.applyTo(sim);
+            sim.addLoad(Duration.ofMillis(100));
+            sim.start();
+            sim.sleep(Duration.ofSeconds(20));
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.server() == sim.server("db2")
+                                    && statement.kind() == Statement.Kind.SET_NET_TIMEOUT,
+                            () -> sim.faults().crashLeader(Duration.ofSeconds(5)));
+            sim.server("db2").setLockWaitTimeouts(Integer.MAX_VALUE);
+            sim.sleep(Duration.ofSeconds(20));
+            assertThat(sim.faults().nodeFaultCount(0)).isOne();
+
+            sim.server("db2").setLockWaitTimeouts(0);
+
+            sim.await("the repair", sim.server("db2")::isReplicating);
+        });
+    }
+
+    @Test
+    void aStalledPrimaryGetsItsTimeRightAfterThePolicyHasDisabledSemiSync() {
+        Simulation.run(sim -> {
+            sim.addCluster("db1", "db2", "db3", "db4");
+            RecommendedConfiguration.applyTo(sim);
+            sim.start();
+            sim.sleep(Duration.ofSeconds(21));
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.server() == sim.server("db1")
+                                    && statement.kind() == Statement.Kind.SET_SEMI_SYNC,
+                            () -> sim.faults()
+                                    .runAfter(
+                                            Duration.ofNanos(1),
+                                            () -> sim.faults().beginOutage("db1", Outage.HANG)));
+
+            sim.commit(new ClusterChange.SetPolicy(
+                    sim.cluster("db1").id().orElseThrow(), false, new TreeMap<>(Map.of("durability", "async"))));
+            sim.await("the stall", sim.server("db1")::isHung);
+            sim.sleep(Duration.ofSeconds(7));
+
+            assertThat(sim.recoveries()).isEmpty();
         });
     }
 }

@@ -169,7 +169,7 @@ public final class AcknowledgerQuorum {
         boolean isCovered = candidateSet.candidates().stream()
                 .filter(candidate -> candidate.key().equals(key))
                 .findFirst()
-                .map(candidate -> isCovered(candidate, catchUp))
+                .map(candidate -> isCovered(candidate, catchUp) && wasCoveredBeforeFreeze(candidate, catchUp))
                 .orElseGet(() -> failure.topology()
                         .member(key)
                         .flatMap(Member::instance)
@@ -190,6 +190,15 @@ public final class AcknowledgerQuorum {
         return replica.isProgressFreeOfErrantGtids()
                 ? catchUp.covers(replica) && areRelayLogsCovered.orElse(true)
                 : areRelayLogsCovered.orElse(false);
+    }
+
+    /** The freeze starts MariaDB's SQL thread, which discards the relay logs if the I/O thread has just stopped. */
+    private boolean wasCoveredBeforeFreeze(Candidate replica, CatchUp catchUp) {
+        ReplicationChannel before = failure.latestPosition(replica.instance()).channel(replica.channel());
+        return before.retrievedGtids()
+                .filter(retrieved -> before.wouldPurgeRelayLogs() && !retrieved.isEmpty())
+                .map(retrieved -> reaches(catchUp, new ReplicationProgress.Transactions(retrieved)))
+                .orElse(true);
     }
 
     private static boolean reaches(CatchUp catchUp, ReplicationProgress progress) {

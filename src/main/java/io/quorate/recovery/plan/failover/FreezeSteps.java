@@ -77,7 +77,7 @@ final class FreezeSteps {
         String channel = candidate.channel().name();
         List<Step> steps = new ArrayList<>();
         // The blocking steps follow a first freeze, whose pending STOP REPLICA would hold up another START.
-        if (isNonBlocking && wouldLoseRelayLogs(candidate)) {
+        if (isNonBlocking && keepsRelayLogsByStarting(candidate)) {
             steps.add(new Step.StartReplication(candidate.key(), channel, Step.Threads.SQL));
         }
         steps.add(
@@ -137,7 +137,7 @@ final class FreezeSteps {
                 latest.blockage());
     }
 
-    /** Starting the SQL thread comes too late if the I/O thread has stopped too. */
+    /** Starting the SQL thread would discard the relay logs if the I/O thread has stopped too. */
     private static boolean keepsRelayLogsByStarting(Candidate candidate) {
         return wouldLoseRelayLogs(candidate) && candidate.channel().isOnlySqlThreadStopped();
     }

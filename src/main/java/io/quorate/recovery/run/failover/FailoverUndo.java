@@ -3,6 +3,7 @@ package io.quorate.recovery.run.failover;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.plan.Plan;
@@ -19,6 +20,7 @@ import io.quorate.recovery.run.failover.Aborted.Undo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,6 +72,7 @@ final class FailoverUndo {
             boolean isFullyUndone = report.failures().isEmpty()
                     && state.catchUpUndo.coversAllChanges()
                     && !state.hasAbandonedPromotion
+                    && !hasDiscardedRelayLogs()
                     && !request.primaryMayBeRunning()
                     && phaseTimer.current() != FailoverPhase.INSPECT;
             if (isFullyUndone) {
@@ -185,6 +188,21 @@ final class FailoverUndo {
     private void reportReadOnly(InstanceKey primary, String reason) {
         state.recordError(
                 primary + " was not made writable again: " + reason + ". " + ReadOnlyUndo.describeWait(primary));
+    }
+
+    /** The next failover would find no trace of the discarded commits, so it must wait for the whole block period. */
+    private boolean hasDiscardedRelayLogs() {
+        return state.measurement.positions().values().stream()
+                .anyMatch(after -> Stream.ofNullable(
+                                state.failure.reprobedPositions().get(after.key()))
+                        .flatMap(before -> before.channels().stream())
+                        .filter(ReplicationChannel::wouldPurgeRelayLogs)
+                        .anyMatch(before -> before.retrievedGtids()
+                                .filter(received -> Stream.concat(
+                                                after.executed().stream(),
+                                                after.channel(before).retrievedGtids().stream())
+                                        .noneMatch(held -> held.contains(received)))
+                                .isPresent()));
     }
 
     /** A primary that is running could send the transactions again. */
