@@ -213,13 +213,13 @@ final class FinalStateChecks {
 
     /**
      * A primary that restarted read-only is recovered only if {@code RecoverNonWriteableMaster} is set and it has a
-     * replica. In all other cases it stays read-only, and only the {@code readiness} command reports it.
+     * reachable replica. In all other cases it stays read-only, and only the {@code readiness} command reports it.
      */
     private boolean isRestartedPrimaryLeftReadOnly() {
         boolean recoversReadOnlyPrimaries = cluster.setting(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER);
         return reachableServers().stream()
                 .filter(server -> !recoversReadOnlyPrimaries
-                        || cluster.servers().stream()
+                        || reachableServers().stream()
                                 .noneMatch(replica -> replica.source().equals(Optional.of(server.key()))))
                 .filter(server -> server.source().isEmpty()
                         && status(server)

@@ -68,12 +68,22 @@ final class RecoveryCheck {
     private long deadlineNanos() {
         boolean isDisturbed = faults.nodeFaultCount(steadySince) > 0
                 || faults.wasLagInjected(checked, steadySince)
-                || faults.hadFailedStatement(failure.server, steadySince);
+                || faults.hadFailedStatement(failure.server, steadySince)
+                || wasForcedFailoverRefused();
         int waitSeconds = checked.setting(RecoveryKeys.FAILURE_CONFIRMATION_SECONDS)
                 + (failure.outage == Faults.Outage.KILL ? 0 : checked.setting(RecoveryKeys.PRIMARY_STALL_SECONDS));
         return Math.max(failure.startNanos, faults.lastNodeFaultEnd())
                 + Duration.ofSeconds(waitSeconds).toNanos()
                 + (isDisturbed ? sim.invariants().settleTimeoutNanos() : FAILOVER_TIME.toNanos());
+    }
+
+    /** Such a failover starts a short block period. */
+    private boolean wasForcedFailoverRefused() {
+        return checked.recoveries().stream()
+                .filter(recovery -> Invariants.isForced(recovery)
+                        && recovery.acknowledgement().isEmpty())
+                .flatMap(recovery -> recovery.result().stream())
+                .anyMatch(RecoveryRecord.Result::hasChangedNothing);
     }
 
     /** A replica that Quorate can prove complete, and may promote; empty if the invariant does not apply. */
