@@ -10,6 +10,7 @@ import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -183,6 +184,24 @@ class UnfinishedTakeoverTest {
 
             assertThat(switches.get(0).node()).as("the rollback comes first").isEqualTo(firstLeader);
             assertThat(sim.servers()).filteredOn(SimServer::isWritable).containsExactly(sim.server("db2"));
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aFailedCopyOfTheReplicationAccountIsRepeated(Flavor flavor) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            sim.addCluster("db1", "db2");
+            sim.start();
+            sim.faults()
+                    .onStatement(statement -> statement.kind() == Statement.Kind.CHANGE_CHANNEL, StatementOutcome.FAIL);
+
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+
+            assertThat(sim.recoveries().get(0).result().orElseThrow().lostReplicas())
+                    .isEmpty();
+            assertThat(sim.server("db1").isReplicating()).isTrue();
         });
     }
 }

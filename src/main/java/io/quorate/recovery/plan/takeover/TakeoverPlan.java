@@ -137,6 +137,10 @@ public record TakeoverPlan(
                 .then(steps.resetTargetReplication());
     }
 
+    public Plan copyReplicationAccount() {
+        return steps.copyReplicationAccount();
+    }
+
     /**
      * Makes the old primary a replica of the new one.
      *

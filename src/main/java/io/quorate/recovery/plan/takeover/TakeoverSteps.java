@@ -159,8 +159,8 @@ public final class TakeoverSteps {
     }
 
     /**
-     * Copies the target's replication account to the old primary. Must run before the target's replication is reset,
-     * which deletes the account.
+     * Copies the target's replication account to the old primary. The account must be read before the target's
+     * replication is reset, which deletes it.
      */
     Plan copyReplicationAccount() {
 

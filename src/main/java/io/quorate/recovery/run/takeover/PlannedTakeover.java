@@ -374,7 +374,7 @@ final class PlannedTakeover implements Procedure {
                 runner.interruption());
     }
 
-    /** Tries twice, because a target that keeps its source forms a ring with the old primary. */
+    /** Tries twice, because a target that keeps its source forms a ring with the old primary, and commits may wait for an old primary without an account. */
     private void detachTarget() {
         PlanReport report = context.run(plan.detachTarget());
         if (hasFailedOn(plan.target(), report)) {
@@ -383,6 +383,9 @@ final class PlannedTakeover implements Procedure {
         runner.add(report);
         if (hasFailedOn(plan.target(), report)) {
             context.propose(new PromotionChanges(context.request(), context.policy()).forAttachedTarget(plan.target()));
+        }
+        if (hasFailedOn(plan.primary(), report)) {
+            runner.runAndReport(plan.copyReplicationAccount());
         }
     }
 
