@@ -105,7 +105,7 @@ final class UndoRules {
                 && attempts.stream()
                         .filter(RecoveryRecord::isPlanned)
                         .flatMap(takeover -> candidateOf(takeover).stream())
-                        .filter(facts.state().fleet().known()::contains)
+                        .filter(target -> facts.state().fleet().known().contains(target))
                         .anyMatch(target -> probedSinceLastAttempt(target).isEmpty());
     }
 
