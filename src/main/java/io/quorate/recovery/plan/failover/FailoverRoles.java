@@ -43,6 +43,4 @@ final class FailoverRoles {
         return SemiSyncRoles.assign(
                 policy.durability(), failure.topology(), failure.failedMember(), successor, preferred, reserves);
     }
-
-    /** Whether a replica of the successor acknowledges without a restart of its I/O thread. */
 }
