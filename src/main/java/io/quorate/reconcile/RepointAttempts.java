@@ -64,6 +64,9 @@ final class RepointAttempts {
     /** The replica's channel from the replaced primary, if its I/O thread was not stopped at the last probe. */
     private Optional<ReplicationChannel> channelFromOldPrimary = Optional.empty();
 
+    /** Whether the replica would let the replaced primary commit until that server is fenced. */
+    private boolean mayAcknowledgeOldPrimary;
+
     private boolean shouldReplicate;
     private int failureCount;
     private Duration retryDelay = Duration.ZERO;
@@ -100,6 +103,11 @@ final class RepointAttempts {
                         return retryDelay;
                     }
                     decision = decide(repair);
+                }
+                if (decision instanceof RetryPlanner.GiveUp
+                        && mayAcknowledgeOldPrimary
+                        && !stopIoThread(channelFromOldPrimary.orElseThrow(), guard)) {
+                    return retryDelay;
                 }
                 carryOut(decision, guard);
             }
@@ -140,7 +148,7 @@ final class RepointAttempts {
             recordWaitReason(wait.reason());
         } else if (decision instanceof RetryPlanner.GiveUp giveUp) {
             commitFinalStatus(
-                    ServerStatus.Event.LOST, key + " cannot be repointed and is left unchanged: " + giveUp.reason());
+                    ServerStatus.Event.LOST, key + " cannot be repointed and keeps its source: " + giveUp.reason());
         } else {
             commitFinalStatus(ServerStatus.Event.REJOINED, "background repointing of " + key + " is complete");
         }
@@ -148,6 +156,7 @@ final class RepointAttempts {
 
     private RetryPlanner.Decision decide(ServerRepair.Repoint repair) {
         RecoveryRecord recovery = repair.recovery();
+        mayAcknowledgeOldPrimary = false;
         Instance replica;
         Optional<Blockage> blockage;
         try (ServerGateway gateway = services.gateways().withTimeout(key, REPLY_TIMEOUT)) {
@@ -189,6 +198,9 @@ final class RepointAttempts {
                 .filter(channel -> recovery.kind().replacesPrimary()
                         && channel.source().equals(status.failed())
                         && channel.ioThread() != ThreadState.STOPPED);
+        mayAcknowledgeOldPrimary = channelFromOldPrimary.isPresent()
+                && replica.semiSync().mayAcknowledge()
+                && services.log().state().recoveries().serverStatuses().isFenced(status.failed());
         // Remember that the replica should run: an attempt that fails half-way leaves it stopped, which would look like
         // an operator's decision.
         shouldReplicate |= planner.shouldStartReplication(replica) || isStoppedByForcedReconnect(replica);

@@ -7,6 +7,8 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.Simulation;
+import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.StatementOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -153,6 +155,28 @@ class IntermediateTest {
 
             awaitSuccess(cluster, "DeadIntermediateMasterWithSingleReplicaFailingToConnect");
             cluster.assertReplicateFrom("sibling", "low1");
+        });
+    }
+
+    @Test
+    void aReplicaThatCannotBeMovedLaterReturnsToItsSource() {
+        Simulation.run(sim -> {
+            SimCluster cluster = start(sim, /* hasSibling= */ true, LEAVES);
+            sim.faults().writeErrantTransaction("middle");
+            sim.sleep(Duration.ofSeconds(15));
+            sim.faults()
+                    .onStatement(
+                            statement -> statement.server() == sim.server("low1")
+                                    && statement.kind() == Statement.Kind.STOP_REPLICATION,
+                            StatementOutcome.LOSE_REPLY);
+            sim.faults().kill("middle");
+            cluster.awaitRecovery();
+            sim.sleep(Duration.ofSeconds(40));
+
+            sim.faults().restart("middle", /* isWritable= */ false, 0);
+
+            sim.await("low1 to replicate", sim.server("low1")::isReplicating);
+            assertThat(sim.server("low1").source()).contains(sim.key("middle"));
         });
     }
 }

@@ -80,9 +80,21 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
         if (target.isEmpty() || keepsItsSource(channel, target.get())) {
             return resume(replica.key(), channel, shouldStartReplication);
         }
-        return obstacle(new Replica(replica, channel), target.get())
-                .orElseGet(
-                        () -> repoint(new Replica(replica, channel), blockage, target.get(), shouldStartReplication));
+        Optional<Decision> obstacle = obstacle(new Replica(replica, channel), target.get());
+        if (obstacle.isPresent() && shouldStartReplication && canResumeBelowFailedSource(channel)) {
+            return resume(replica.key(), channel, /* shouldStartReplication= */ true);
+        }
+        return obstacle.orElseGet(
+                () -> repoint(new Replica(replica, channel), blockage, target.get(), shouldStartReplication));
+    }
+
+    /** An intermediate source may come back, so a replica that cannot be moved must not stay stopped. */
+    private boolean canResumeBelowFailedSource(ReplicationChannel channel) {
+        return !recovery.kind().replacesPrimary()
+                && channel.source().equals(failedServer())
+                && channel.ioThread() == ThreadState.STOPPED
+                && !channel.sqlThread().isRunning()
+                && (!channel.wouldPurgeRelayLogs() || channel.isSqlThreadUpToDate());
     }
 
     private InstanceKey failedServer() {
