@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Quorate sets up semi-sync under load on servers that have none, and keeps it as declared. */
 class DurabilityIT {
@@ -250,9 +251,10 @@ class DurabilityIT {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"lossless", "unmanaged"})
     @Tag("long") // Also covered in the simulation by sim.AcknowledgingReplicaTest
-    void aFailoverKeepsTheRelayLogsOfAMariaDbReplicaWhoseThreadsHaveBothStopped() {
+    void aFailoverKeepsTheRelayLogsOfAMariaDbReplicaWhoseThreadsHaveBothStopped(String durability) {
         try (DurabilityFixture fixture = new DurabilityFixture(FailoverFixture.start(
                 ServerDistribution.MARIADB_11_4,
                 builder -> builder.with("master-retry-count=1").replicas(2),
@@ -263,6 +265,7 @@ class DurabilityIT {
             fixture.setPolicy(LOSSLESS);
             fixture.awaitGuarantee(primary, List.of(holder, other), 1);
             fixture.writers.close();
+            fixture.setPolicy(Map.of("durability", durability));
             fixture.cluster.awaitProbeRounds(1);
             holder.execute("STOP SLAVE SQL_THREAD");
             other.execute("STOP SLAVE IO_THREAD");

@@ -2,6 +2,7 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.recovery.plan.readiness.Readiness;
@@ -243,6 +244,89 @@ class AcknowledgingReplicaTest {
             sim.sleep(Duration.ofSeconds(7));
 
             assertThat(sim.recoveries()).isEmpty();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "true, true", "false, false", "false, true"})
+    void theRelayLogsOfAStoppedReplicaAreKeptWithoutADeclaredDurability(
+            boolean hasSemiSync, boolean isStoppedByOperator) {
+        Simulation.run(sim -> {
+            sim.setFlavor(Flavor.MARIADB);
+            sim.addCluster("db1", "db2", "db3");
+            if (hasSemiSync) {
+                sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
+                List.of("db2", "db3").forEach(host -> sim.server(host).enableSemiSyncReplica());
+            }
+            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
+            sim.start();
+            sim.setPromotionRule("db2", PromotionRule.PREFER);
+            Write write = writeOnlyToRelayLogs(sim);
+            if (isStoppedByOperator) {
+                sim.faults().stopReplica("db2", ReplicationThreads.IO);
+            }
+
+            sim.faults().kill("db1");
+
+            RecoveryRecord.Result result = sim.awaitRecovery().result().orElseThrow();
+            sim.sleep(Duration.ofMinutes(2));
+            assertThat(result.isSuccessful()).isFalse();
+            assertThat(result.successor()).isEqualTo(hasSemiSync ? Optional.empty() : Optional.of(sim.key("db3")));
+            assertThat(sim.server("db2").hasReceived(write)).isTrue();
+        });
+    }
+
+    @Test
+    void aFailoverIsUnsuccessfulIfItsOnlyCandidateLosesItsRelayLogs() {
+        Simulation.run(sim -> {
+            sim.setFlavor(Flavor.MARIADB);
+            sim.addCluster("db1", "db2", "db3");
+            sim.start();
+            sim.setPromotionRule("db3", PromotionRule.MUST_NOT);
+            writeOnlyToRelayLogs(sim);
+
+            sim.faults().kill("db1");
+
+            RecoveryRecord.Result result = sim.awaitRecovery().result().orElseThrow();
+            assertThat(result.successor()).contains(sim.key("db2"));
+            assertThat(result.isSuccessful()).isFalse();
+        });
+    }
+
+    /** Only db2 receives the commit, and its I/O thread gives up when db1 fails. */
+    private static Write writeOnlyToRelayLogs(Simulation sim) {
+        sim.sleep(Duration.ofSeconds(21));
+        sim.faults().stopReplica("db2", ReplicationThreads.SQL);
+        sim.faults().delayReceiver("db3", Duration.ofMillis(600));
+        Write write = sim.network().addClient("tester").write(sim.server("db1"));
+        sim.await(
+                "the commit", () -> write.isAcknowledged() && sim.server("db2").hasReceived(write));
+        sim.server("db2").setRetryLimit(1);
+        return write;
+    }
+
+    @Test
+    void aReplicaThatIsAheadOfTheSuccessorStopsAcknowledgingTheOldPrimary() {
+        Simulation.run(sim -> {
+            sim.addCluster("db1", "db2", "db3");
+            sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
+            List.of("db2", "db3").forEach(host -> sim.server(host).enableSemiSyncReplica());
+            sim.start();
+            sim.faults().delayReceiver("db2", Duration.ofMillis(600));
+            Write write = sim.network().addClient("tester").write(sim.server("db1"));
+            sim.await("the commit", write::isAcknowledged);
+            List.of("db1", "db3").forEach(host -> sim.faults().beginOutage(host, Outage.ISOLATE));
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
+            sim.faults().endOutage("db3");
+            sim.sleep(Duration.ofSeconds(15));
+
+            sim.faults().endOutage("db1");
+            sim.faults().beginOutage("db1", Outage.CUT_FROM_NODES);
+            Write lateWrite = sim.network().addClient("late").write(sim.server("db1"));
+
+            assertThat(sim.waitUntil(lateWrite::isAcknowledged, Duration.ofMinutes(2)))
+                    .isFalse();
+            assertThat(sim.server("db3").hasRowOf(write)).isTrue();
         });
     }
 }

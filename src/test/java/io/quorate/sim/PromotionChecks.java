@@ -153,6 +153,10 @@ final class PromotionChecks implements SimRaft.Listener {
         }
         Optional<ReplicationChannel> channel = serverWithCommit.instance().channel();
         return serverWithCommit.isApplierBroken()
+                || channel.filter(stopped -> stopped.wouldPurgeRelayLogs()
+                                && !stopped.isOnlySqlThreadStopped()
+                                && !stopped.isSqlThreadUpToDate())
+                        .isPresent()
                 || simulation.faults().hasErrantTransactions(serverWithCommit)
                 || channel.filter(replicaChannel -> replicaChannel.source().equals(failedPrimary.key())
                                 && replicaChannel.configuredDelay().isZero())

@@ -89,20 +89,21 @@ public final class RejoinChecks {
     }
 
     /**
-     * Refuses if the relay logs of a delayed or broken replica hold transactions that the successor lacks. Changing the
-     * source would discard the relay logs, which may be the only copy.
+     * Refuses if the relay logs of a delayed, stopped or broken replica hold transactions that the successor lacks.
+     * Changing the source would discard the relay logs, which may be the only copy.
      */
     static Optional<Refusal> checkNoRelayLogLoss(RejoinServers pair) {
         return pair.rejoiningServer()
                 .channel()
                 .filter(channel -> !channel.configuredDelay().isZero()
-                        || channel.sqlError().isPresent())
+                        || channel.sqlError().isPresent()
+                        || (!channel.sqlThread().isRunning() && !channel.isSqlThreadUpToDate()))
                 .flatMap(ReplicationChannel::retrievedGtids)
                 .flatMap(received -> pair.successor()
                         .gtid()
                         .executed()
                         .map(successorExecuted -> UnreplicatedTransactions.of(received, successorExecuted)))
-                .filter(missing -> !missing.isEmpty())
+                .filter(missing -> !missing.isEmpty() && !areWaitingCommits(missing, pair.successor()))
                 .map(missing -> new Refusal(
                         RefusalCode.ERRANT_TRANSACTIONS,
                         "the relay logs of " + pair.rejoiningServer().key() + " hold transactions that "

@@ -139,22 +139,38 @@ record Candidate(
      * transactions.
      */
     private Optional<GtidSet> relayLogGtids() {
-        boolean areDiscarded = instance.version().isMariaDb()
+        return discardsRelayLogsOnStart() ? Optional.empty() : channel.retrievedGtids();
+    }
+
+    private boolean discardsRelayLogsOnStart() {
+        return instance.version().isMariaDb()
                 && !channel.sqlThread().isRunning()
                 && !channel.sqlError().isPresent();
-        return areDiscarded ? Optional.empty() : channel.retrievedGtids();
+    }
+
+    /** The transactions that the replica has received and can no longer apply; empty if there are none. */
+    Optional<ReplicationProgress> stoppedRelayLogProgress() {
+        return channel.retrievedGtids()
+                .filter(retrieved -> discardsRelayLogsOnStart() && channel.usesGtid() && !channel.isSqlThreadUpToDate())
+                .filter(retrieved ->
+                        executed.filter(applied -> !applied.contains(retrieved)).isPresent())
+                .map(ReplicationProgress.Transactions::new);
+    }
+
+    /** As {@link #progressWithoutErrant()}, with the relay logs that the replica can no longer apply. */
+    Optional<ReplicationProgress> storedProgress() {
+        return progressWithoutErrant()
+                .map(progress -> stoppedRelayLogProgress().map(progress::union).orElse(progress));
     }
 
     /**
      * Whether restarting the I/O thread would discard unapplied relay logs. That happens on MariaDB with GTIDs when the
-     * SQL thread has stopped with an error.
+     * SQL thread has stopped with an error, or both threads have stopped.
      */
     boolean losesRelayLogsIfRestarted() {
-        return instance.version().isMariaDb()
-                && channel.usesGtid()
-                && channel.sqlError().isPresent()
-                && !channel.sqlThread().isRunning()
-                && !areRelayLogsApplied();
+        return channel.sqlError().isPresent()
+                ? channel.wouldPurgeRelayLogs() && !areRelayLogsApplied()
+                : !channel.isOnlySqlThreadStopped() && stoppedRelayLogProgress().isPresent();
     }
 
     /** As {@link #receivedProgress()}, without errant transactions. */

@@ -141,4 +141,11 @@ record CatchUp(List<Candidate> donors, Optional<ReplicationProgress> reachedProg
                 .flatMap(progress -> reachedProgress.map(ownProgress -> ownProgress.covers(progress)))
                 .orElse(false);
     }
+
+    /** Whether the candidate will lack transactions that the replica has in relay logs which it can no longer apply. */
+    boolean missesStoppedRelayLogsOf(Candidate replica) {
+        return replica.stoppedRelayLogProgress()
+                .flatMap(progress -> reachedProgress.map(reached -> !reached.covers(progress)))
+                .orElse(false);
+    }
 }

@@ -127,7 +127,7 @@ final class RepointPlan {
      * Describes what the replica has and the new primary cannot get; empty if there is nothing, or if that is unknown.
      */
     private Optional<String> describeExtraTransactions(Candidate replica) {
-        Optional<ReplicationProgress> progress = replica.progressWithoutErrant();
+        Optional<ReplicationProgress> progress = replica.storedProgress();
         return progress.flatMap(replicaProgress -> newPrimary
                 .progress()
                 .filter(primaryProgress -> replicaProgress.amountBeyond(primaryProgress) > 0)

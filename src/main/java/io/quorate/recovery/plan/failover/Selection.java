@@ -62,8 +62,10 @@ final class Selection {
 
     /** Minimizes lost transactions first, then drawbacks, and only then applies preferences. */
     private Winner winnerAmong(List<Candidate> candidates) {
-        List<Candidate> bestCandidates =
-                withMinimum(withMinimum(candidates, c -> catchUp(c).unobtainableAmount()), eligibility::penalty);
+        List<Candidate> mostComplete = withMinimum(candidates, c -> catchUp(c).unobtainableAmount());
+        // A promotion deletes the relay logs, from which an operator could still save the transactions.
+        mostComplete = withMinimum(mostComplete, c -> catchUp(c).missesStoppedRelayLogsOf(c) ? 1 : 0);
+        List<Candidate> bestCandidates = withMinimum(mostComplete, eligibility::penalty);
         Candidate topRanked = bestCandidates.get(0);
         if (failure.designatedSuccessor().isPresent()) {
             return winner(
@@ -112,18 +114,19 @@ final class Selection {
 
     /** The replicas that hold transactions which the winner cannot get. */
     List<Candidate> replicasAhead(Winner winner) {
-        return winner.catchUp().unobtainableAmount() == 0
-                ? List.of()
-                : ranked.stream()
-                        .filter(other -> other.isProgressFreeOfErrantGtids()
-                                && !winner.catchUp().covers(other))
-                        .toList();
+        CatchUp catchUp = winner.catchUp();
+        return ranked.stream()
+                .filter(other -> catchUp.missesStoppedRelayLogsOf(other)
+                        || (catchUp.unobtainableAmount() > 0
+                                && other.isProgressFreeOfErrantGtids()
+                                && !catchUp.covers(other)))
+                .toList();
     }
 
     /** One sentence for each replica that holds transactions which the winner cannot get. */
     List<String> lossDescriptions(Winner winner) {
         return replicasAhead(winner).stream()
-                .map(replicaAhead -> describeLoss(replicaAhead, winner.catchUp()))
+                .map(replicaAhead -> describeLoss(replicaAhead, winner))
                 .toList();
     }
 
@@ -142,16 +145,19 @@ final class Selection {
      * Describes the transactions that remain only on the given replica, and lists them so that an operator can rescue
      * them.
      */
-    private String describeLoss(Candidate replicaAhead, CatchUp catchUp) {
-        Optional<ReplicationProgress> replicaProgress = replicaAhead.progressWithoutErrant();
-        Optional<ReplicationProgress> successorProgress = catchUp.reachedProgress();
+    private String describeLoss(Candidate replicaAhead, Winner winner) {
+        Optional<ReplicationProgress> replicaProgress = replicaAhead.storedProgress();
+        Optional<ReplicationProgress> successorProgress = winner.catchUp().reachedProgress();
         long amount = replicaProgress
                 .flatMap(p -> successorProgress.map(p::amountBeyond))
                 .orElse(0L);
         String transactionList =
                 amount == 0 ? "" : ": " + replicaProgress.orElseThrow().describeBeyond(successorProgress.orElseThrow());
-        return candidateSet.describeAmount(amount) + " that " + replicaAhead.key()
-                + " received cannot be copied from it and will stay only there" + transactionList;
+        String consequence = replicaAhead.key().equals(winner.candidate().key())
+                ? "cannot be applied, and its promotion deletes its relay logs"
+                : "cannot be copied from it and will stay only there";
+        return candidateSet.describeAmount(amount) + " that " + replicaAhead.key() + " received " + consequence
+                + transactionList;
     }
 
     /** One verdict per candidate, the winner first. */
@@ -199,6 +205,9 @@ final class Selection {
         if (catchUp(other).unobtainableAmount() > winner.catchUp().unobtainableAmount()) {
             return List.of("promoting it would leave "
                     + candidateSet.describeAmount(catchUp(other).unobtainableAmount()) + " behind");
+        }
+        if (catchUp(other).missesStoppedRelayLogsOf(other)) {
+            return List.of("promoting it would delete relay logs that it can no longer apply");
         }
         String winnerName = winner.candidate().key().toString();
         long amountBehind = candidateSet.missingAmount(other) - candidateSet.missingAmount(winner.candidate());

@@ -385,9 +385,14 @@ final class Repointing {
         List<InstanceKey> restartedReplicas = RestartedReplicas.of(failure).replicaKeys();
         Predicate<Member> isReachableAndIntact = replica -> replica.isLastCheckValid()
                 && !plan.lostReplicas().containsKey(replica.key())
+                && !plan.replicasAhead().contains(replica.key())
                 && !restartedReplicas.contains(replica.key());
         if (StallPolicy.needsAcknowledgementFrom(failure.topology(), failure.failed(), isReachableAndIntact)) {
             return List.of();
+        }
+        if (plan.replicasAhead().equals(List.of(successor))) {
+            return List.of(successor + " is promoted without the transactions in its relay logs. Save them from "
+                    + failure.failed() + " before rebuilding that server");
         }
         if (plan.leavesTransactionsBehind()) {
             return List.of(successor + " is promoted but lacks transactions that only " + plan.replicasAhead()
