@@ -222,6 +222,26 @@ class FailedRoleChangeTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(Setup.class)
+    void aPrimaryIsRestoredAlthoughTheFailoverHasDisabledItsSemiSync(Setup setup) {
+        Simulation.run(sim -> {
+            start(sim, setup);
+            sim.faults().beforeStatement(on("db2", Kind.MAKE_WRITABLE), () -> {
+                sim.faults().endOutage("db1");
+                sim.faults().runAfter(Duration.ofMillis(100), () -> write(sim, "db1"));
+            });
+            sim.faults().onStatement(on("db2", Kind.MAKE_WRITABLE), StatementOutcome.LOSE_REQUEST);
+
+            sim.faults().beginOutage("db1", Outage.HANG);
+
+            sim.await("the fence of db1", sim.server("db1")::isReadOnly);
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            assertThat(sim.server("db1").isWritable()).isTrue();
+            assertWholeCluster(sim, setup, "db1");
+        });
+    }
+
     static Stream<Arguments> roleChangesAndSetups() {
         return Stream.of(RoleChange.values())
                 .flatMap(change -> Stream.of(Setup.values()).map(setup -> Arguments.of(change, setup)));

@@ -96,7 +96,7 @@ public record ReadOnlyUndo(
                 .check(server -> Stream.concat(candidates.stream(), otherRoots(planContext))
                         .flatMap(key -> checkUnused(key, server, planContext).stream())
                         .findFirst())
-                .plan(server -> new WritabilityAdjustment(primary)
+                .plan(server -> new WritabilityAdjustment(primary, undo.needsSemiSync())
                         .plan(planContext)
                         .fold(this::withSemiSync, refusal -> refusal));
     }

@@ -30,8 +30,14 @@ import java.util.stream.Stream;
  * Makes a read-only primary writable. Refuses if another primary of the cluster is writable, or if the server has
  * become a replica or has lost transactions. Also restores the semi-sync and event scheduler settings that a primary
  * lost in a restart, even if the server is already writable.
+ *
+ * @param isSemiSyncRestoredFirst whether the caller enables source-side semi-sync before this plan runs
  */
-public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
+public record WritabilityAdjustment(InstanceKey key, boolean isSemiSyncRestoredFirst) implements Adjustment {
+
+    public WritabilityAdjustment(InstanceKey key) {
+        this(key, /* isSemiSyncRestoredFirst= */ false);
+    }
 
     @Override
     public List<InstanceKey> serversToProbe(Topology knownTopology) {
@@ -104,7 +110,8 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
         return planContext
                 .member(key)
                 .filter(primary -> primary.annotations().tags().containsKey(ReservedTags.ISOLATION_FENCE)
-                        || (Acknowledgers.of(primary)
+                        || (!isSemiSyncRestoredFirst
+                                && Acknowledgers.of(primary)
                                         .filter(Acknowledgers::isGuaranteed)
                                         .isPresent()
                                 && !SemiSyncCluster.semiSync(primary).sourceEnabled()))
