@@ -10,7 +10,10 @@ import io.quorate.operations.plan.Step;
 import java.util.List;
 import java.util.Optional;
 
-/** Releases commits that wait in vain: a replica never acknowledges what it had received before it connected with semi-sync. */
+/**
+ * Releases waiting commits that a replica has received but will never acknowledge, because it received them before it
+ * connected with semi-sync.
+ */
 public final class CommitRelease {
 
     private CommitRelease() {}

@@ -278,8 +278,8 @@ public final class PrimaryFailover implements Procedure {
 
     private void awaitIoThreadsInNextFreeze(String reason) {
         for (InstanceKey replica : state.measurement.connectingReplicas()) {
-            context.record(replica + " is waiting for a response from " + state.failure.failed()
-                    + ", which blocks STOP REPLICA for up to a minute; " + reason);
+            context.record("the I/O thread of " + replica + " has not stopped. If it is waiting for a response from "
+                    + state.failure.failed() + ", STOP REPLICA takes up to a minute; " + reason);
         }
         state.freeze = state.freeze.asBlocking();
     }

@@ -434,8 +434,8 @@ class RecoveryLifecycleTest {
         RecoveryRecord.Result result = result(singleReplica.recover());
         assertThat(result.successor()).contains(key("db2"));
         assertThat(singleReplica.timeline())
-                .contains("db2:3306 is waiting for a response from db1:3306, which blocks STOP REPLICA for"
-                        + " up to a minute; no other replica may be promoted");
+                .contains(
+                        "the I/O thread of db2:3306 has not stopped. If it is waiting for a response from db1:3306, STOP REPLICA takes up to a minute; no other replica may be promoted");
     }
 
     @Test
