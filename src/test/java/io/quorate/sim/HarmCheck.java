@@ -68,6 +68,8 @@ final class HarmCheck {
                         && !faults.wasStopped(server)
                         && !sim.tags(server.name()).containsKey(PendingCopy.TAG)
                         && !(server.isRejectedBySource() && faults.hasSourceLostData(server))
+                        && !(server.isApplierBroken()
+                                && !cluster.primary().executed().contains(server.executed()))
                         && !isIndirectReplica(server)
                         && !needsManualRejoin(server)
                         && !wasRightlyReplaced(server))
