@@ -159,6 +159,32 @@ class FailedRoleChangeTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aResumedForcedFailoverKeepsThePrimaryIfTheCandidateHasLostCommits(Flavor flavor) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            sim.addCluster("db1", "db2");
+            sim.start();
+            for (int i = 0; i < 3; i++) {
+                sim.await("a commit", write(sim, "db1")::isAcknowledged);
+            }
+            sim.sleep(SEVERAL_PROBES);
+            sim.faults().beforeStatement(on("db2", Kind.MAKE_WRITABLE), () -> {
+                sim.faults().crashLeader(Duration.ofSeconds(5));
+                sim.faults().kill("db2");
+                sim.faults()
+                        .runAfter(
+                                Duration.ofMillis(300), () -> sim.faults().restart("db2", /* isWritable= */ false, 1));
+            });
+
+            runAndFail(sim, RoleChange.FORCED_FAILOVER);
+
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(sim.servers()).filteredOn(SimServer::isWritable).containsExactly(sim.server("db1"));
+        });
+    }
+
     @Test
     void theNextLeaderRestoresWrites() {
         Simulation.run(sim -> {

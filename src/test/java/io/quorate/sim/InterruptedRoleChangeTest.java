@@ -2,6 +2,7 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.hooks.HookPoint;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReservedTags;
@@ -248,5 +249,25 @@ class InterruptedRoleChangeTest {
                 assertCommitsResume(sim, checks);
             });
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void thePreferredCandidateIsPromotedAlthoughTheLeaderDiesAfterItsCatchUp(Flavor flavor) {
+        Simulation.run(sim -> {
+            LosslessChecks checks = start(sim, flavor, "db2", "db3", "db4");
+            sim.setPromotionRule("db2", PromotionRule.PREFER);
+            sim.hooks().set(HookPoint.FENCING, Duration.ofSeconds(5), values -> true);
+            sim.faults().delayReceiver("db2", Duration.ofMillis(900));
+            sim.sleep(Duration.ofMillis(700));
+            sim.faults().kill("db1");
+            sim.await("the catch-up", () -> !sim.server("db2").source().equals(Optional.of(sim.key("db1"))));
+            sim.sleep(Duration.ofSeconds(1));
+
+            sim.faults().crashLeader(LEADER_DOWNTIME);
+
+            assertCommitsResume(sim, checks);
+            assertThat(sim.server("db2").isWritable()).isTrue();
+        });
     }
 }

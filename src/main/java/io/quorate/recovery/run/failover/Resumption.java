@@ -10,8 +10,10 @@ import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.Stage;
@@ -49,6 +51,8 @@ final class Resumption {
 
     /** As long as the catch-up itself may take by default. */
     private static final Duration RELAY_LOG_TIMEOUT = Duration.ofMinutes(10);
+
+    private static final Duration SHORT_RELAY_LOG_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
 
@@ -94,10 +98,7 @@ final class Resumption {
         List<Instance> otherServers =
                 isReadOnlyAfterRestart(server.get()) ? probeOthers(chosenSuccessor.get()) : List.of();
         Optional<String> restartLoss = otherServers.stream()
-                .flatMap(replica ->
-                        WritabilityAdjustment.describeLoss(
-                                server.get(), replica, replica.channels().size() > 1)
-                                .stream())
+                .flatMap(other -> describeRestartLoss(server.get(), other).stream())
                 .findFirst();
         if (restartLoss.isPresent() && !hasReplicas(chosenSuccessor.get(), otherServers)) {
             state.hasAbandonedPromotion = true;
@@ -127,9 +128,9 @@ final class Resumption {
 
     /**
      * A candidate that was copying transactions from another replica is no longer a replica of the failed primary, and
-     * so cannot be chosen. If no other replica may be promoted, this points the candidate back. Otherwise it
-     * starts the candidate, which may have been stopped for its move. The inherited intent need not name the candidate,
-     * because a catch-up begins before that intent is committed.
+     * so can neither be chosen nor acknowledge the successor's commits. This points the candidate back. If that takes long
+     * and another replica may be promoted, the candidate keeps its source instead. The inherited intent need not name the
+     * candidate, because a catch-up begins before that intent is committed.
      */
     void settleCatchUp() {
         if (state.hasAbandonedPromotion || request.inheritedIntent().isEmpty()) {
@@ -144,17 +145,21 @@ final class Resumption {
             return;
         }
         boolean areNeededAsCandidates = planner.prepare(state.failure) instanceof Refusal;
-        if (!areNeededAsCandidates) {
-            copying.forEach(replica -> state.catchUpUndo.recordInherited(replica, state.failure.failed()));
+        Duration timeout = areNeededAsCandidates ? RELAY_LOG_TIMEOUT : SHORT_RELAY_LOG_TIMEOUT;
+        PlanReport report = context.run(Plan.of(new Stage(
+                "Return the candidates to their former source",
+                copying.stream().map(replica -> returnSteps(replica, timeout)).toList())));
+        List<Instance> unmoved = copying.stream()
+                .filter(replica -> report.servers().stream()
+                        .noneMatch(server ->
+                                server.key().equals(replica.key()) && server.hasCompleted(Step.ChangeSource.class)))
+                .toList();
+        if (!areNeededAsCandidates && !unmoved.isEmpty()) {
+            unmoved.forEach(replica -> state.catchUpUndo.recordInherited(replica, state.failure.failed()));
+            context.run(Plan.of(new Stage(
+                    "Let the former candidates replicate",
+                    unmoved.stream().map(Resumption::startSteps).toList())));
         }
-        Stage stage = areNeededAsCandidates
-                ? new Stage(
-                        "Return the candidates to their former source",
-                        copying.stream().map(this::returnSteps).toList())
-                : new Stage(
-                        "Let the former candidates replicate",
-                        copying.stream().map(Resumption::startSteps).toList());
-        context.run(Plan.of(stage));
         refresh(copying);
     }
 
@@ -179,7 +184,7 @@ final class Resumption {
                 .isPresent();
     }
 
-    private ServerSteps returnSteps(Instance candidate) {
+    private ServerSteps returnSteps(Instance candidate, Duration relayLogTimeout) {
         InstanceKey key = candidate.key();
         ReplicationChannel channel = candidate.channel().orElseThrow();
         String name = channel.name();
@@ -187,7 +192,7 @@ final class Resumption {
                 key,
                 ServerSteps.FailurePolicy.REPORT_ONLY,
                 new Step.StopReplication(key, name, Step.Threads.IO),
-                new Step.AwaitRelayLogsApplied(key, name, RELAY_LOG_TIMEOUT),
+                new Step.AwaitRelayLogsApplied(key, name, relayLogTimeout),
                 new Step.StopReplication(key, name, Step.Threads.BOTH),
                 Step.ChangeSource.byGtid(key, name, state.failure.failed(), channel.gtidMode()),
                 new Step.StartReplication(key, name, Step.Threads.SQL));
@@ -221,11 +226,27 @@ final class Resumption {
                 && tasks.instant().minus(candidate.uptime()).isAfter(firstAttemptAt);
     }
 
+    private Optional<String> describeRestartLoss(Instance candidate, Instance other) {
+        if (!other.key().equals(state.failure.failed())) {
+            return WritabilityAdjustment.describeLoss(
+                    candidate, other, other.channels().size() > 1);
+        }
+        return other.gtid()
+                .executed()
+                .flatMap(committed ->
+                        candidate.gtid().executed().map(executed -> UnreplicatedTransactions.of(committed, executed)))
+                .filter(missing -> !missing.isEmpty())
+                .map(missing -> candidate.key() + " has restarted, and lacks transactions of " + other.key() + ": "
+                        + missing.toLine());
+    }
+
+    /** After a forced failover, the old primary may be the only server that shows what the candidate has lost. */
     private List<Instance> probeOthers(InstanceKey candidate) {
         List<InstanceKey> others = Stream.concat(
                         request.inheritedIntent().orElseThrow().stoppedReplicas().stream(),
                         state.failure.topology().members().stream().map(Member::key))
-                .filter(key -> !key.equals(candidate) && !key.equals(state.failure.failed()))
+                .filter(key -> !key.equals(candidate)
+                        && (request.primaryMayBeRunning() || !key.equals(state.failure.failed())))
                 .distinct()
                 .toList();
         return List.copyOf(context.probeAll(others, REPLICA_PROBE_TIMEOUT).values());
