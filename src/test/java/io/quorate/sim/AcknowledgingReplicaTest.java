@@ -329,4 +329,25 @@ class AcknowledgingReplicaTest {
             assertThat(sim.server("db3").hasRowOf(write)).isTrue();
         });
     }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void theOnlyReplicaIsRetriedIfItRejectsItsMove(Flavor flavor) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            sim.addCluster("db1", "db2", "db3");
+            sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
+            List.of("db2", "db3").forEach(host -> sim.server(host).enableSemiSyncReplica());
+            sim.start();
+            sim.faults()
+                    .onStatement(statement -> statement.kind() == Statement.Kind.CHANGE_SOURCE, StatementOutcome.FAIL);
+
+            sim.faults().kill("db1");
+
+            String successor = sim.awaitRecovery().successor().orElseThrow().host();
+            Write write = sim.network().addClient("tester").write(sim.server(successor));
+            sim.await("a commit", write::isAcknowledged);
+            assertThat(write.wasAcknowledgedByReplicas()).isTrue();
+        });
+    }
 }

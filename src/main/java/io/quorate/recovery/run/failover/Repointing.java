@@ -205,8 +205,7 @@ final class Repointing {
         if (!context.policy().promotion().appliesMySqlPromotion()) {
             return CompletableFuture.completedFuture(List.of());
         }
-        boolean mayUseSemiSync = isResumed()
-                || plan.semiSyncRoles().map(roles -> roles.count() > 0).orElseGet(() -> !isSemiSyncOff());
+
         boolean expectsReplicas = moveOutcome.report().servers().stream()
                         .anyMatch(steps -> steps.hasCompleted(Step.StartReplication.class))
                 || moveOutcome.deferred().keySet().stream()
@@ -214,7 +213,7 @@ final class Repointing {
         CommitCheck check = new CommitCheck(context, successor);
         return tasks.fork(() -> {
             Optional<String> problem = check.describeBlockingLock(measurement);
-            if (problem.isEmpty() && mayUseSemiSync) {
+            if (problem.isEmpty() && mayUseSemiSync()) {
                 problem = check.describeMissingAcknowledgements(expectsReplicas);
             }
             problem.ifPresent(context::record);
@@ -250,10 +249,12 @@ final class Repointing {
                 pendingRetries.put(failedSteps.key(), failedSteps.describeState());
             } else if (!Progress.isRepointedAndStarted(failedSteps)) {
                 progress.addLostReplica(failedSteps.key(), failedSteps.describeState());
-                if (failedSteps
-                        .failure()
-                        .filter(step -> step.outcome().isEffectUnknown())
-                        .isPresent()) {
+                // With semi-sync, the successor's commits may wait for this replica.
+                if (mayUseSemiSync()
+                        || failedSteps
+                                .failure()
+                                .filter(step -> step.outcome().isEffectUnknown())
+                                .isPresent()) {
                     pendingRetries.put(failedSteps.key(), failedSteps.describeState());
                 } else {
                     replicasToDetach.add(failedSteps.key());
@@ -407,6 +408,11 @@ final class Repointing {
         return List.of(successor + " is promoted but lacks transactions that an unreachable replica may hold: "
                 + plan.loss().get().transactions() + ". Save them from there or from " + failure.failed()
                 + " before rebuilding those servers; FailMasterPromotionOnKnownLoss refuses such a failover");
+    }
+
+    private boolean mayUseSemiSync() {
+        return isResumed()
+                || plan.semiSyncRoles().map(roles -> roles.count() > 0).orElseGet(() -> !isSemiSyncOff());
     }
 
     private boolean isResumed() {
