@@ -1,6 +1,7 @@
 package io.quorate.sim;
 
 import io.quorate.jobs.plan.SpareServerCheck.Risk;
+import io.quorate.model.Member;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.settings.DurabilityKeys;
@@ -97,6 +98,7 @@ final class RecoveryCheck {
                 || faults.mayReuseGtids(checked)
                 || !allowsFailover()
                 || hasPreviewRuledOutFailover()
+                || isKnownLossRefused()
                 || !isNoReplicaInDoubt
                 || steadyReplicas.size() < checked.setting(RecoveryKeys.FAILURE_CONFIRMATION_REPLICAS)
                 || !wouldHaveEnoughAcknowledgers(steadyReplicas)) {
@@ -116,6 +118,20 @@ final class RecoveryCheck {
                 // The simulated servers have no ReplicationLagQuery, and this setting refuses an unknown lag.
                 && checked.setting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES) == 0
                 && checked.recoveries().stream().noneMatch(this::startsBlockPeriod);
+    }
+
+    /** The policy covers every transaction of the primary's last probe. On MariaDB, those include unfinished commits. */
+    private boolean isKnownLossRefused() {
+        return checked.setting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS)
+                && sim.leader()
+                        .flatMap(leader -> leader.view().clusterOf(failure.server.key()))
+                        .flatMap(view -> view.topology().member(failure.server.key()))
+                        .flatMap(Member::instance)
+                        .flatMap(probed -> probed.gtid().executed())
+                        .filter(written -> sim.clock().nanoTime() > deadlineNanos()
+                                && failure.replicas.stream()
+                                        .noneMatch(replica -> replica.executed().contains(written)))
+                        .isPresent();
     }
 
     private boolean hasPreviewRuledOutFailover() {

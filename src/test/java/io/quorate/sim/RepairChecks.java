@@ -52,6 +52,12 @@ final class RepairChecks {
         return lock != null
                 && lock.owner().equals("RepairReplication")
                 && cluster.checked().contains(statement.server())
+                // A fence does not wait for the lock of a repair.
+                && !(statement.server().source().isEmpty()
+                        && sim.state()
+                                .recoveries()
+                                .serverStatuses()
+                                .isFenced(statement.server().key()))
                 && cluster.checked().runningRecoveries().isEmpty();
     }
 
