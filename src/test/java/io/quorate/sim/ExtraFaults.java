@@ -22,6 +22,9 @@ final class ExtraFaults {
     /** About the number of proposals, statements and hooks in a failover of four servers. */
     static final int TYPICAL_FAILOVER_STEPS = 45;
 
+    /** Added to the faults of every incident, to find rare combinations sooner. */
+    private static final int ADDED_FAULTS = Integer.getInteger("simulation.addedFaults", 0);
+
     private final Simulation sim;
     private final Faults faults;
     private final Dice dice;
@@ -36,9 +39,9 @@ final class ExtraFaults {
         this.cluster = cluster;
     }
 
-    /** Schedules up to two faults for the next steps. */
+    /** Schedules up to two faults for the next steps, plus {@link #ADDED_FAULTS}. */
     void schedule(int stepCount) {
-        for (int left = dice.pick(List.of(0, 0, 0, 1, 1, 1, 1, 2)); left > 0; left--) {
+        for (int left = dice.pick(List.of(0, 0, 0, 1, 1, 1, 1, 2)) + ADDED_FAULTS; left > 0; left--) {
             atStep(dice.between(1, stepCount), dice.oneIn(2) ? this::failNode : this::failServerOrProxy);
         }
         if (dice.oneIn(12)) {
