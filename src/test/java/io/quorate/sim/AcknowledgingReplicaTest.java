@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerLocation;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.recovery.plan.readiness.Readiness;
+import io.quorate.settings.DurabilityKeys;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
@@ -348,6 +350,28 @@ class AcknowledgingReplicaTest {
             Write write = sim.network().addClient("tester").write(sim.server(successor));
             sim.await("a commit", write::isAcknowledged);
             assertThat(write.wasAcknowledgedByReplicas()).isTrue();
+        });
+    }
+
+    @Test
+    void theSuccessorIsTheReplicaThatHasEnoughAcknowledgersInOtherDataCenters() {
+        Simulation.run(sim -> {
+            sim.addCluster("db1", "db2", "db3", "db4");
+            sim.servers()
+                    .forEach(server -> server.setLocation(new ServerLocation(
+                            List.of("db1", "db4").contains(server.name()) ? "east" : "west", "", "")));
+            RecommendedConfiguration.applyTo(sim);
+            sim.configure(DurabilityKeys.DURABILITY, "lossless-cross-dc");
+            sim.configure(DurabilityKeys.ACKNOWLEDGEMENTS, 2);
+            sim.configure(DurabilityKeys.ON_TOO_FEW_REPLICAS, "block");
+            sim.start();
+            sim.setPromotionRule("db2", PromotionRule.PREFER);
+            sim.sleep(Duration.ofSeconds(21));
+
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db4"));
+            sim.await("a commit", sim.network().addClient("tester").write(sim.server("db4"))::isAcknowledged);
         });
     }
 }

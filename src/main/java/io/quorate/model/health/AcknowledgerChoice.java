@@ -46,7 +46,9 @@ public record AcknowledgerChoice(DurabilityPolicy policy, Topology topology, Ins
     }
 
     public boolean isSuitable(Member replica) {
-        return unsuitability(replica).isEmpty();
+        // The policy is much cheaper to check than the verdict.
+        return replica.instance().flatMap(this::policyObjection).isEmpty()
+                && unsuitability(replica).isEmpty();
     }
 
     /**

@@ -7,8 +7,10 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Privileges;
 import io.quorate.model.ServerLocation;
+import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSource;
 import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.model.health.AcknowledgerChoice;
 import io.quorate.model.health.Answer;
 import io.quorate.model.health.Condition;
 import io.quorate.model.health.ServerVerdict;
@@ -41,12 +43,19 @@ final class EligibilityRules {
     private final boolean makesWritable;
     private final boolean isLagLimitOverridable;
     private final DurabilityPolicy durability;
+    private final Topology topology;
+    private final List<Candidate> replicas;
+    private final boolean isCrossDcGuaranteePossible;
 
     /** Creates the rules for one failure. {@code candidateSet} must not be empty. */
     EligibilityRules(PrimaryFailure failure, CandidateSet candidateSet, RecoveryPolicy policy) {
         this.failedPrimary = failure.failedMember();
         this.constraints = policy.constraints();
         this.durability = policy.durability();
+        this.topology = failure.topology();
+        this.replicas = candidateSet.candidates();
+        this.isCrossDcGuaranteePossible = durability.mode() == DurabilityPolicy.Mode.LOSSLESS_CROSS_DC
+                && replicas.stream().anyMatch(this::hasEnoughAcknowledgers);
         this.makesWritable = policy.promotion().appliesMySqlPromotion();
         this.isLagLimitOverridable = !failure.isDesignatedByCoPrimaryRule();
         this.combinedProgress = candidateSet.combinedProgress();
@@ -64,6 +73,7 @@ final class EligibilityRules {
     List<Objection> objections(Candidate candidate) {
         List<Objection> objections = objectionsKnownInAdvance(candidate);
         addBacklogObjection(candidate, objections);
+        addAcknowledgerObjection(candidate, objections);
         if (candidate.gap().isEmpty() && lacksSelfWrittenTransactions(candidate)) {
             objections.add(new Objection(
                     "it lacks transactions that it wrote itself, and would skip them in a catch-up unless its server_id has changed",
@@ -175,6 +185,25 @@ final class EligibilityRules {
                             ? Objection.overridable(reason)
                             : new Objection(reason, Drawback.MINOR_FLAW));
         }
+    }
+
+    /** Which replicas may acknowledge depends on the successor's data center. */
+    private void addAcknowledgerObjection(Candidate candidate, List<Objection> objections) {
+        if (isCrossDcGuaranteePossible && !hasEnoughAcknowledgers(candidate)) {
+            objections.add(new Objection(
+                    "too few replicas in other data centers could acknowledge its commits", Drawback.MINOR_FLAW));
+        }
+    }
+
+    private boolean hasEnoughAcknowledgers(Candidate successor) {
+        int count = durability.countFor(successor.instance());
+        Stream<Member> futureReplicas = Stream.concat(
+                replicas.stream()
+                        .filter(other -> !other.key().equals(successor.key()) && !other.wasStoppedByOperator())
+                        .map(Candidate::member),
+                topology.replicasOf(successor.key()).stream().filter(Member::isLastCheckValid));
+        AcknowledgerChoice choice = new AcknowledgerChoice(durability, topology, successor.instance());
+        return futureReplicas.filter(choice::isSuitable).limit(count).count() == count;
     }
 
     private void addPrivilegeObjection(Instance instance, List<Objection> objections) {
