@@ -2,6 +2,7 @@ package io.quorate.reconcile;
 
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ProbeFailure;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
@@ -73,7 +74,7 @@ final class FenceAction {
 
     void run(RepairMemory memory) {
         try {
-            apply();
+            applyWithRetry();
             memory.isFenceFailureRecorded = false;
         } catch (ServerException e) {
             String message = "Failed to change read_only or offline_mode on the fenced server " + key
@@ -84,6 +85,19 @@ final class FenceAction {
                 RecordSteps.Step step = new RecordSteps.Step(services.tasks().instant(), message);
                 await(services.log().propose(new RecordSteps(status.recoveryUid(), List.of(step))));
             }
+        }
+    }
+
+    /** A lost statement must not leave two servers writable until the next probe. */
+    private void applyWithRetry() throws ServerException {
+        try {
+            apply();
+        } catch (ServerException e) {
+            if (e.failure().kind() != ProbeFailure.Kind.TIMEOUT) {
+                throw e;
+            }
+            probeResults.clear();
+            apply();
         }
     }
 
@@ -116,7 +130,7 @@ final class FenceAction {
             return;
         }
         try (FenceAttempts.FenceLock fenceLock = services.activity().fences().acquireLock(key, services.tasks());
-                ServerGateway gateway = services.gateways().forOperations(key)) {
+                ServerGateway gateway = services.gateways().withTimeout(key, READ_ONLY_TIMEOUT)) {
             if (!isRepairStillValid()) {
                 return;
             }
