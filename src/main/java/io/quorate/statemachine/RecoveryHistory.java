@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.pcollections.PSequence;
 
 /**
@@ -198,15 +199,22 @@ public record RecoveryHistory(
      * committed its own intent.
      */
     public RecoveryRecord withInheritedIntent(RecoveryRecord recovery) {
-        if (recovery.intent().isPresent()) {
-            return recovery;
-        }
-        return involving(recovery.failure().key()).stream()
-                .filter(earlier -> isReplacedBy(earlier, recovery))
-                .findFirst()
-                .flatMap(replaced -> withInheritedIntent(replaced).intent())
+        return attemptsUpTo(recovery).stream()
+                .flatMap(attempt -> attempt.intent().stream())
+                .reduce((earlier, later) -> later)
                 .map(recovery::withIntent)
                 .orElse(recovery);
+    }
+
+    /** The interrupted recoveries that this one resumes, oldest first, and then the recovery itself. */
+    public List<RecoveryRecord> attemptsUpTo(RecoveryRecord recovery) {
+        return Stream.concat(
+                        involving(recovery.failure().key()).stream()
+                                .filter(earlier -> isReplacedBy(earlier, recovery))
+                                .limit(1)
+                                .flatMap(replaced -> attemptsUpTo(replaced).stream()),
+                        Stream.of(recovery))
+                .toList();
     }
 
     /** {@link RecoveryChange.ReplaceRecovery} ends one recovery and starts the next, with the same failure and time. */

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds interrupted recoveries on the leader: those that the Raft log shows as running, but that no task of this node
- * is working on. Each is resumed once, and abandoned if that is not possible. Also runs the post-recovery hooks that
+ * is working on. Each is resumed, and abandoned if that is not possible. Also runs the post-recovery hooks that
  * an earlier leader left pending. Not thread-safe.
  */
 public final class InterruptedRecoveries {

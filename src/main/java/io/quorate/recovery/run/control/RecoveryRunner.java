@@ -39,6 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class RecoveryRunner {
 
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryRunner.class);
+    private static final int MAX_ATTEMPTS_PER_LEADER = 4;
 
     private final RecoveryServices services;
     private final Function<RecoveryContext, Procedure> takeoverResumer;
@@ -119,9 +120,6 @@ public final class RecoveryRunner {
         RecoveryLifecycle recovery = new RecoveryLifecycle(request, services, procedure, () -> stopReason);
         completionsByUid.put(request.uid(), new CompletableFuture<>());
         runningByUid.put(request.uid(), recovery);
-        if (request.predecessor().isPresent()) {
-            notResumableUids.add(request.uid());
-        }
         return recovery;
     }
 
@@ -133,9 +131,6 @@ public final class RecoveryRunner {
             // nothing was attempted, so the recovery must not be resumed later.
             if (outcome instanceof NotAttempted && isOperatorCommand(request)) {
                 notResumableUids.add(request.uid());
-            } else if (outcome instanceof NotAttempted) {
-                // A resumption that never began has not used up its one attempt.
-                notResumableUids.remove(request.uid());
             }
             return outcome;
         } catch (RuntimeException e) {
@@ -183,11 +178,16 @@ public final class RecoveryRunner {
     }
 
     /**
-     * Whether the recovery may be resumed. Each leader resumes a recovery only once, so that a recurring error does not
-     * cause an endless series of attempts.
+     * Whether the recovery may be resumed. The attempts of each leader are limited, so that a recurring error does not
+     * cause an endless series of them.
      */
     boolean mayResume(RecoveryRecord recovery) {
-        return recovery.epoch() != services.log().leadership().epoch() || !notResumableUids.contains(recovery.uid());
+        long epoch = services.log().leadership().epoch();
+        long attemptCount = history().attemptsUpTo(recovery).stream()
+                .filter(attempt -> attempt.epoch() == epoch)
+                .count();
+        return recovery.epoch() != epoch
+                || (attemptCount < MAX_ATTEMPTS_PER_LEADER && !notResumableUids.contains(recovery.uid()));
     }
 
     /**

@@ -200,7 +200,7 @@ class InterruptedRecoveriesTest {
     }
 
     @Test
-    void abandonsARecoveryThatIsInterruptedTwiceInTheSameEpoch() {
+    void abandonsARecoveryThatIsInterruptedFourTimesInTheSameEpoch() {
         registerRecovery(1);
         log.propose(new RecoveryChange.RecordIntent(
                 "u1", 1, new RecoveryRecord.RecoveryIntent(List.of(), Optional.of(DB2))));
@@ -212,11 +212,17 @@ class InterruptedRecoveriesTest {
         checkAtSeconds(0);
         assertThat(resumedUids).containsExactly("u2");
 
-        runner.run(RecoveryRequest.resuming("u3", recovery("u2"), TOPOLOGY), interruptedAfter(() -> {}));
-        assertThat(recovery("u3").isRunning()).isTrue();
-        checkAtSeconds(1);
-        assertThat(resumedUids).containsExactly("u2");
-        assertThat(recovery("u3").isRunning()).isFalse();
+        for (int i = 3; i <= 6; i++) {
+            now = START.plusSeconds(i);
+            runner.run(
+                    RecoveryRequest.resuming(
+                            "u" + i, log.state().recoveries().withInheritedIntent(recovery("u" + (i - 1))), TOPOLOGY),
+                    interruptedAfter(() -> {}));
+            assertThat(recovery("u" + i).isRunning()).isTrue();
+            checkAtSeconds(i);
+        }
+        assertThat(resumedUids).containsExactly("u2", "u3", "u4", "u5");
+        assertThat(recovery("u6").isRunning()).isFalse();
     }
 
     @Test
