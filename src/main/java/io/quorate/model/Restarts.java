@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import java.time.Duration;
 import java.time.Instant;
 
 /**
@@ -23,5 +24,10 @@ public final class Restarts {
                                 probeStartedAt.plus(observation.latency()).minus(server.uptime())))
                 .filter(start -> start.plusSeconds(1).isAfter(moment))
                 .isPresent();
+    }
+
+    /** Whether a server that has just been probed is read-only, and has started within the given time. */
+    public static boolean isReadOnlyAfterRestart(Instance server, Duration period) {
+        return server.isReadOnly() && server.uptime().compareTo(period) < 0;
     }
 }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -202,6 +203,32 @@ class UnfinishedTakeoverTest {
             assertThat(sim.recoveries().get(0).result().orElseThrow().lostReplicas())
                     .isEmpty();
             assertThat(sim.server("db1").isReplicating()).isTrue();
+        });
+    }
+
+    @Test
+    void anOldPrimaryThatRestartsWritableIsSetReadOnlyWhileTheTakeoverStillRuns() {
+        Simulation.run(sim -> {
+            sim.addCluster("db1", "db2");
+            sim.start();
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.kind() == Statement.Kind.MAKE_WRITABLE,
+                            () -> sim.faults().kill("db1"));
+            sim.faults()
+                    .onStatement(
+                            statement -> statement.server() == sim.server("db2")
+                                    && statement.server().isWritable(),
+                            StatementOutcome.LOSE_REPLY);
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            sim.await("the switch", sim.server("db2")::isWritable);
+            sim.sleep(Duration.ofSeconds(1));
+
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+
+            assertThat(sim.waitUntil(sim.server("db1")::isReadOnly, Duration.ofSeconds(2)))
+                    .isTrue();
+            assertThat(sim.recoveries().get(0).isRunning()).isTrue();
         });
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.concurrent.Tasks;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Restarts;
 import io.quorate.model.Topology;
 import io.quorate.mysql.ScopedGateways;
 import io.quorate.mysql.ServerGateway;
@@ -142,6 +143,35 @@ public final class RecoveryContext implements AutoCloseable {
         return startedAt;
     }
 
+    /** The recovery's claim ends with its result, although its hooks may still be running. */
+    private boolean hasResult() {
+        return services.log()
+                .state()
+                .recoveries()
+                .recovery(request.uid())
+                .filter(recovery -> !recovery.isRunning())
+                .isPresent();
+    }
+
+    /** The guard of {@link #run(Plan)}. */
+    public StepGuard guard() {
+        return guard;
+    }
+
+    /** The start of this recovery, or of the first interrupted recovery that it resumes. */
+    public Instant firstAttemptAt() {
+        return request()
+                .predecessor()
+                .map(services().log().state().recoveries()::attemptsUpTo)
+                .map(attempts -> attempts.get(0).startedAt())
+                .orElse(startedAt);
+    }
+
+    /** Whether a server that has just been probed is read-only, and has restarted since {@link #firstAttemptAt()}. */
+    public boolean isReadOnlyAfterRestart(Instance server) {
+        return Restarts.isReadOnlyAfterRestart(server, Duration.between(firstAttemptAt(), tasks.instant()));
+    }
+
     // Reading servers
 
     /**
@@ -247,7 +277,8 @@ public final class RecoveryContext implements AutoCloseable {
      */
     PlanReport runWithListener(Plan plan, Consumer<StepReport> listener) {
         activeBackgroundRuns.incrementAndGet();
-        StepGuard closedGuard = () -> isClosed ? Optional.of("the recovery has ended") : Optional.empty();
+        StepGuard closedGuard =
+                () -> isClosed || hasResult() ? Optional.of("the recovery has ended") : Optional.empty();
         try {
             return executor.run(plan, guard.and(closedGuard), step -> {
                 if (!isClosed) {

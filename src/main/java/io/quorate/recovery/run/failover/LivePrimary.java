@@ -187,6 +187,12 @@ final class LivePrimary {
                         + " release-fence and set-writeable on it");
                 return Optional.empty();
             }
+            if (context.probe(failure.failed(), PROBE_TIMEOUT)
+                    .filter(context::isReadOnlyAfterRestart)
+                    .isPresent()) {
+                warn(failure.failed() + " has restarted, and is not made writable; check it, and run set-writeable");
+                return Optional.empty();
+            }
             return context.run(planner.restoreWrites(failure, mayBeOffline)).guardRejection();
         }
         return Optional.empty();

@@ -22,6 +22,7 @@ import io.quorate.recovery.plan.failover.SemiSyncRelease;
 import io.quorate.recovery.plan.failover.StalledCatchUp;
 import io.quorate.recovery.run.Blockages;
 import io.quorate.recovery.run.IntentWriter;
+import io.quorate.recovery.run.LateReturnWatch;
 import io.quorate.recovery.run.Procedure;
 import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.RecoveryContext;
@@ -434,8 +435,8 @@ public final class PrimaryFailover implements Procedure {
                                 + " writes. Fence the old primary, then run set-writeable on " + candidate.key());
             }
         }
-        LateReturnWatch watch =
-                LateReturnWatch.start(context, oldPrimary, planner.setReturnedPrimaryReadOnly(state.failure));
+        LateReturnWatch watch = LateReturnWatch.start(
+                context, oldPrimary::isReachable, planner.setReturnedPrimaryReadOnly(state.failure));
         PlanReport report;
         try (watch) {
             report = context.runGuarded(candidate.plan.makeWritable(), candidate.restartGuard);

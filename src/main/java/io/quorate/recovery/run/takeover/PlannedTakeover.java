@@ -23,6 +23,7 @@ import io.quorate.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.recovery.run.AcknowledgerStore;
 import io.quorate.recovery.run.HookContexts;
+import io.quorate.recovery.run.LateReturnWatch;
 import io.quorate.recovery.run.Procedure;
 import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.PromotionChanges;
@@ -151,7 +152,9 @@ final class PlannedTakeover implements Procedure {
             return new TakeoverUndo(context, plan, policy, preflight, runner, this::releaseProxies)
                     .run(aborted, writeOutage, hasDisabledEvents);
         }
-        return finish(cutover);
+        try (LateReturnWatch watch = LateReturnWatch.afterDemotion(context)) {
+            return finish(cutover);
+        }
     }
 
     /**

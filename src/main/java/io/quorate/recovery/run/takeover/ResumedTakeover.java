@@ -17,6 +17,7 @@ import io.quorate.recovery.plan.takeover.RollForward;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.recovery.run.AcknowledgerStore;
 import io.quorate.recovery.run.HookContexts;
+import io.quorate.recovery.run.LateReturnWatch;
 import io.quorate.recovery.run.Procedure;
 import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.PromotionChanges;
@@ -240,6 +241,12 @@ public final class ResumedTakeover implements Procedure {
     }
 
     private ProcedureResult rollForward(InterruptedTakeover takeover) {
+        try (LateReturnWatch watch = LateReturnWatch.afterDemotion(context)) {
+            return finish(takeover);
+        }
+    }
+
+    private ProcedureResult finish(InterruptedTakeover takeover) {
         InstanceKey target = takeover.target();
         Progress progress = runner.progress();
         if (takeover.state() == InterruptedTakeover.State.TARGET_WRITABLE) {
@@ -278,21 +285,28 @@ public final class ResumedTakeover implements Procedure {
 
     private ProcedureResult rollBack(InterruptedTakeover takeover) {
         context.record(takeover.target() + " is read-only: " + takeover.primary() + " stays the primary");
-        PlanReport restoreReport = WriteRestore.retry(context, () -> context.run(takeover.restoreWrites()));
-        PlanReport report =
-                restoreReport.then(runner.runAndReport(takeover.rollBack())).then(restartPausedReplicas(takeover));
-        String primaryState = takeover.wasPrimaryReadOnly()
-                ? WriteRestore.describeReadOnly(takeover.primary())
-                : takeover.primary() + " is writable again";
-        String state = report.failures().isEmpty() ? primaryState : "the rollback is incomplete";
-        if (restoreReport.failures().isEmpty()) {
+        WriteRestore.Result restore =
+                WriteRestore.retry(context, context.firstAttemptAt(), takeover.restoreWrites(), context.guard());
+        PlanReport report = runner.runAndReport(takeover.rollBack()).then(restartPausedReplicas(takeover));
+        String state;
+        if (restore.hasRestarted()) {
+            state = WriteRestore.describeRestart(takeover.primary());
+        } else if (restore.failure().isPresent() || !report.failures().isEmpty()) {
+            state = "the rollback is incomplete";
+        } else {
+            state = takeover.wasPrimaryReadOnly()
+                    ? WriteRestore.describeReadOnly(takeover.primary())
+                    : takeover.primary() + " is writable again";
+        }
+        if (restore.failure().isEmpty()) {
             new UndoStore(context).removeFromPrimary();
         } else {
+            context.record(restore.failure().get());
             state += ". " + defer();
         }
         return new ProcedureResult(
                 failed("the takeover was interrupted before " + takeover.target() + " became writable; " + state),
-                report.guardRejection());
+                restore.interruption().or(report::guardRejection));
     }
 
     private ProcedureResult leaveUnchanged(InterruptedTakeover takeover) {

@@ -3,10 +3,14 @@ package io.quorate.recovery.run.takeover;
 import io.quorate.concurrent.Deadline;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.Restarts;
 import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.PlanReport;
+import io.quorate.operations.executor.ServerStepsReport;
+import io.quorate.operations.executor.StepGuard;
+import io.quorate.operations.plan.Plan;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.recovery.run.Progress;
@@ -18,7 +22,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Makes the primary writable again after a takeover has failed during its write outage.
@@ -38,6 +42,7 @@ final class WriteRestore {
      */
     private static final Duration PENDING_STATEMENT_MARGIN = Duration.ofSeconds(2);
 
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
 
@@ -45,12 +50,27 @@ final class WriteRestore {
     private final TakeoverPlan plan;
     private final Progress progress;
     private final Deadline outageDeadline;
+    private final Instant outageStart;
+
+    /**
+     * @param failure why the primary may still be read-only
+     * @param interruption why this node had to stop
+     * @param hasRestarted a restarted primary may have lost transactions and its semi-sync settings, so it is left to the
+     *     rules for any restart
+     */
+    record Result(Optional<String> failure, Optional<String> interruption, boolean hasRestarted) {
+
+        boolean mayRetry() {
+            return failure.isPresent() && interruption.isEmpty();
+        }
+    }
 
     WriteRestore(RecoveryContext context, TakeoverPlan plan, Progress progress, Deadline outageDeadline) {
         this.context = context;
         this.plan = plan;
         this.progress = progress;
         this.outageDeadline = outageDeadline;
+        this.outageStart = context.tasks().instant().minus(outageDeadline.elapsed());
     }
 
     /**
@@ -62,9 +82,9 @@ final class WriteRestore {
      */
     String run(String reason, boolean isStatementPending) {
         context.record("rolled back: " + reason);
-        PlanReport restoreReport = retry(context, () -> context.run(plan.restoreWrites(), this::reasonToStop));
+        Result result = retry(context, outageStart, plan.restoreWrites(), this::reasonToStop);
         addErrors(context.run(plan.restoreTarget(), this::reasonToStop));
-        String description = describe(reason, restoreReport);
+        String description = describe(reason, result);
         if (isStatementPending) {
             repeatAfterPendingStatement();
         }
@@ -72,19 +92,52 @@ final class WriteRestore {
     }
 
     /**
-     * Repeats the attempt for half a minute, because a read-only primary is an outage. Returns the first report that
-     * shows success or a lost lease, or else the last report. Gives up once a failover waits to replace the primary.
+     * Repeats the attempt for half a minute, because a read-only primary is an outage. Gives up once the lease is
+     * lost, or a failover waits to replace the primary.
+     *
+     * @param since the time from which a restart of the primary counts
      */
-    static PlanReport retry(RecoveryContext context, Supplier<PlanReport> attempt) {
+    static Result retry(RecoveryContext context, Instant since, Plan restorePlan, StepGuard guard) {
         Deadline deadline = context.tasks().deadline(RETRY_TIMEOUT);
-        PlanReport report = attempt.get();
-        while (!report.failures().isEmpty()
-                && report.guardRejection().isEmpty()
-                && !deadline.isExpired()
-                && sleepUnlessPreempted(context, RETRY_INTERVAL)) {
-            report = attempt.get();
+        Result result = attempt(context, since, restorePlan, guard);
+        while (result.mayRetry() && !deadline.isExpired() && sleepUnlessPreempted(context, RETRY_INTERVAL)) {
+            result = attempt(context, since, restorePlan, guard);
         }
-        return report;
+        return result;
+    }
+
+    private static Result attempt(RecoveryContext context, Instant since, Plan restorePlan, StepGuard guard) {
+        try {
+            if (!restorePlan.isEmpty() && hasRestartedReadOnly(context, since)) {
+                return new Result(Optional.empty(), Optional.empty(), /* hasRestarted= */ true);
+            }
+        } catch (ServerException | TimeoutException e) {
+            return new Result(
+                    Optional.of(String.valueOf(e.getMessage())), guard.rejectionReason(), /* hasRestarted= */ false);
+        }
+        PlanReport report = context.run(restorePlan, guard);
+        return new Result(
+                report.failures().stream().findFirst().map(ServerStepsReport::describeState),
+                report.guardRejection(),
+                /* hasRestarted= */ false);
+    }
+
+    /** Throws if the primary does not answer. A primary that is merely too busy for a probe must still get its writes back. */
+    private static boolean hasRestartedReadOnly(RecoveryContext context, Instant since)
+            throws ServerException, TimeoutException {
+        InstanceKey primary = context.request().failure().key();
+        TimedQuery.run(context, primary, PROBE_TIMEOUT, server -> {
+            server.ping(PROBE_TIMEOUT);
+            return true;
+        });
+        try {
+            return Restarts.isReadOnlyAfterRestart(
+                    TimedQuery.run(context, primary, PROBE_TIMEOUT, ServerGateway::probe),
+                    Duration.between(since, context.tasks().instant()));
+        } catch (ServerException | TimeoutException e) {
+            context.record("cannot tell whether " + primary + " has restarted: " + e.getMessage());
+            return false;
+        }
     }
 
     /**
@@ -132,10 +185,13 @@ final class WriteRestore {
         }
     }
 
-    private String describe(String reason, PlanReport restoreReport) {
-        if (!restoreReport.failures().isEmpty()) {
+    private String describe(String reason, Result result) {
+        if (result.hasRestarted()) {
+            return reason + "; " + describeRestart(plan.primary());
+        }
+        if (result.failure().isPresent()) {
             return reason + "; and " + plan.primary() + " COULD NOT BE MADE WRITABLE AGAIN: "
-                    + restoreReport.failures().get(0).describeState() + ". "
+                    + result.failure().get() + ". "
                     + new UndoStore(context).deferTakeover(context.startedAt());
         }
         String message = plan.pair().oldPrimary().isReadOnly()
@@ -144,6 +200,10 @@ final class WriteRestore {
                         + outageDeadline.elapsed().toMillis() + " ms";
         context.record(message);
         return reason + "; " + message;
+    }
+
+    static String describeRestart(InstanceKey primary) {
+        return primary + " has restarted, and is not made writable; check it, and run set-writeable";
     }
 
     static String describeReadOnly(InstanceKey primary) {
@@ -158,7 +218,9 @@ final class WriteRestore {
     private void repeatAfterPendingStatement() {
         Duration wait = outageDeadline.limit().plus(PENDING_STATEMENT_MARGIN).minus(outageDeadline.elapsed());
         if (wait.isNegative() || sleepUnlessPreempted(context, wait)) {
-            addErrors(context.run(plan.restoreWrites(), context.lease()));
+            attempt(context, outageStart, plan.restoreWrites(), context.lease())
+                    .failure()
+                    .ifPresent(progress::addError);
         }
     }
 

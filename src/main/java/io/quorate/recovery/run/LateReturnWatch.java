@@ -1,19 +1,23 @@
-package io.quorate.recovery.run.failover;
+package io.quorate.recovery.run;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.Plan;
-import io.quorate.recovery.run.FenceAttempt;
-import io.quorate.recovery.run.RecoveryContext;
+import io.quorate.operations.plan.ServerSteps;
+import io.quorate.operations.plan.Stage;
+import io.quorate.operations.plan.Step;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets the old primary read-only if it comes back writable while the failover waits for the candidate's reply to
- * {@code SET read_only = 0}. If that reply is lost, the failover waits for the whole statement timeout, and the
- * candidate may be writable all that time. Normally the reply arrives long before the first check.
+ * Sets the old primary read-only if it comes back writable before its status lets the reconciler do that. A lost reply
+ * can hold up a failover or takeover for the whole statement timeout, while the successor is already writable. Normally
+ * the watch is closed long before its first check.
  */
-final class LateReturnWatch implements AutoCloseable {
+public final class LateReturnWatch implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LateReturnWatch.class);
 
@@ -21,21 +25,34 @@ final class LateReturnWatch implements AutoCloseable {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private final RecoveryContext context;
-    private final FailedPrimary oldPrimary;
+    private final BooleanSupplier mayBeBack;
     private final InstanceKey oldPrimaryKey;
     private final Plan setReadOnlyPlan;
     private volatile boolean isClosed;
     private volatile boolean hasAttemptedFence;
 
-    private LateReturnWatch(RecoveryContext context, FailedPrimary oldPrimary, Plan setReadOnlyPlan) {
+    private LateReturnWatch(RecoveryContext context, BooleanSupplier mayBeBack, Plan setReadOnlyPlan) {
         this.context = context;
-        this.oldPrimary = oldPrimary;
+        this.mayBeBack = mayBeBack;
         this.oldPrimaryKey = context.request().failure().key();
         this.setReadOnlyPlan = setReadOnlyPlan;
     }
 
-    static LateReturnWatch start(RecoveryContext context, FailedPrimary oldPrimary, Plan setReadOnlyPlan) {
-        LateReturnWatch watch = new LateReturnWatch(context, oldPrimary, setReadOnlyPlan);
+    /** Watches the primary that a takeover has demoted. */
+    public static LateReturnWatch afterDemotion(RecoveryContext context) {
+        InstanceKey key = context.request().failure().key();
+        Step fence = new Step.SetReadOnly(
+                key, /* readOnly= */ true, /* superReadOnly= */ true, PROBE_TIMEOUT, /* isForced= */ true);
+        return start(
+                context,
+                () -> true,
+                Plan.of(Stage.of(
+                        "Set " + key + " read-only again",
+                        ServerSteps.of(key, ServerSteps.FailurePolicy.REPORT_ONLY, fence))));
+    }
+
+    public static LateReturnWatch start(RecoveryContext context, BooleanSupplier mayBeBack, Plan setReadOnlyPlan) {
+        LateReturnWatch watch = new LateReturnWatch(context, mayBeBack, setReadOnlyPlan);
         context.tasks().schedule(INTERVAL, watch::check);
         return watch;
     }
@@ -58,10 +75,11 @@ final class LateReturnWatch implements AutoCloseable {
     }
 
     private boolean isOldPrimaryWritable() {
-        return oldPrimary.isReachable()
-                && context.probe(oldPrimaryKey, PROBE_TIMEOUT)
-                        .filter(server -> !server.isReadOnly())
-                        .isPresent();
+        try (ServerGateway server = context.gateways().withTimeout(oldPrimaryKey, PROBE_TIMEOUT)) {
+            return mayBeBack.getAsBoolean() && !server.readStatus().isReadOnly();
+        } catch (ServerException unreachable) {
+            return false;
+        }
     }
 
     private synchronized boolean tryBeginFenceAttempt() {
@@ -72,7 +90,7 @@ final class LateReturnWatch implements AutoCloseable {
     }
 
     /** Whether the old primary may have been set read-only. Does not change once the watch is closed. */
-    boolean hasAttemptedFence() {
+    public boolean hasAttemptedFence() {
         return hasAttemptedFence;
     }
 
