@@ -64,7 +64,7 @@ final class RepointAttempts {
     /** The replica's channel from the replaced primary, if its I/O thread was not stopped at the last probe. */
     private Optional<ReplicationChannel> channelFromOldPrimary = Optional.empty();
 
-    /** Whether the replica would let the replaced primary commit until that server is fenced. */
+    /** Whether the replica would let the replaced primary commit while its fence cannot be enforced. */
     private boolean mayAcknowledgeOldPrimary;
 
     private boolean shouldReplicate;

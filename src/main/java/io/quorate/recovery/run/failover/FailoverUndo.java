@@ -60,7 +60,7 @@ final class FailoverUndo {
             List<InstanceKey> keptStopped = aborted.undo().restoresWrites() ? replicasThatWouldPurge() : List.of();
             keptStopped.forEach(replica -> state.recordError(replica + " stays stopped: its SQL thread has stopped too,"
                     + " so starting replication would discard relay logs that may hold the only copy of a commit"));
-            // Only a primary that has come back needs no writes restored.
+            // Only the exits for a primary that has come back leave out the restoration of writes.
             boolean isPrimaryBack = !aborted.undo().restoresWrites();
             PlanReport report = context.run(state.catchUpUndo
                     .plan()
@@ -80,7 +80,9 @@ final class FailoverUndo {
                 state.progress.clearParticipants();
             }
         }
-        if (aborted.undo().restoresWrites() && interruption.isEmpty()) {
+        boolean restoresWrites =
+                aborted.undo().restoresWrites() || (state.hasPrimaryReturnedLate && !isLeftToOperator());
+        if (restoresWrites && interruption.isEmpty()) {
             interruption = livePrimary
                     .restoreWrites(state.failure)
                     .or(this::recordLateReturn)

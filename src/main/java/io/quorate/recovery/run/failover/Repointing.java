@@ -205,7 +205,6 @@ final class Repointing {
         if (!context.policy().promotion().appliesMySqlPromotion()) {
             return CompletableFuture.completedFuture(List.of());
         }
-
         boolean expectsReplicas = moveOutcome.report().servers().stream()
                         .anyMatch(steps -> steps.hasCompleted(Step.StartReplication.class))
                 || moveOutcome.deferred().keySet().stream()

@@ -5,7 +5,6 @@ import io.quorate.log.ReplicatedLog;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
@@ -32,7 +31,6 @@ import io.quorate.recovery.run.RecoveryRequest;
 import io.quorate.recovery.run.ReplicaMoves;
 import io.quorate.recovery.run.failover.Aborted.Undo;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,7 +94,7 @@ final class Resumption {
             return Optional.empty();
         }
         List<Instance> otherServers =
-                isReadOnlyAfterRestart(server.get()) ? probeOthers(chosenSuccessor.get()) : List.of();
+                context.isReadOnlyAfterRestart(server.get()) ? probeOthers(chosenSuccessor.get()) : List.of();
         Optional<String> restartLoss = otherServers.stream()
                 .flatMap(other -> describeRestartLoss(server.get(), other).stream())
                 .findFirst();
@@ -108,7 +106,9 @@ final class Resumption {
         }
 
         context.record("replication is already reset on " + chosenSuccessor.get() + "; resuming the remaining steps");
+        boolean wasFenced = isBeingFenced(chosenSuccessor.get());
         intent.proposeInherited(inheritedIntent.get());
+        Instance successor = wasFenced ? probeAfterFence(server.get()) : server.get();
         CompletionStage<List<Instance>> replicas = tasks.fork(() -> probeStoppedReplicas(inheritedIntent.get()));
         Measurement measurement = new ReplicaReader(context, planner).read(state.failure);
         state.measurement = measurement.withBlockages(
@@ -116,11 +116,11 @@ final class Resumption {
         Candidate promotedCandidate = new Candidate(new CompletionPlanner(context.policy())
                 .plan(
                         state.failure,
-                        server.get(),
+                        successor,
                         state.measurement,
                         tasks.await(replicas),
                         state.acknowledgers.read(chosenSuccessor.get())));
-        promotedCandidate.setExecutedGtids(server.get().gtid().executed(), context);
+        promotedCandidate.setExecutedGtids(successor.gtid().executed(), context);
         promotedCandidate.restartLoss = restartLoss;
         restartLoss.ifPresent(context::record);
         return Optional.of(promotedCandidate);
@@ -215,15 +215,13 @@ final class Resumption {
         }
     }
 
-    private boolean isReadOnlyAfterRestart(Instance candidate) {
-        Instant firstAttemptAt =
-                context.services().log().state().recoveries().involving(state.failure.failed()).stream()
-                        .filter(recovery -> recovery.failure().equals(request.failure()))
-                        .map(RecoveryRecord::startedAt)
-                        .findFirst()
-                        .orElseGet(tasks::instant);
-        return candidate.isReadOnly()
-                && tasks.instant().minus(candidate.uptime()).isAfter(firstAttemptAt);
+    /** The stored intent ends the candidate's fence, which may have set the candidate read-only since its probe. */
+    private Instance probeAfterFence(Instance candidate) throws Aborted {
+        Aborted.throwIfInterrupted(tasks.await(intent.committed()));
+        try (FenceAttempts.FenceLock lock =
+                context.services().activity().fences().acquireLock(candidate.key(), tasks)) {
+            return probeCandidate(candidate.key()).orElse(candidate);
+        }
     }
 
     private Optional<String> describeRestartLoss(Instance candidate, Instance other) {
@@ -292,6 +290,10 @@ final class Resumption {
     void abandonPromotion(InstanceKey candidate) throws Aborted {
         state.progress.addParticipant(candidate);
         state.hasAbandonedPromotion = true;
+        if (state.lostCandidates.contains(candidate) && !state.fencedCandidates.contains(candidate)) {
+            dropUnreachableCandidate(candidate, request.inheritedIntent().orElseThrow());
+            return;
+        }
         if (!state.progress.lostReplicas().containsKey(candidate)) {
             state.freeze = planner.freezeOfInterruptedRecovery(state.failure);
             throw new Aborted(

@@ -1,0 +1,154 @@
+package io.quorate.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.PromotionRule;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.sim.Faults.Outage;
+import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.Statement.Kind;
+import io.quorate.sim.server.StatementOutcome;
+import io.quorate.sim.server.Write;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.RecoveryChange;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A fault hits the rollback, resumption or fence that an earlier fault has made necessary. */
+class ThirdFaultTest {
+
+    private static final Duration LEADER_DOWNTIME = Duration.ofSeconds(5);
+
+    private static void start(Simulation sim) {
+        sim.addCluster("db1", "db2", "db3", "db4");
+        RecommendedConfiguration.applyTo(sim);
+        sim.start();
+        sim.setPromotionRule("db2", PromotionRule.PREFER);
+        sim.sleep(Duration.ofSeconds(21));
+    }
+
+    private static Predicate<Statement> on(String host, Kind kind) {
+        return statement ->
+                statement.kind() == kind && statement.server().name().equals(host);
+    }
+
+    private static void assertLosslessCommit(Simulation sim, String primary) {
+        sim.await(primary + " to be writable", sim.server(primary)::isWritable);
+        Write write = sim.network().addClient("tester").write(sim.server(primary));
+        sim.await("a commit", write::isAcknowledged);
+        assertThat(write.wasAcknowledgedByReplicas()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRollbackDoesNotMakeARestartedPrimaryWritableWithoutSemiSync(boolean leaderCrashes) {
+        Simulation.run(sim -> {
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            start(sim);
+            sim.faults().beforeStatement(on("db1", Kind.SET_READ_ONLY), () -> {
+                sim.faults().beginOutage("db1", Outage.POWER_OFF);
+                sim.faults()
+                        .runAfter(
+                                Duration.ofMillis(1200), () -> sim.faults().restart("db1", /* isWritable= */ false, 0));
+                if (leaderCrashes) {
+                    sim.faults().crashLeader(LEADER_DOWNTIME);
+                }
+            });
+            sim.watchStatements(statement -> {
+                if (on("db1", Kind.MAKE_WRITABLE).test(statement)) {
+                    assertThat(statement.server().instance().semiSync().sourceEnabled())
+                            .isTrue();
+                }
+            });
+
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+
+            assertThat(sim.awaitRecovery().successor()).isNotEqualTo(Optional.of(sim.key("db2")));
+            sim.await("db1 to be writable", sim.server("db1")::isWritable);
+        });
+    }
+
+    @Test
+    void aResumedFailoverIsResumedAgainAfterALostProposal() {
+        Simulation.run(sim -> {
+            start(sim);
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.STOP_REPLICATION), () -> sim.faults().crashLeader(LEADER_DOWNTIME));
+            sim.raft().listen(new SimRaft.Listener() {
+                @Override
+                public void proposed(String node, Change change) {
+                    if (change instanceof RecoveryChange.RecordIntent
+                            && sim.recoveries().size() == 2) {
+                        sim.faults().loseNextProposalOutcome(/* isCommitted= */ false);
+                    }
+                }
+            });
+
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+
+            assertLosslessCommit(sim, "db2");
+            assertThat(sim.recoveries()).hasSize(3);
+        });
+    }
+
+    @Test
+    void aResumedForcedFailoverIsUndoneIfItLosesItsCandidate() {
+        Simulation.run(sim -> {
+            start(sim);
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.SET_SEMI_SYNC), () -> sim.faults().crashLeader(LEADER_DOWNTIME));
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.SET_SEMI_SYNC)
+                                    .and(statement -> sim.recoveries().size() == 2),
+                            () -> sim.faults().beginOutage("db2", Outage.ISOLATE));
+
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            sim.faults().endOutage("db2");
+            assertLosslessCommit(sim, "db1");
+        });
+    }
+
+    @Test
+    void aFenceWhoseStatementIsLostIsRepeatedSoon() {
+        Simulation.run(sim -> {
+            start(sim);
+            sim.faults().kill("db1");
+            sim.awaitRecovery();
+            sim.sleep(Duration.ofSeconds(70));
+            sim.faults().onStatement(on("db1", Kind.SET_READ_ONLY), StatementOutcome.LOSE_REQUEST);
+
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+
+            assertThat(sim.waitUntil(sim.server("db1")::isReadOnly, Duration.ofSeconds(13)))
+                    .isTrue();
+        });
+    }
+
+    @Test
+    void aPrimaryThatCameBackTooLateIsRestoredAlthoughAnotherCandidateIsLeft() {
+        Simulation.run(sim -> {
+            sim.addCluster("db1", "db2", "db3");
+            sim.start();
+            sim.setPromotionRule("db2", PromotionRule.PREFER);
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.MAKE_WRITABLE), () -> sim.faults().endOutage("db1"));
+            sim.faults().onStatement(on("db2", Kind.MAKE_WRITABLE), StatementOutcome.LOSE_REQUEST);
+
+            sim.faults().beginOutage("db1", Outage.HANG);
+
+            sim.await("the fence of db1", sim.server("db1")::isReadOnly);
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            sim.await("db1 to be writable", sim.server("db1")::isWritable);
+        });
+    }
+}
