@@ -8,10 +8,13 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TopologyBuilder;
 import io.quorate.sim.RecommendedConfiguration;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -98,7 +101,8 @@ class FailedRoleChangeIT {
     @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
     @Tag("long")
     void theOldPrimaryOfAPairGetsTheAccountOfATargetThatIsLostAfterTheSwitch(ServerDistribution version) {
-        try (DurabilityFixture fixture = start(version, 1, Map.of("FailureConfirmationSeconds", 60))) {
+        try (DurabilityFixture fixture =
+                start(version, builder -> builder.replicas(1), Map.of("FailureConfirmationSeconds", 60))) {
             FailoverFixture cluster = fixture.cluster;
             SandboxServer target = cluster.server("replica1");
             awaitSteadyState(fixture);
@@ -117,18 +121,47 @@ class FailedRoleChangeIT {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
+    @Tag("long")
+    void aRollbackLeavesARestartedPrimaryReadOnly(ServerDistribution version) {
+        try (DurabilityFixture fixture = start(
+                version,
+                builder -> builder.primary(spec -> spec.with("read-only=ON")).replicas(2),
+                Map.of("FailureConfirmationSeconds", 120, "RecoverNonWriteableMaster", false))) {
+            FailoverFixture cluster = fixture.cluster;
+            SandboxServer primary = cluster.primary();
+            primary.execute("SET GLOBAL read_only = 0");
+            awaitSteadyState(fixture);
+            primary.link().orElseThrow().cutBefore("read_only = 1");
+            var unused = CompletableFuture.runAsync(() -> run(cluster, TAKEOVER));
+            cluster.awaitFailingFor(primary, Duration.ofSeconds(2));
+            primary.kill();
+            primary.start();
+
+            primary.link().orElseThrow().restore();
+
+            assertThat(cluster.awaitRecovery().successor()).isEmpty();
+            assertThat(cluster.writableServers()).as(fixture::describe).isEmpty();
+            fixture.writers.close();
+            cluster.awaitProbeRounds(2);
+            cluster.operator().read("set-writeable" + path(primary));
+            assertWholeCluster(fixture, primary);
+        }
+    }
+
     private static DurabilityFixture start(ServerDistribution version, Map<String, ?> furtherSettings) {
-        return start(version, 2, furtherSettings);
+        return start(version, builder -> builder.replicas(2), furtherSettings);
     }
 
     private static DurabilityFixture start(
-            ServerDistribution version, int replicaCount, Map<String, ?> furtherSettings) {
+            ServerDistribution version, UnaryOperator<TopologyBuilder> topology, Map<String, ?> furtherSettings) {
         Map<String, Object> settings = RecommendedConfiguration.values();
         settings.remove("FailureAgreement");
         settings.putAll(Map.of("ReplicationUser", "repl", "ReplicationPassword", "repl"));
         settings.putAll(furtherSettings);
-        return new DurabilityFixture(FailoverFixture.start(
-                version, builder -> builder.behindStallableLinks().replicas(replicaCount), settings));
+        return new DurabilityFixture(
+                FailoverFixture.start(version, builder -> topology.apply(builder.behindStallableLinks()), settings));
     }
 
     private static SandboxServer loseTarget(DurabilityFixture fixture, String command) {
