@@ -12,6 +12,7 @@ import io.quorate.sim.server.Write;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.RecoveryChange;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
@@ -149,6 +150,32 @@ class ThirdFaultTest {
             sim.await("the fence of db1", sim.server("db1")::isReadOnly);
             assertThat(sim.awaitRecovery().successor()).isEmpty();
             sim.await("db1 to be writable", sim.server("db1")::isWritable);
+        });
+    }
+
+    @Test
+    void aResumedFailoverDoesNotPromoteACandidateThatHasLostTheOnlyCopyOfACommit() {
+        Simulation.run(sim -> {
+            start(sim);
+            assertLosslessCommit(sim, "db1");
+            List.of("db3", "db4").forEach(host -> sim.faults().delayReceiver(host, Duration.ofMillis(600)));
+            assertLosslessCommit(sim, "db1");
+            sim.faults().beforeStatement(on("db2", Kind.MAKE_WRITABLE), () -> {
+                sim.faults().crashLeader(LEADER_DOWNTIME);
+                sim.faults().kill("db2");
+                sim.faults()
+                        .runAfter(
+                                Duration.ofMillis(300), () -> sim.faults().restart("db2", /* isWritable= */ false, 1));
+            });
+
+            sim.faults().kill("db1");
+
+            sim.sleep(Duration.ofMinutes(1));
+            assertThat(sim.recoveries()).hasSizeGreaterThan(1);
+            assertThat(sim.servers()).noneMatch(server -> server.isWritable());
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+            sim.sleep(Duration.ofMinutes(1));
+            assertLosslessCommit(sim, "db1");
         });
     }
 }

@@ -21,6 +21,7 @@ import io.quorate.operations.run.StatusWriter;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.Refusal;
 import io.quorate.recovery.plan.adjustment.WritabilityAdjustment;
+import io.quorate.recovery.plan.failover.AcknowledgerQuorum;
 import io.quorate.recovery.plan.failover.CompletionPlanner;
 import io.quorate.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.recovery.run.Blockages;
@@ -98,10 +99,12 @@ final class Resumption {
         Optional<String> restartLoss = otherServers.stream()
                 .flatMap(other -> describeRestartLoss(server.get(), other).stream())
                 .findFirst();
-        if (restartLoss.isPresent() && !hasReplicas(chosenSuccessor.get(), otherServers)) {
+        if ((restartLoss.isPresent() || mayHaveLostOnlyCopy(server.get()))
+                && !hasReplicas(chosenSuccessor.get(), otherServers)) {
             state.hasAbandonedPromotion = true;
-            state.recordError(chosenSuccessor.get() + " lost transactions in a restart during its promotion");
-            steps.fencePossiblyWritableCandidate(chosenSuccessor.get(), "it lost transactions in a restart");
+            String loss = (restartLoss.isPresent() ? " lost" : " may have lost") + " transactions in a restart";
+            state.recordError(chosenSuccessor.get() + loss + " during its promotion");
+            steps.fencePossiblyWritableCandidate(chosenSuccessor.get(), "it" + loss);
             return Optional.empty();
         }
 
@@ -222,6 +225,15 @@ final class Resumption {
                 context.services().activity().fences().acquireLock(candidate.key(), tasks)) {
             return probeCandidate(candidate.key()).orElse(candidate);
         }
+    }
+
+    /** No server shows the loss of a commit that only the candidate had acknowledged, and a lossless cluster needs proof. */
+    private boolean mayHaveLostOnlyCopy(Instance candidate) {
+        return context.isReadOnlyAfterRestart(candidate)
+                && state.failure.designatedSuccessor().isEmpty()
+                && AcknowledgerQuorum.of(state.failure, context.policy())
+                        .filter(quorum -> quorum.members().contains(candidate.key()))
+                        .isPresent();
     }
 
     private Optional<String> describeRestartLoss(Instance candidate, Instance other) {
