@@ -119,6 +119,10 @@ final class Repointing {
         CompletionStage<Void> retriesStored = moves.retryLater(pendingRetries);
         interruption = detachLostReplicas();
         tasks.await(retriesStored);
+        if (!pendingRetries.isEmpty()) {
+            // A deposed leader cannot store the retries, so the next leader must resume the recovery.
+            interruption = interruption.or(context.lease()::rejectionReason);
+        }
         enableEvents();
         return new ProcedureResult(
                 result(tasks.await(binlogEnd)).withFailure(tasks.await(commitProblems)), interruption);
