@@ -178,4 +178,23 @@ class ThirdFaultTest {
             assertLosslessCommit(sim, "db1");
         });
     }
+
+    @Test
+    void aResumedForcedFailoverSetsThePrimaryReadOnlyIfTheFirstAttemptCouldNot() {
+        Simulation.run(sim -> {
+            start(sim);
+            sim.faults().onStatement(on("db1", Kind.SET_READ_ONLY), StatementOutcome.FAIL);
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.SET_SEMI_SYNC), () -> sim.faults().crashLeader(LEADER_DOWNTIME));
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.MAKE_WRITABLE),
+                            () -> assertThat(sim.server("db1").isReadOnly()).isTrue());
+
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+
+            assertLosslessCommit(sim, "db2");
+        });
+    }
 }

@@ -2,6 +2,7 @@ package io.quorate.recovery.run.failover;
 
 import io.quorate.analysis.StallPolicy;
 import io.quorate.concurrent.Tasks;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
@@ -111,6 +112,23 @@ final class LivePrimary {
                 context.record(warning);
             }
         }
+    }
+
+    /** For a resumed promotion: the first attempt may have failed to stop the writes, or the primary may have restarted. */
+    void stopWritesAgain(PrimaryFailure failure) throws Aborted {
+        if (!request.primaryMayBeRunning()
+                || request.primaryCannotWrite()
+                || context.probe(failure.failed(), PROBE_TIMEOUT)
+                        .map(Instance::isReadOnly)
+                        .orElse(true)) {
+            return;
+        }
+        warn(failure.failed() + " was still writable, so the successor may lack its last commits");
+        PlanReport report = context.run(planner.setReturnedPrimaryReadOnly(failure));
+        Aborted.throwIfInterrupted(report.guardRejection());
+        report.failures()
+                .forEach(steps -> warn(failure.failed() + " could not be set read-only and may still accept writes: "
+                        + steps.describeState()));
     }
 
     /** Probes first, because an operator may have set the primary read-only just before forcing the failover. */

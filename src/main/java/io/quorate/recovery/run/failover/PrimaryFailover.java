@@ -117,6 +117,7 @@ public final class PrimaryFailover implements Procedure {
     private ProcedureResult failOver() throws Aborted {
         Optional<Candidate> alreadyPromoted = resumption.findPromotedCandidate();
         if (alreadyPromoted.isPresent()) {
+            livePrimary.stopWritesAgain(state.failure);
             if (makeWritable(alreadyPromoted.get())) {
                 return repoint(alreadyPromoted.get());
             }
