@@ -23,7 +23,7 @@ public final class Mutants {
             new Mutant(
                     "A recovery does not check the leader's lease",
                     Invariant.LEASE,
-                    10,
+                    69,
                     new Patch("recovery/run/RecoveryContext", "lease.and(cancellation)", "cancellation")),
             new Mutant(
                     "A failover changes servers before its intent is in the Raft log",
