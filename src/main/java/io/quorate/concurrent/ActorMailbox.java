@@ -6,10 +6,11 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -21,14 +22,14 @@ public final class ActorMailbox implements Mailbox {
 
     // Only the actor accesses these fields.
     private @Nullable ActorContext<Runnable> context;
-    private @Nullable TimerScheduler<Runnable> timers;
+
+    private final Map<Object, ActorTimer> timers = new HashMap<>();
     private boolean isStopped;
     private long childCount;
 
     private ActorMailbox(Function<Behavior<Runnable>, ActorRef<Runnable>> spawn) {
-        this.actor = spawn.apply(Behaviors.supervise(Behaviors.<Runnable>setup(
-                        actorContext -> Behaviors.withTimers(timerScheduler -> receive(actorContext, timerScheduler))))
-                .onFailure(SupervisorStrategy.resume()));
+        this.actor = spawn.apply(
+                Behaviors.supervise(Behaviors.<Runnable>setup(this::receive)).onFailure(SupervisorStrategy.resume()));
     }
 
     /** @param spawn starts an actor with the given behavior */
@@ -36,9 +37,9 @@ public final class ActorMailbox implements Mailbox {
         return new ActorMailbox(spawn);
     }
 
-    private Behavior<Runnable> receive(ActorContext<Runnable> context, TimerScheduler<Runnable> timers) {
+    private Behavior<Runnable> receive(ActorContext<Runnable> context) {
         this.context = context;
-        this.timers = timers;
+
         return Behaviors.receiveMessage(task -> {
             task.run();
             return isStopped ? Behaviors.stopped() : Behaviors.same();
@@ -52,12 +53,32 @@ public final class ActorMailbox implements Mailbox {
 
     @Override
     public void schedule(Object key, Duration delay, Runnable task) {
-        Objects.requireNonNull(timers).startSingleTimer(key, task, delay);
+        ActorTimer timer = timers.get(key);
+        if (timer == null) {
+            timers.values().removeIf(ActorTimer::isIdle);
+            timer = newTimer();
+            timers.put(key, timer);
+        }
+        timer.start(delay, task);
     }
 
     @Override
     public void repeat(Duration interval, Runnable task) {
-        execute(() -> Objects.requireNonNull(timers).startTimerWithFixedDelay(new Object(), task, interval));
+        execute(() -> repeat(newTimer(), interval, task));
+    }
+
+    private static void repeat(ActorTimer timer, Duration interval, Runnable task) {
+        timer.start(interval, () -> {
+            try {
+                task.run();
+            } finally {
+                repeat(timer, interval, task);
+            }
+        });
+    }
+
+    private ActorTimer newTimer() {
+        return new ActorTimer(Objects.requireNonNull(context).getSystem(), actor::tell);
     }
 
     /**

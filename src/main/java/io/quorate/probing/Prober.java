@@ -4,16 +4,16 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.PreRestart;
-import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.Signal;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.Receive;
-import akka.actor.typed.javadsl.TimerScheduler;
+import io.quorate.concurrent.ActorTimer;
 import io.quorate.model.Observation;
 import io.quorate.model.SharedParts;
 import io.quorate.mysql.ServerGateway;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>With shared probing, another node's result can replace a regular probe ({@link PeerResults}).
  */
-public final class Prober extends AbstractBehavior<Prober.Command> {
+public final class Prober {
     private static final Logger LOG = LoggerFactory.getLogger(Prober.class);
 
     /**
@@ -65,13 +65,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
         INSTANCE
     }
 
-    private enum ProbeDue implements Command {
-        INSTANCE
-    }
-
-    private enum PingDue implements Command {
-        INSTANCE
-    }
+    private record TimerExpired(Runnable task) implements Command {}
 
     /** The settings have changed. */
     enum Reschedule implements Command {
@@ -79,10 +73,6 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     }
 
     private enum Disconnected implements Command {
-        INSTANCE
-    }
-
-    private enum ProbeOverdue implements Command {
         INSTANCE
     }
 
@@ -101,7 +91,13 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     }
 
     private final ActorRef<Command> self;
-    private final TimerScheduler<Command> timers;
+    /** During a probe, its timeout; otherwise the start of the next regular probe. */
+    private final ActorTimer probeTimer;
+
+    private final ActorTimer pingTimer;
+    private final Runnable onProbeDue = this::onProbeDue;
+    private final Runnable onPingDue = this::onPingDue;
+    private final Runnable disconnectListener;
     private final ProbeServices services;
     private final Sources sources;
     private final GatewayCalls calls;
@@ -125,15 +121,14 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     /** Whether the running probe is the repeat of a probe that was interrupted to free its thread. */
     private boolean isRetryAfterPreemption;
 
-    private Prober(
-            ActorContext<Command> context,
-            TimerScheduler<Command> timers,
-            ServerGateway gateway,
-            ProbeServices services,
-            Sources sources) {
-        super(context);
-        this.self = context.getSelf();
-        this.timers = timers;
+    private Prober(ActorContext<Command> context, ServerGateway gateway, ProbeServices services, Sources sources) {
+
+        ActorRef<Command> actor = context.getSelf();
+        Executor mailbox = task -> actor.tell(new TimerExpired(task));
+        this.self = actor;
+        this.probeTimer = new ActorTimer(context.getSystem(), mailbox);
+        this.pingTimer = new ActorTimer(context.getSystem(), mailbox);
+        this.disconnectListener = () -> actor.tell(Disconnected.INSTANCE);
         this.services = services;
         this.sources = sources;
         this.calls = new GatewayCalls(gateway, services.queue(), services.clock());
@@ -149,54 +144,65 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
      *     out to be a source or a fenced server
      */
     static Behavior<Command> create(ServerGateway gateway, ProbeServices services, Sources sources, Duration delay) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            Prober prober = new Prober(context, timers, gateway, services, sources);
+        return Behaviors.setup(context -> {
+            Prober prober = new Prober(context, gateway, services, sources);
             if (delay.isZero()) {
                 prober.startProbe();
             } else {
-                timers.startSingleTimer(ProbeDue.INSTANCE, delay);
+                prober.probeTimer.start(delay, prober.onProbeDue);
             }
-            return prober;
-        }));
+            return Behaviors.receive(
+                    (unused, command) -> prober.onCommand(command), (unused, signal) -> prober.onSignal(signal));
+        });
     }
 
-    @Override
-    public Receive<Command> createReceive() {
-        return newReceiveBuilder()
-                .onMessage(CallEnded.class, this::onCallEnded)
-                .onMessage(PingDue.class, m -> phase == Phase.IDLE ? startPing() : this)
-                .onMessage(ProbeDue.class, m -> onProbeDue())
-                .onMessage(ProbeNow.class, this::onProbeNow)
-                .onMessage(PeerResult.class, this::onPeerResult)
-                .onMessage(ProbeOverdue.class, m -> onProbeOverdue())
-                .onMessage(Disconnected.class, m -> onDisconnected())
-                .onMessage(SetHasReplicas.class, m -> onRoleChanged(state.withSource(m.hasReplicas())))
-                .onMessage(SetWatchForReturn.class, m -> onRoleChanged(state.withAwaited(m.isAwaited())))
-                .onMessage(Reschedule.class, m -> phase == Phase.PROBING ? this : scheduleProbe())
-                .onMessage(Stop.class, m -> Behaviors.stopped())
-                .onSignal(PreRestart.class, s -> onStop())
-                .onSignal(PostStop.class, s -> onStop())
-                .build();
+    /** A receive builder would give each of thousands of probers its own list of handlers. */
+    private Behavior<Command> onCommand(Command command) {
+        if (command instanceof CallEnded callEnded) {
+            onCallEnded(callEnded);
+        } else if (command instanceof TimerExpired timer) {
+            timer.task().run();
+        } else if (command instanceof PeerResult peerResult) {
+            onPeerResult(peerResult);
+        } else if (command instanceof ProbeNow request) {
+            onProbeNow(request);
+        } else if (command instanceof Disconnected) {
+            onDisconnected();
+        } else if (command instanceof SetHasReplicas role) {
+            onRoleChanged(state.withSource(role.hasReplicas()));
+        } else if (command instanceof SetWatchForReturn role) {
+            onRoleChanged(state.withAwaited(role.isAwaited()));
+        } else if (command instanceof Reschedule && phase != Phase.PROBING) {
+            scheduleProbe();
+        }
+        return command instanceof Stop ? Behaviors.stopped() : Behaviors.same();
     }
 
-    private Behavior<Command> onRoleChanged(ProberState newState) {
+    private void onRoleChanged(ProberState newState) {
         state = newState;
         if (phase != Phase.IDLE) {
-            return reprioritize();
+            reprioritize();
+        } else if (state.isPinged() && state.observation().lastChecked().isEmpty()) {
+            startProbe();
+        } else {
+            schedulePing();
         }
-        return state.isPinged() && state.observation().lastChecked().isEmpty() ? startProbe() : schedulePing();
     }
 
-    private Behavior<Command> onCallEnded(CallEnded callEnded) {
+    private void onCallEnded(CallEnded callEnded) {
         if (!callEnded.caller().equals(calls)) {
-            return this;
+            return;
         }
         calls.onCallEnded();
         Phase previousPhase = phase;
         phase = Phase.IDLE;
         isDisconnected = false;
         schedule.onCallEnded(callEnded.result(), /* wasProbe= */ previousPhase == Phase.PROBING);
-        return previousPhase == Phase.PROBING ? onProbeEnded(callEnded.result()) : onPingEnded(callEnded.result());
+        if (previousPhase == Phase.PROBING) {
+            onProbeEnded(callEnded.result());
+        } else {
+            onPingEnded(callEnded.result());
+        }
     }
 
     private void report(Observation observation) {
@@ -218,89 +224,97 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
 
     // ---- results of other nodes
 
-    private Behavior<Command> onPeerResult(PeerResult peerResult) {
+    private void onPeerResult(PeerResult peerResult) {
         peerResults.offer(peerResult.result());
-        return phase == Phase.IDLE ? applyPeerResult() : this;
+        if (phase == Phase.IDLE) {
+            applyPeerResult();
+        }
     }
 
-    private Behavior<Command> applyPeerResult() {
-        return peerResults.takePendingResult().map(this::handlePeerResult).orElse(this);
+    private void applyPeerResult() {
+        peerResults.takePendingResult().ifPresent(this::handlePeerResult);
     }
 
-    private Behavior<Command> handlePeerResult(Observation result) {
-        return switch (peerResults.decide(result, state, services.clock().instant())) {
-            case IGNORE -> this;
+    private void handlePeerResult(Observation result) {
+        switch (peerResults.decide(result, state, services.clock().instant())) {
+            case IGNORE -> {}
             case PROBE -> startProbe();
             case ADOPT -> adoptPeerResult(result);
-        };
+        }
     }
 
     /**
      * Uses another node's result instead of probing. The server is still pinged to keep the connection open, so that an
      * emergency probe does not find it closed or dropped by a firewall.
      */
-    private Behavior<Command> adoptPeerResult(Observation result) {
+    private void adoptPeerResult(Observation result) {
         report(SharedParts.of(result, state.observation()));
         if (peerResults.onResultAdopted(state)) {
             scheduleProbe();
         }
-        return schedule.isKeepAliveDue(state) ? startPing() : this;
+        if (schedule.isKeepAliveDue(state)) {
+            startPing();
+        }
     }
 
     // ---- probes
 
-    private Behavior<Command> onProbeDue() {
-        if (phase == Phase.PROBING) {
-            return this;
-        }
+    private void onProbeDue() {
         if (schedule.postponesProbe(state)) {
-            timers.startSingleTimer(ProbeDue.INSTANCE, settings().pollPeriod());
-            return this;
+            probeTimer.start(settings().pollPeriod(), onProbeDue);
+            return;
         }
-        return requestProbe(Optional.empty());
+        requestProbe(Optional.empty());
     }
 
-    private Behavior<Command> onProbeNow(ProbeNow request) {
+    private void onProbeNow(ProbeNow request) {
         peerResults.recordOnDemandProbe(services.clock().instant());
-        return requestProbe(request.replyTo());
+        requestProbe(request.replyTo());
     }
 
-    private Behavior<Command> requestProbe(Optional<ActorRef<Observation>> replyTo) {
+    private void requestProbe(Optional<ActorRef<Observation>> replyTo) {
         state = state.withRequest(replyTo);
-        return phase == Phase.IDLE ? probeOrPing() : reprioritize();
+        if (phase == Phase.IDLE) {
+            probeOrPing();
+        } else {
+            reprioritize();
+        }
     }
 
     /**
      * Starts a probe. A failing source or awaited server is pinged first, because a full probe of a hung server would
      * take seconds.
      */
-    private Behavior<Command> probeOrPing() {
-        return state.isFailing() && state.isPinged() ? startPing() : startProbe();
+    private void probeOrPing() {
+        if (state.isFailing() && state.isPinged()) {
+            startPing();
+        } else {
+            startProbe();
+        }
     }
 
-    private Behavior<Command> startProbe() {
-        timers.cancelAll();
+    private void startProbe() {
+        pingTimer.cancel();
         phase = Phase.PROBING;
         answerableRequestCount = state.waitingRequesters().size();
         isReportedOverdue = false;
         state = state.withProbeStarted(services.clock().instant());
         calls.probe(priority(), result -> self.tell(new CallEnded(calls, result)));
-        timers.startSingleTimer(ProbeOverdue.INSTANCE, settings().probeTimeout());
-        return this;
+        probeTimer.start(settings().probeTimeout(), this::onProbeOverdue);
     }
 
-    private Behavior<Command> onProbeOverdue() {
+    private void onProbeOverdue() {
         // A probe of a distant server takes many round trips, so the timeout applies to each reply and not to the whole
         // probe.
         Duration remaining = settings().probeTimeout().minus(calls.replyWaitTime());
         if (remaining.toMillis() > 0) {
-            timers.startSingleTimer(ProbeOverdue.INSTANCE, remaining);
-            return this;
+            probeTimer.start(remaining, this::onProbeOverdue);
+            return;
         }
-        timers.startSingleTimer(ProbeOverdue.INSTANCE, settings().probeTimeout());
+        probeTimer.start(settings().probeTimeout(), this::onProbeOverdue);
         if (state.isSource()) {
             calls.disconnect();
-            return this;
+            return;
         }
         if (!isReportedOverdue && !isRetryAfterPreemption) {
             // Report the probe as still running, so that a recovery of this replica's source does not wait for the
@@ -315,15 +329,15 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
             isPreempted = true;
             calls.disconnect();
         }
-        return this;
     }
 
-    private Behavior<Command> onProbeEnded(GatewayCalls.Result result) {
-        timers.cancel(ProbeOverdue.INSTANCE);
+    private void onProbeEnded(GatewayCalls.Result result) {
+        probeTimer.cancel();
         isRetryAfterPreemption = isPreempted && result.failure().isPresent();
         isPreempted = false;
         if (isRetryAfterPreemption) {
-            return startProbe();
+            startProbe();
+            return;
         }
         Observation observation = result.applyTo(state.observation());
         if (peerResults.onLocalProbe(observation, state)) {
@@ -331,87 +345,101 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
             state.waitingRequesters().subList(0, answerableRequestCount).forEach(replyTo -> replyTo.tell(observation));
             state = state.withoutAnsweredRequests(answerableRequestCount);
             if (state.isProbeRequested()) {
-                return probeOrPing();
+                probeOrPing();
+                return;
             }
         }
         scheduleProbe();
-        return applyPeerResult();
+        applyPeerResult();
     }
 
     // ---- pings
 
-    private Behavior<Command> onDisconnected() {
+    private void onDisconnected() {
         isDisconnected = true;
         if (phase != Phase.IDLE) {
-            return reprioritize();
+            reprioritize();
+            return;
         }
-        timers.startSingleTimer(PingDue.INSTANCE, PING_DELAY_AFTER_DISCONNECT);
-        return this;
+        pingTimer.start(PING_DELAY_AFTER_DISCONNECT, onPingDue);
     }
 
-    private Behavior<Command> startPing() {
-        timers.cancel(PingDue.INSTANCE);
+    private void onPingDue() {
+        if (phase == Phase.IDLE) {
+            startPing();
+        }
+    }
+
+    private void startPing() {
+        pingTimer.cancel();
         phase = Phase.PINGING;
         calls.ping(settings().pingTimeout(), priority(), result -> self.tell(new CallEnded(calls, result)));
-        return this;
     }
 
-    private Behavior<Command> onPingEnded(GatewayCalls.Result result) {
+    private void onPingEnded(GatewayCalls.Result result) {
         services.sharing().onPinged(state.observation().key(), result.failure().isEmpty());
         // A failed keep-alive ping of a replica is not reported, because a replica is allowed more time to answer than
         // the ping timeout.
         boolean isKeepAlive = !state.isPinged() && !state.isFailing();
         if (result.failure().isEmpty() || isKeepAlive) {
             if (state.isFailing() || state.isProbeRequested()) {
-                return startProbe();
+                startProbe();
+                return;
             }
         } else if (state.isProbeRequested() || schedule.shouldPingFrequently(state)) {
             report(result.applyTo(state.observation()));
             state.waitingRequesters().forEach(replyTo -> replyTo.tell(state.observation()));
             state = state.withoutRequests();
-            return scheduleProbe();
+            scheduleProbe();
+            return;
         }
         schedulePing();
-        return applyPeerResult();
+        applyPeerResult();
     }
 
     // ---- scheduling
 
-    private Behavior<Command> reprioritize() {
+    private void reprioritize() {
         calls.raisePriority(priority());
-        return this;
     }
 
     private Priority priority() {
         return schedule.priority(state, isDisconnected, isRetryAfterPreemption);
     }
 
-    private Behavior<Command> scheduleProbe() {
-        timers.startSingleTimer(ProbeDue.INSTANCE, schedule.probeDelay(state));
-        return schedulePing();
+    private void scheduleProbe() {
+        probeTimer.start(schedule.probeDelay(state), onProbeDue);
+        schedulePing();
     }
 
-    private Behavior<Command> schedulePing() {
+    private void schedulePing() {
         Optional<Duration> delay = schedule.pingDelay(state, isDisconnected);
         if (delay.isEmpty()) {
-            timers.cancel(PingDue.INSTANCE);
-            return this;
+            pingTimer.cancel();
+            return;
         }
-        timers.startSingleTimer(PingDue.INSTANCE, delay.get());
+        pingTimer.start(delay.get(), onPingDue);
         if (schedule.shouldPingFrequently(state)) {
-            calls.onDisconnect(() -> self.tell(Disconnected.INSTANCE));
+            calls.onDisconnect(disconnectListener);
         }
-        return this;
     }
 
     private ProbeSettings settings() {
         return services.settings().get();
     }
 
-    private Behavior<Command> onStop() {
+    private Behavior<Command> onSignal(Signal signal) {
+        if (signal instanceof PreRestart || signal instanceof PostStop) {
+            onStop();
+        }
+        return Behaviors.same();
+    }
+
+    private void onStop() {
+        probeTimer.cancel();
+        pingTimer.cancel();
         services.sharing().forget(state.observation().key());
         calls.close();
         state.waitingRequesters().forEach(replyTo -> replyTo.tell(state.observation()));
-        return this;
     }
 }

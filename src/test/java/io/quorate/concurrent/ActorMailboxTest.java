@@ -78,4 +78,28 @@ class ActorMailboxTest {
 
         assertThat(executedTasks).containsExactly("second");
     }
+
+    @Test
+    void aReplacedTimerDoesNotRunEvenIfItHasExpired() {
+        mailbox.execute(() -> {
+            mailbox.schedule("a", ONE_SECOND, () -> executedTasks.add("replaced"));
+            time.timePasses(ONE_SECOND);
+            mailbox.schedule("a", ONE_SECOND, () -> executedTasks.add("a"));
+        });
+        advanceOneSecond();
+
+        assertThat(executedTasks).containsExactly("a");
+    }
+
+    @Test
+    void aRepeatedTaskRunsAgainAfterItHasFailed() {
+        mailbox.repeat(ONE_SECOND, () -> {
+            executedTasks.add("timer");
+            throw new IllegalStateException("injected failure");
+        });
+        advanceOneSecond();
+        advanceOneSecond();
+
+        assertThat(executedTasks).hasSize(2);
+    }
 }
