@@ -57,29 +57,38 @@ final class FailoverObstacles {
     private record Answer(List<Object> structure, Instant computedAt, Optional<String> obstacle) {}
 
     private final Map<String, Answer> answersByCluster = new ConcurrentHashMap<>();
+    private final Set<String> expiredClusters = ConcurrentHashMap.newKeySet();
 
     Optional<String> of(ClusterView cluster, Supplier<Optional<ReadinessEvaluator>> evaluator, Instant now) {
         List<Object> structure = structureOf(cluster);
         Answer answer = answersByCluster.get(cluster.name());
-        if (answer == null || !answer.structure().equals(structure)) {
-            answer = new Answer(structure, now, evaluator.get().flatMap(FailoverObstacles::obstacle));
-            answersByCluster.put(cluster.name(), answer);
+        if (answer != null && answer.structure().equals(structure)) {
+            if (!expiredClusters.contains(cluster.name())) {
+                return answer.obstacle();
+            }
+            // An answer lives long enough to reach the old generation, where a new copy each time would pile up.
+            structure = answer.structure();
         }
+        expiredClusters.remove(cluster.name());
+        answer = new Answer(structure, now, evaluator.get().flatMap(FailoverObstacles::obstacle));
+        answersByCluster.put(cluster.name(), answer);
         return answer.obstacle();
     }
 
-    /** Drops the answers for clusters that are gone, and the oldest of the expired answers. */
+    /** Drops the answers for clusters that are gone, and marks the oldest of the expired answers for renewal. */
     void expire(FleetView view, Instant now, long secondsSinceLastCall) {
         answersByCluster.keySet().removeIf(name -> view.cluster(name).isEmpty());
+        expiredClusters.retainAll(answersByCluster.keySet());
         int servers = Math.max(MIN_COUNTED_SERVERS, Math.min(view.serverKeys().size(), MAX_COUNTED_SERVERS));
         Instant oldestValid = now.minus(LIFETIME_PER_SERVER.multipliedBy(servers));
         answersByCluster.entrySet().stream()
-                .filter(entry -> entry.getValue().computedAt().isBefore(oldestValid))
+                .filter(entry -> entry.getValue().computedAt().isBefore(oldestValid)
+                        && !expiredClusters.contains(entry.getKey()))
                 .sorted(Comparator.comparing(entry -> entry.getValue().computedAt()))
                 .limit(Math.max(MIN_RENEWALS, Math.min(secondsSinceLastCall * RENEWALS_PER_SECOND, MAX_RENEWALS)))
                 .map(Map.Entry::getKey)
                 .toList()
-                .forEach(answersByCluster::remove);
+                .forEach(expiredClusters::add);
     }
 
     /** The inputs of an answer that change with an incident or an operator's command, but not with every probe. */

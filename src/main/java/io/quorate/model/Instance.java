@@ -2,11 +2,10 @@ package io.quorate.model;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.TreeSet;
+import org.pcollections.TreePSet;
 
 /**
  * The immutable result of one successful probe of a server. {@link Observation} adds failed probes, {@link Annotations}
@@ -57,9 +56,8 @@ public record Instance(
 
     public Instance {
         channels = List.copyOf(channels);
-        replicas = replicas.isEmpty()
-                ? Collections.emptySortedSet()
-                : Collections.unmodifiableSortedSet(new TreeSet<>(replicas));
+        // A TreePSet is immutable, so the copies of a probe result can share it.
+        replicas = replicas instanceof TreePSet ? replicas : TreePSet.from(replicas);
     }
 
     /**

@@ -105,12 +105,13 @@ public record Observation(
 
     /** Returns the observation after a successful probe. */
     public Observation succeeded(Instance newInstance, Instant startedAt, Instant endedAt) {
+        Optional<Instant> start = Optional.of(startedAt);
         return new Observation(
                 key,
                 Optional.of(newInstance),
-                Optional.of(startedAt),
+                start,
                 Optional.of(endedAt),
-                Optional.of(startedAt),
+                start,
                 true,
                 Optional.empty(),
                 Optional.empty(),

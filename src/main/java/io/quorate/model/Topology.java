@@ -3,6 +3,7 @@ package io.quorate.model;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,18 +30,41 @@ public final class Topology {
             .thenComparing(Member::key);
 
     private final String name;
-    private final SortedMap<InstanceKey, Member> members;
-    private final Map<InstanceKey, List<Member>> replicas;
-    private final List<Member> sortedMembers;
+    private final Shape shape;
+    private final List<Member> members;
+
+    /** The direct replicas of each member, in the order of {@link #members}. */
+    private final List<List<Member>> replicas;
+
     private final List<Member> roots;
     private final Map<Object, Object> derivedValues = new ConcurrentHashMap<>(2);
 
-    private Topology(String name, SortedMap<InstanceKey, Member> members) {
+    /** Which member replicates from which. Most probes leave this unchanged, so successive topologies share it. */
+    private static final class Shape {
+        static final int NO_SOURCE = -1;
+
+        final Map<InstanceKey, Integer> indexByKey = new HashMap<>();
+        final int[] sourceIndexes;
+
+        Shape(List<Member> members) {
+            members.forEach(member -> indexByKey.put(member.key(), indexByKey.size()));
+            sourceIndexes = new int[members.size()];
+            for (int i = 0; i < sourceIndexes.length; i++) {
+                sourceIndexes[i] = members.get(i)
+                        .observation()
+                        .upstream()
+                        .map(indexByKey::get)
+                        .orElse(NO_SOURCE);
+            }
+        }
+    }
+
+    private Topology(String name, List<Member> sortedMembers, Shape shape) {
         this.name = name;
-        this.members = members;
-        this.sortedMembers = List.copyOf(members.values());
-        this.replicas = groupBySource(sortedMembers);
-        this.roots = findRoots(sortedMembers);
+        this.shape = shape;
+        this.members = List.copyOf(sortedMembers);
+        this.replicas = groupBySource(members, shape);
+        this.roots = findRoots(members);
     }
 
     /**
@@ -69,7 +93,39 @@ public final class Topology {
                         annotations.apply(key),
                         depthOf(key, name, observationsByKey),
                         isCoPrimary(observation, observationsByKey))));
-        return new Topology(name, members);
+        List<Member> sortedMembers = List.copyOf(members.values());
+        return new Topology(name, sortedMembers, new Shape(sortedMembers));
+    }
+
+    /** Like {@link #of} with this topology's name, but much cheaper if the same servers, sorted by key, have the same sources. */
+    public Topology with(Collection<Observation> observations, Function<InstanceKey, Annotations> annotations) {
+        if (!hasShapeOf(observations)) {
+            return of(name, observations, annotations);
+        }
+        List<Member> updatedMembers = new ArrayList<>(members.size());
+        for (Observation observation : observations) {
+            Member previous = members.get(updatedMembers.size());
+            updatedMembers.add(new Member(
+                    observation, annotations.apply(observation.key()), previous.depth(), previous.isCoPrimary()));
+        }
+        return new Topology(name, updatedMembers, shape);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Most observations are the very same as before.
+    private boolean hasShapeOf(Collection<Observation> observations) {
+        if (observations.size() != members.size()) {
+            return false;
+        }
+        int index = 0;
+        for (Observation observation : observations) {
+            Observation previous = members.get(index++).observation();
+            if (observation != previous
+                    && !(observation.key().equals(previous.key())
+                            && observation.upstream().equals(previous.upstream()))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static int depthOf(InstanceKey key, String name, Map<InstanceKey, Observation> observationsByKey) {
@@ -118,15 +174,18 @@ public final class Topology {
         return observation == null ? Optional.empty() : observation.upstream();
     }
 
-    private static Map<InstanceKey, List<Member>> groupBySource(Collection<Member> members) {
-        Map<InstanceKey, List<Member>> bySource = new HashMap<>();
-        for (Member member : members) {
-            InstanceKey source = member.observation().upstream().orElse(null);
-            if (source != null) {
-                bySource.computeIfAbsent(source, key -> new ArrayList<>(4)).add(member);
+    private static List<List<Member>> groupBySource(List<Member> members, Shape shape) {
+        List<List<Member>> bySource = new ArrayList<>(Collections.nCopies(members.size(), List.of()));
+        for (int i = 0; i < members.size(); i++) {
+            int source = shape.sourceIndexes[i];
+            if (source != Shape.NO_SOURCE) {
+                if (bySource.get(source).isEmpty()) {
+                    bySource.set(source, new ArrayList<>(4));
+                }
+                bySource.get(source).add(members.get(i));
             }
         }
-        bySource.replaceAll((source, replicas) -> List.copyOf(replicas));
+        bySource.replaceAll(List::copyOf);
         return bySource;
     }
 
@@ -147,7 +206,7 @@ public final class Topology {
 
     /** All servers, sorted by key. */
     public Collection<Member> members() {
-        return sortedMembers;
+        return members;
     }
 
     /** The active downtime of the whole cluster. It is stored in the annotations of every member. */
@@ -158,19 +217,20 @@ public final class Topology {
     }
 
     public Optional<Member> member(InstanceKey key) {
-        return Optional.ofNullable(members.get(key));
+        Integer index = shape.indexByKey.get(key);
+        return index == null ? Optional.empty() : Optional.of(members.get(index));
     }
 
     /** The direct replicas, sorted by key. Group Replication secondaries count as replicas of their primary. */
     public List<Member> replicasOf(InstanceKey key) {
-        return replicas.getOrDefault(key, List.of());
+        Integer index = shape.indexByKey.get(key);
+        return index == null ? List.of() : replicas.get(index);
     }
 
     public Optional<Member> sourceOf(InstanceKey key) {
-        Member member = members.get(key);
-        Optional<InstanceKey> upstream =
-                member == null ? Optional.empty() : member.observation().upstream();
-        return upstream.isPresent() ? member(upstream.get()) : Optional.empty();
+        Integer index = shape.indexByKey.get(key);
+        int source = index == null ? Shape.NO_SOURCE : shape.sourceIndexes[index];
+        return source == Shape.NO_SOURCE ? Optional.empty() : Optional.of(members.get(source));
     }
 
     /**
@@ -222,7 +282,7 @@ public final class Topology {
         StringBuilder text = new StringBuilder();
         Set<InstanceKey> printed = new HashSet<>();
         roots().forEach(root -> print(root, 0, text, printed));
-        members.values().forEach(member -> print(member, 0, text, printed));
+        members.forEach(member -> print(member, 0, text, printed));
         return text.toString();
     }
 

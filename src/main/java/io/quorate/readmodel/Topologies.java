@@ -12,9 +12,7 @@ final class Topologies {
     private Topologies() {}
 
     static Topology withAnnotations(Topology topology, Function<InstanceKey, Annotations> annotations) {
-        return Topology.of(
-                topology.name(),
-                topology.members().stream().map(Member::observation).toList(),
-                annotations);
+        return topology.with(
+                topology.members().stream().map(Member::observation).toList(), annotations);
     }
 }

@@ -73,28 +73,18 @@ public final class LastKnownTopology {
      * reached, returns the observation with the stored last known state added.
      */
     public Observation recordOrFillIn(Observation observation) {
-        LastKnownServer storedRecord = log.state().fleet().lastKnown().get(observation.key());
-        if (observation.instance().isEmpty()) {
+        Instance server = observation.instance().orElse(null);
+        if (server == null) {
+            LastKnownServer storedRecord = log.state().fleet().lastKnown().get(observation.key());
             return storedRecord != null && observation.failure().isPresent()
                     ? storedRecord.fillInObservation(observation)
                     : observation;
         }
-        Instance server = observation.instance().get();
         if (observation.isLastCheckValid() && server.key().equals(observation.key())) {
+            // A follower converts the probe too, because that also tells its connections the server's identity.
             LastKnownServer currentRecord =
                     toRecord.apply(server, observation.lastSeen().orElseThrow());
-            boolean isRecordOutdated = storedRecord == null
-                    || currentRecord.differsFrom(storedRecord)
-                    || predatesRestart(storedRecord, observation)
-                    || (!server.isReplica() && predatesTakeover(storedRecord, currentRecord));
-            boolean mustKeepRecord = storedRecord != null && updateRoleTag(storedRecord, isRecordOutdated, observation);
-            if (isRecordOutdated
-                    && !mustKeepRecord
-                    && log.leadership().isLeader()
-                    && log.supports(Formats.V2)
-                    && !isUnprovenSubstitute(storedRecord, server)
-                    // The record is the evidence for setting the server read-only again.
-                    && !FormerPrimaries.hasRestartedWritable(log.state(), observation)) {
+            if (log.leadership().isLeader() && prepareUpdate(currentRecord, server, observation)) {
                 pendingRecords.put(observation.key(), currentRecord);
                 writeNextBatch();
             } else {
@@ -102,6 +92,22 @@ public final class LastKnownTopology {
             }
         }
         return observation;
+    }
+
+    /** Updates the server's role tag, and returns whether the current record should now replace the stored one. */
+    private boolean prepareUpdate(LastKnownServer currentRecord, Instance server, Observation observation) {
+        LastKnownServer storedRecord = log.state().fleet().lastKnown().get(observation.key());
+        boolean isRecordOutdated = storedRecord == null
+                || currentRecord.differsFrom(storedRecord)
+                || predatesRestart(storedRecord, observation)
+                || (!server.isReplica() && predatesTakeover(storedRecord, currentRecord));
+        boolean mustKeepRecord = storedRecord != null && updateRoleTag(storedRecord, isRecordOutdated, observation);
+        return isRecordOutdated
+                && !mustKeepRecord
+                && log.supports(Formats.V2)
+                && !isUnprovenSubstitute(storedRecord, server)
+                // The record is the evidence for setting the server read-only again.
+                && !FormerPrimaries.hasRestartedWritable(log.state(), observation);
     }
 
     /**
@@ -156,7 +162,7 @@ public final class LastKnownTopology {
         ReplicatedState state = log.state();
         Map<String, String> tags = state.metadata().tags().get(key);
         String tag = tags == null ? null : tags.get(PrimaryRole.TAG);
-        if ((tag == null && !isRecordOutdated) || !log.leadership().isLeader()) {
+        if (tag == null && !isRecordOutdated) {
             return false;
         }
         boolean isFenced = state.recoveries().serverStatuses().isFenced(key);

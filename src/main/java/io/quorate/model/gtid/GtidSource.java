@@ -4,6 +4,8 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a MySQL GTID before the sequence number: the UUID of a server or replication group and, from MySQL 8.3,
@@ -14,6 +16,9 @@ import java.util.UUID;
 public record GtidSource(UUID uuid, String tag) implements Comparable<GtidSource> {
 
     static final int MAX_TAG_LENGTH = 32;
+
+    /** Recently used sources by hash code, so that the sets of successive probes share them. */
+    private static final AtomicReferenceArray<@Nullable GtidSource> RECENT = new AtomicReferenceArray<>(16_381);
 
     private static final Comparator<UUID> BY_BYTES = (a, b) -> {
         int highBitsOrder = Long.compareUnsigned(a.getMostSignificantBits(), b.getMostSignificantBits());
@@ -33,7 +38,14 @@ public record GtidSource(UUID uuid, String tag) implements Comparable<GtidSource
 
     /** The untagged source. */
     public static GtidSource of(UUID uuid) {
-        return new GtidSource(uuid, "");
+        int slot = Math.floorMod(
+                Long.hashCode(31 * uuid.getMostSignificantBits() + uuid.getLeastSignificantBits()), RECENT.length());
+        GtidSource source = RECENT.get(slot);
+        if (source == null || !source.uuid.equals(uuid)) {
+            source = new GtidSource(uuid, "");
+            RECENT.set(slot, source);
+        }
+        return source;
     }
 
     /** Parses a 36-character UUID; empty for any other text, such as {@code AUTOMATIC}. */

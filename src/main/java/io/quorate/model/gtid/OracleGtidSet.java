@@ -1,6 +1,7 @@
 package io.quorate.model.gtid;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -24,11 +26,32 @@ public final class OracleGtidSet implements GtidSet {
 
     private static final OracleGtidSet EMPTY = new OracleGtidSet(new TreeMap<>());
 
-    /** Never contains an empty {@link Intervals}. */
-    private final SortedMap<GtidSource, Intervals> intervals;
+    /** Sorted. Arrays take far fewer objects than a tree, and every probe result holds several sets. */
+    private final GtidSource[] sources;
 
-    private OracleGtidSet(SortedMap<GtidSource, Intervals> intervals) {
-        this.intervals = intervals;
+    /** The intervals of each source, none of them empty. */
+    private final Intervals[] intervals;
+
+    private OracleGtidSet(SortedMap<GtidSource, Intervals> intervalsBySource) {
+        this.sources = new GtidSource[intervalsBySource.size()];
+        this.intervals = new Intervals[sources.length];
+        int index = 0;
+        for (Map.Entry<GtidSource, Intervals> entry : intervalsBySource.entrySet()) {
+            sources[index] = entry.getKey();
+            intervals[index++] = entry.getValue();
+        }
+    }
+
+    private void forEach(BiConsumer<GtidSource, Intervals> action) {
+        for (int i = 0; i < sources.length; i++) {
+            action.accept(sources[i], intervals[i]);
+        }
+    }
+
+    private Map<GtidSource, Intervals> toMap() {
+        TreeMap<GtidSource, Intervals> map = new TreeMap<>();
+        forEach(map::put);
+        return map;
     }
 
     public static OracleGtidSet empty() {
@@ -66,14 +89,14 @@ public final class OracleGtidSet implements GtidSet {
 
     @Override
     public boolean isEmpty() {
-        return intervals.isEmpty();
+        return sources.length == 0;
     }
 
     @Override
     public boolean contains(GtidSet other) {
         if (other instanceof OracleGtidSet that) {
-            for (Map.Entry<GtidSource, Intervals> otherIntervals : that.intervals.entrySet()) {
-                if (!intervalsOf(otherIntervals.getKey()).contains(otherIntervals.getValue())) {
+            for (int i = 0; i < that.sources.length; i++) {
+                if (!intervalsOf(that.sources[i]).contains(that.intervals[i])) {
                     return false;
                 }
             }
@@ -92,14 +115,17 @@ public final class OracleGtidSet implements GtidSet {
     }
 
     public OracleGtidSet union(OracleGtidSet other) {
-        TreeMap<GtidSource, Intervals> merged = new TreeMap<>(intervals);
-        other.intervals.forEach((source, otherIntervals) -> merged.merge(source, otherIntervals, Intervals::union));
+        Map<GtidSource, Intervals> merged = toMap();
+        other.forEach((source, otherIntervals) -> merged.merge(source, otherIntervals, Intervals::union));
         return of(merged);
     }
 
     @Override
     public OracleGtidSet subtract(GtidSet other) {
-        return other instanceof OracleGtidSet that ? combine(that, Intervals::subtract) : this;
+        if (!(other instanceof OracleGtidSet that)) {
+            return this;
+        }
+        return that.contains(this) ? EMPTY : combine(that, Intervals::subtract);
     }
 
     public OracleGtidSet intersect(OracleGtidSet other) {
@@ -112,7 +138,7 @@ public final class OracleGtidSet implements GtidSet {
      */
     public OracleGtidSet gaps() {
         TreeMap<GtidSource, Intervals> gaps = new TreeMap<>();
-        intervals.forEach((source, ownIntervals) -> gaps.put(
+        forEach((source, ownIntervals) -> gaps.put(
                 source,
                 Intervals.of(1, ownIntervals.last(ownIntervals.size() - 1)).subtract(ownIntervals)));
         return of(gaps);
@@ -121,11 +147,8 @@ public final class OracleGtidSet implements GtidSet {
     /** Keeps the GTIDs for which the other set has the same or an earlier GTID with the same UUID and tag. */
     public OracleGtidSet startingAt(OracleGtidSet other) {
         TreeMap<GtidSource, Intervals> kept = new TreeMap<>();
-        other.intervals.forEach((source, otherIntervals) -> kept.put(
-                source,
-                intervals
-                        .getOrDefault(source, Intervals.NONE)
-                        .intersect(Intervals.of(otherIntervals.first(0), Long.MAX_VALUE - 1))));
+        other.forEach((source, otherIntervals) -> kept.put(
+                source, intervalsOf(source).intersect(Intervals.of(otherIntervals.first(0), Long.MAX_VALUE - 1))));
         return of(kept);
     }
 
@@ -141,17 +164,17 @@ public final class OracleGtidSet implements GtidSet {
 
     /** The distinct UUIDs, in the server's sort order. */
     public List<UUID> sourceUuids() {
-        return intervals.keySet().stream().map(GtidSource::uuid).distinct().toList();
+        return Arrays.stream(sources).map(GtidSource::uuid).distinct().toList();
     }
 
     /** The distinct UUID and tag pairs, in the server's sort order. */
     public Set<GtidSource> sources() {
-        return Collections.unmodifiableSet(new TreeSet<>(intervals.keySet()));
+        return Collections.unmodifiableSet(new TreeSet<>(Arrays.asList(sources)));
     }
 
     @Override
     public long count() {
-        return intervals.values().stream().mapToLong(Intervals::count).reduce(0, Intervals::addCounts);
+        return Arrays.stream(intervals).mapToLong(Intervals::count).reduce(0, Intervals::addCounts);
     }
 
     @Override
@@ -165,7 +188,7 @@ public final class OracleGtidSet implements GtidSet {
             return Optional.empty();
         }
         List<Gtid> gtids = new ArrayList<>();
-        intervals.forEach((source, ownIntervals) -> addGtids(source, ownIntervals, gtids));
+        forEach((source, ownIntervals) -> addGtids(source, ownIntervals, gtids));
         return Optional.of(List.copyOf(gtids));
     }
 
@@ -176,12 +199,14 @@ public final class OracleGtidSet implements GtidSet {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof OracleGtidSet that && intervals.equals(that.intervals);
+        return other instanceof OracleGtidSet that
+                && Arrays.equals(intervals, that.intervals)
+                && Arrays.equals(sources, that.sources);
     }
 
     @Override
     public int hashCode() {
-        return intervals.hashCode();
+        return 31 * Arrays.hashCode(sources) + Arrays.hashCode(intervals);
     }
 
     /** As the server prints {@code gtid_executed}: one entry for each UUID, {@code ",\n"} between entries. */
@@ -189,8 +214,8 @@ public final class OracleGtidSet implements GtidSet {
     public String toString() {
         StringBuilder text = new StringBuilder();
         Optional<UUID> previous = Optional.empty();
-        for (Map.Entry<GtidSource, Intervals> entry : intervals.entrySet()) {
-            GtidSource source = entry.getKey();
+        for (int i = 0; i < sources.length; i++) {
+            GtidSource source = sources[i];
             Optional<UUID> current = Optional.of(source.uuid());
             if (!current.equals(previous)) {
                 text.append(previous.isPresent() ? ",\n" : "").append(source.uuid());
@@ -199,24 +224,25 @@ public final class OracleGtidSet implements GtidSet {
             if (source.isTagged()) {
                 text.append(':').append(source.tag());
             }
-            entry.getValue().appendTo(text);
+            intervals[i].appendTo(text);
         }
         return text.toString();
     }
 
     private Intervals intervalsOf(GtidSource source) {
-        return intervals.getOrDefault(source, Intervals.NONE);
+        int index = Arrays.binarySearch(sources, source);
+        return index < 0 ? Intervals.NONE : intervals[index];
     }
 
     private OracleGtidSet combine(OracleGtidSet other, BinaryOperator<Intervals> operation) {
         TreeMap<GtidSource, Intervals> combined = new TreeMap<>();
-        intervals.forEach((source, ownIntervals) ->
+        forEach((source, ownIntervals) ->
                 combined.put(source, operation.apply(ownIntervals, other.intervalsOf(source))));
         return of(combined);
     }
 
     private OracleGtidSet filter(Predicate<UUID> shouldKeep) {
-        TreeMap<GtidSource, Intervals> remaining = new TreeMap<>(intervals);
+        Map<GtidSource, Intervals> remaining = toMap();
         remaining.keySet().removeIf(source -> !shouldKeep.test(source.uuid()));
         return of(remaining);
     }

@@ -54,10 +54,10 @@ public final class KnownPeers implements PeerNames {
      * @param uuid empty if the server has no UUID of its own
      */
     public void recordProbe(InstanceKey key, String uuid) {
-        String previousUuid = uuids.put(key, uuid);
-        if (uuid.equals(previousUuid)) {
+        if (uuid.equals(uuids.get(key))) {
             return;
         }
+        String previousUuid = uuids.put(key, uuid);
         if (previousUuid != null) {
             serversByUuid.computeIfPresent(previousUuid, (unused, keys) -> without(keys, key));
         }
