@@ -123,22 +123,43 @@ final class Logins {
                 }
             }
         }
-        return await(target, start(transport, handshake), timeout, pendingIoListener);
+        TimedSocket socket = connect(transport, pendingIoListener);
+        return await(target, start(transport, socket, handshake), timeout, pendingIoListener);
+    }
+
+    /**
+     * Connects on the caller's thread. Giving up before the connection is established does not count towards {@code
+     * max_connect_errors}, and the frequent attempts to reach a dead server end here.
+     */
+    private static TimedSocket connect(SocketTransport transport, Consumer<PendingIo> pendingIoListener)
+            throws IOException {
+        AtomicBoolean isCancelled = new AtomicBoolean();
+        Runnable cancel = () -> {
+            isCancelled.set(true);
+            if (!transport.isConnected()) {
+                transport.abort();
+            }
+        };
+        pendingIoListener.accept(new PendingIo(cancel, transport::replyWaitTime));
+        try {
+            return transport.connect();
+        } catch (IOException e) {
+            transport.abort();
+            throw isCancelled.get() || Thread.currentThread().isInterrupted() ? cancellation() : e;
+        }
+    }
+
+    private static SocketTimeoutException cancellation() {
+        return new SocketTimeoutException("the login was cancelled before it finished");
     }
 
     /**
      * Starts a login. The driver is called only after the server's greeting has arrived, so a dead or hung server ties
      * up neither driver memory nor a thread.
      */
-    private Login start(SocketTransport transport, Handshake handshake) {
+    private Login start(SocketTransport transport, TimedSocket socket, Handshake handshake) {
         Login login = new Login(transport, new CompletableFuture<>(), System.nanoTime(), new AtomicBoolean());
-        executor.execute(() -> {
-            try {
-                transport.connect().awaitInput(() -> executor.execute(() -> finish(login, handshake)));
-            } catch (IOException | RuntimeException e) {
-                fail(login, e);
-            }
-        });
+        socket.awaitInput(() -> executor.execute(() -> finish(login, handshake)));
         return login;
     }
 
@@ -146,13 +167,9 @@ final class Logins {
         try {
             login.result().complete(handshake.run());
         } catch (SQLException | RuntimeException e) {
-            fail(login, e);
+            login.transport().abort();
+            login.result().completeExceptionally(e);
         }
-    }
-
-    private static void fail(Login login, Exception error) {
-        login.transport().abort();
-        login.result().completeExceptionally(error);
     }
 
     private ServerConnection await(Target target, Login login, Duration timeout, Consumer<PendingIo> pendingIoListener)
@@ -179,7 +196,7 @@ final class Logins {
             interrupt.complete(true);
         }
         leaveUnclaimed(target, login);
-        throw new SocketTimeoutException("the login was cancelled before it finished");
+        throw cancellation();
     }
 
     /**
@@ -241,11 +258,7 @@ final class Logins {
     }
 
     private synchronized void leaveUnclaimed(Target target, Login login) {
-        if (!login.transport().isConnected()) {
-            // The TCP connection is not established yet, so abandoning it does not count towards max_connect_errors.
-            login.transport().abort();
-            return;
-        }
+
         List<Login> logins = unclaimedLogins.computeIfAbsent(target, t -> new ArrayList<>());
         logins.add(login);
         logins.sort(Comparator.comparingLong(Login::startedAt));

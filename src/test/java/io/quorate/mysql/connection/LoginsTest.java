@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -70,6 +71,23 @@ class LoginsTest {
     }
 
     @Test
+    void aClosedPortIsARefusal() throws IOException {
+        listener.close();
+
+        assertThat(failureOfLogin(new Logins(), this::readForever).kind()).isEqualTo(ProbeFailure.Kind.REFUSED);
+    }
+
+    @Test
+    void aCancelledConnectIsNoRefusal() {
+        assertThat(failureOfLogin(
+                                new Logins(),
+                                this::readForever,
+                                pendingIo -> pendingIo.interrupt().run())
+                        .kind())
+                .isEqualTo(ProbeFailure.Kind.TIMEOUT);
+    }
+
+    @Test
     void anUnresponsiveServerTimesOut() {
         startFakeServer(LONG_DURATION);
 
@@ -88,9 +106,13 @@ class LoginsTest {
     }
 
     private ProbeFailure failureOfLogin(Logins logins, Logins.Handshake handshake) {
+        return failureOfLogin(logins, handshake, pendingIo -> {});
+    }
+
+    private ProbeFailure failureOfLogin(Logins logins, Logins.Handshake handshake, Consumer<PendingIo> onWait) {
         Logins.Target target = new Logins.Target(
                 key, Set.of(HOST), new Accounts.Account("quorate", Secret.of("quorate")), /* isEncrypted= */ false);
-        Exception error = catchException(() -> logins.open(target, transport, handshake, TIMEOUT, pendingIo -> {}));
+        Exception error = catchException(() -> logins.open(target, transport, handshake, TIMEOUT, onWait));
         return SqlErrors.toServerException(key, error, /* isPartial= */ false).failure();
     }
 
