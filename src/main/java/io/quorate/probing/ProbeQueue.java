@@ -22,6 +22,13 @@ public final class ProbeQueue {
 
     private static final int CONCURRENCY = 300;
     private static final int RETRY_CONCURRENCY = 150;
+
+    /**
+     * While work waits for the CPU, more regular probes at once would finish no sooner. Each garbage collection would
+     * have to copy their data, which is most during the logins to a new fleet.
+     */
+    private static final int LAGGING_ROUTINE_CONCURRENCY = 40;
+
     private static final int MIN_CALLS_PER_TICK = 10;
     private static final int MAX_CALLS_PER_TICK = 5_000;
     private static final int MAX_MISSED_TICKS = 5;
@@ -211,7 +218,10 @@ public final class ProbeQueue {
         return switch (priority) {
             case IMMEDIATE -> Integer.MAX_VALUE;
             case REQUESTED, SOURCE, TIMED_OUT_SOURCE, REPLICA_OF_TIMED_OUT_SOURCE -> CONCURRENCY;
-            case ROUTINE -> limits.concurrency();
+            case ROUTINE ->
+                laggingTicks == TICKS_UNTIL_THROTTLED
+                        ? Math.min(LAGGING_ROUTINE_CONCURRENCY, limits.concurrency())
+                        : limits.concurrency();
             case REPEATED, RETRY -> RETRY_CONCURRENCY;
             case DEAD -> limits.deadConcurrency() > 0 ? limits.deadConcurrency() : RETRY_CONCURRENCY;
         };

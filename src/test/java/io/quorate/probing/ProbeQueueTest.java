@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,5 +132,17 @@ class ProbeQueueTest {
         assertThat(Stream.of(1, 30, 300, 25_000)
                         .map(sourceCount -> settings().pingPeriod(sourceCount).toMillis()))
                 .containsExactly(100L, 100L, 1000L, 2000L);
+    }
+
+    @Test
+    void fewRoutineProbesRunAtOnceWhileTheNodeLags() {
+        runTicks(3, Duration.ofMillis(200));
+        submit(Priority.ROUTINE, 1000);
+
+        IntStream.range(0, 50).forEach(i -> queue.tick(Duration.ofMillis(200)));
+        assertThat(startedCalls).hasSize(40);
+
+        IntStream.range(0, 50).forEach(i -> queue.tick(Duration.ZERO));
+        assertThat(startedCalls).hasSize(300);
     }
 }
