@@ -36,12 +36,22 @@ lower_limit() {
 add_sizing_options() {
   # The young generation starts at 24 MB and grows with the old one. Its survivor spaces are large, because they must
   # hold the last probe result of every server.
-  options+=(-Xms48m -XX:NewSize=24m -XX:NewRatio=2 -XX:SurvivorRatio=3 -XX:TargetSurvivorRatio=90
+  options+=(-XX:NewSize=24m -XX:NewRatio=2 -XX:SurvivorRatio=3 -XX:TargetSurvivorRatio=90
     -XX:MinHeapFreeRatio=40 -XX:MaxHeapFreeRatio=50 -Xss512k -XX:ReservedCodeCacheSize=128m)
+  # The first full collection makes the young generation half as large as the old one, which suits 5,000 servers if the
+  # heap starts at 176 MB. Unused heap takes no memory. An operator's maximum may be lower than that.
+  local chosen="${QUORATE_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
+  if ((memory_mb >= 1024)) && [[ ! $chosen =~ -Xmx|MaxHeapSize|MaxRAM ]]; then
+    options+=(-Xms176m)
+  else
+    options+=(-Xms48m)
+  fi
+  # The JVM runs a full collection whenever 15% of the code cache has been filled, as can happen during a failover.
+  # shellcheck disable=SC2154 # choose_java sets release
+  ((release < 20)) || options+=(-XX:SweeperThreshold=75)
   # The JVM would not start if the operator's maximum were below the minimum.
   [[ ${QUORATE_JAVA_OPTS:-} != *MaxHeapFreeRatio* ]] || options+=(-XX:MinHeapFreeRatio=10)
   # Older JVMs miss the limit of a parent group, and every limit on Linux 6.12 and later. Java 26 deprecates the option.
-  # shellcheck disable=SC2154 # choose_java sets release
   if ((memory_mb != host_memory_mb && release < 26)); then
     options+=("-XX:MaxRAM=${memory_mb}m")
   fi

@@ -148,4 +148,21 @@ class LauncherTest {
         Files.writeString(file, content);
         assertThat(file.toFile().setExecutable(true)).isTrue();
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1024, '', -Xms176m",
+        "512, '', -Xms48m",
+        "8192, -Xmx128m, -Xms48m",
+        "8192, -XX:MaxRAMPercentage=1, -Xms48m"
+    })
+    void startsWithALargeHeapOnlyIfTheMaximumAllowsIt(int megabytes, String options, String expected)
+            throws IOException {
+        install(/* isPackagedInstall= */ true, "echo 2");
+        write("proc/meminfo", "MemTotal: " + megabytes * 1024 + " kB\n");
+
+        assertThat(launch("server", options))
+                .filteredOn(option -> option.startsWith("-Xms"))
+                .containsExactly(expected);
+    }
 }

@@ -23,7 +23,15 @@ final class JvmSizing {
 
     private static @Nullable Future<?> task;
 
+    private static volatile boolean avoidsPauses;
+
     private JvmSizing() {}
+
+    /** Spends memory to avoid full collections, which can cost a Raft leader its role. Call before the node starts. */
+    static void avoidPauses() {
+        avoidsPauses = true;
+        HeapLimiter.growYoungGeneration();
+    }
 
     /** Replaces an earlier call, because a node can restart within its process. */
     static synchronized void follow(ReadModel readModel) {
@@ -34,8 +42,12 @@ final class JvmSizing {
     }
 
     private static void collectIfDue(ReadModel readModel) {
-        HEAP_LIMITER.collectIfDue(() -> readModel.state().recoveries().running().isEmpty()
-                && readModel.view().clusters().stream().noneMatch(cluster -> mayFailOverSoon(cluster.topology())));
+        int servers = readModel.state().fleet().known().size();
+        HEAP_LIMITER.collectIfDue(
+                avoidsPauses ? HeapLimiter.estimateLiveBytes(servers) : 0,
+                () -> readModel.state().recoveries().running().isEmpty()
+                        && readModel.view().clusters().stream()
+                                .noneMatch(cluster -> mayFailOverSoon(cluster.topology())));
     }
 
     /** Whether a source has just begun to fail. A source that stays down must not postpone collections for ever. */

@@ -4,6 +4,7 @@ import io.quorate.app.log.AbandonedStoreCheck;
 import io.quorate.app.node.Node;
 import io.quorate.app.process.NodeMode;
 import io.quorate.app.process.Signals;
+import io.quorate.app.settings.RaftSettingsMapper;
 import io.quorate.app.warmup.WarmUpSchedule;
 import io.quorate.config.ConfigEnvironment;
 import io.quorate.config.Configuration;
@@ -81,6 +82,9 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     private int run(Configuration initial) {
+        if (RaftSettingsMapper.isRaftMode(initial)) {
+            JvmSizing.avoidPauses();
+        }
         Configuration current = initial;
         while (true) {
             LiveConfiguration liveConfiguration = new LiveConfiguration(current, this::rereadConfiguration);

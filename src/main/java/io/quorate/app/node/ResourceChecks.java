@@ -14,8 +14,6 @@ import java.util.function.IntSupplier;
 final class ResourceChecks {
 
     private static final long MIB = 1 << 20;
-    private static final long BASE_LIVE_BYTES = 32 * MIB;
-    private static final long LIVE_BYTES_PER_SERVER = 24 * 1024;
 
     /** The young generation takes a third of the heap, and the rest needs room for garbage and for recoveries. */
     private static final int HEAP_PER_LIVE_BYTE = 2;
@@ -46,8 +44,7 @@ final class ResourceChecks {
 
     /** @param measuredLiveBytes exceeds the estimate with TLS, long GTID sets or many keys; 0 if unknown */
     static Optional<HealthProblem> checkMemory(int servers, long measuredLiveBytes, long maxHeapBytes) {
-        long needed =
-                HEAP_PER_LIVE_BYTE * Math.max(measuredLiveBytes, BASE_LIVE_BYTES + servers * LIVE_BYTES_PER_SERVER);
+        long needed = HEAP_PER_LIVE_BYTE * Math.max(measuredLiveBytes, HeapLimiter.estimateLiveBytes(servers));
         return needed <= maxHeapBytes
                 ? Optional.empty()
                 : Optional.of(new HealthProblem(

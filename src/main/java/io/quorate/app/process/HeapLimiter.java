@@ -2,6 +2,7 @@ package io.quorate.app.process;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryUsage;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -18,6 +19,9 @@ public final class HeapLimiter {
     /** From this much live data on, a full collection takes several tenths of a second. */
     private static final long LARGE_HEAP_BYTES = 80L << 20;
 
+    private static final long BASE_LIVE_BYTES = 32L << 20;
+    private static final long LIVE_BYTES_PER_SERVER = 24L << 10;
+
     private static final int MEASURED_SECONDS = 60;
 
     /** Faster growth means that the fleet grows, or that the young generation is too small for it. */
@@ -33,17 +37,40 @@ public final class HeapLimiter {
                 .findFirst();
     }
 
+    /** The live data of a node that monitors so many servers, without TLS. */
+    public static long estimateLiveBytes(int servers) {
+        return BASE_LIVE_BYTES + servers * LIVE_BYTES_PER_SERVER;
+    }
+
+    /**
+     * Makes the collector size the young generation for the launcher's initial heap. That takes a full collection, which is
+     * short only while the process is starting.
+     */
+    public static void growYoungGeneration() {
+        oldGeneration().ifPresent(pool -> System.gc());
+    }
+
     /**
      * Must be called once a second, by one thread at a time.
      *
+     * @param expectedLiveBytes see {@link #isWorthAPause}; 0 if pauses matter less than memory
      * @param mayPause whether the node can afford the pause of a collection now; asked only if one is due
      */
-    public void collectIfDue(BooleanSupplier mayPause) {
+    public void collectIfDue(long expectedLiveBytes, BooleanSupplier mayPause) {
         oldGeneration()
                 .filter(pool -> isDue(
                         pool.getUsage().getUsed(), pool.getCollectionUsage().getUsed()))
+                .filter(pool -> isWorthAPause(pool.getUsage(), expectedLiveBytes))
                 .filter(pool -> mayPause.getAsBoolean())
                 .ifPresent(pool -> System.gc());
+    }
+
+    /**
+     * A heap that is filling with the expected live data holds little garbage, so it may grow to 2.5 times that data. It
+     * must not become full, because the JVM would then collect it even during a failover.
+     */
+    static boolean isWorthAPause(MemoryUsage usage, long expectedLiveBytes) {
+        return usage.getUsed() > Math.min(expectedLiveBytes * 5 / 2, usage.getMax() * 3 / 4);
     }
 
     /**

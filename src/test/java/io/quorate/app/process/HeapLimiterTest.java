@@ -3,6 +3,7 @@ package io.quorate.app.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import java.lang.management.MemoryUsage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,5 +31,14 @@ class HeapLimiterTest {
             assertThat(limiter.isDue(live + (second < 80 ? 55L << 20 : 85L << 20), live))
                     .isFalse();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"150, 4000, 375", "150, 340, 255", "0, 4000, 0"})
+    void waitsForTheExpectedLiveDataButNotUntilTheHeapIsFull(long expected, long max, long limit) {
+        assertThat(HeapLimiter.isWorthAPause(new MemoryUsage(0, limit, max, max), expected))
+                .isFalse();
+        assertThat(HeapLimiter.isWorthAPause(new MemoryUsage(0, limit + 1, max, max), expected))
+                .isTrue();
     }
 }
